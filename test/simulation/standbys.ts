@@ -1,5 +1,5 @@
 import type { Configuration } from "@quorate/replica";
-import { type Services, askAboutRetirement, viewOf } from "@quorate/services/internal";
+import { type Services, queryRetirement, viewOf } from "@quorate/services/internal";
 import type { Simulation } from "@quorate/simulator/services";
 
 /** How often a process checks the stage of its store. */
@@ -28,7 +28,7 @@ export async function runStandbyLifecycle(
     if (stage.kind !== "retired" || configuration === undefined) continue;
     if (stage.removed) {
       const removal = viewOf(clusterId, configuration);
-      const { mayErase } = await askAboutRetirement(
+      const { mayErase } = await queryRetirement(
         relay.registration,
         { store, token: services.access.pass },
         removal,

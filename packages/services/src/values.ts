@@ -1,8 +1,8 @@
 // Limits, and parsers for durations, sizes, URLs and JSON. The CLI loads this entry point, so it must not import the services.
 
 export { keyBytesMax } from "./base/context.ts";
-export { lossyPart } from "./base/json-text.ts";
+export { findLossyJson } from "./base/json-text.ts";
 export { payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";
 export { type NodeUrl, UrlError, formatUrl, isLoopback, isWildcard, parseListenUrl, parsePeerUrl } from "./base/url.ts";
-export { zoneProblem } from "./directory/zone.ts";
+export { validateZone } from "./directory/zone.ts";

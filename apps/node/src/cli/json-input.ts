@@ -1,5 +1,5 @@
 import { inexactNumber } from "@quorate/machine";
-import { lossyPart } from "@quorate/services/values";
+import { findLossyJson } from "@quorate/services/values";
 import { InvalidInput } from "./failure.ts";
 
 /** Parses the input of a transition. */
@@ -19,7 +19,7 @@ export function readJson(what: string, json: string, advice: string): unknown {
     const why = error instanceof Error ? error.message : String(error);
     throw new InvalidInput(`${what} is not valid JSON: ${why}`, advice);
   }
-  const lossy = lossyPart(json);
+  const lossy = findLossyJson(json);
   if (lossy !== undefined)
     throw new InvalidInput(
       `${what} ${lossy.slice(0, 200)}`,

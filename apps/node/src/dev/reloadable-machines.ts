@@ -1,5 +1,5 @@
 import { PendingDecision } from "@quorate/replica";
-import { type HostedMachine, type Machines, versionIn } from "@quorate/services/internal";
+import { type HostedMachine, type Machines, parseMachineVersion } from "@quorate/services/internal";
 import { hosted } from "../sandbox/hosted-machines.ts";
 import { loadMs } from "../sandbox/load.ts";
 import type { LoadSupervisor } from "../sandbox/machine-process.ts";
@@ -60,7 +60,7 @@ export function replaceable(machine: HostedMachine, machines: Machines): HostedM
         if (
           latest.version > owner.version &&
           !(current instanceof PendingDecision) &&
-          versionIn(current?.tag) > owner.version
+          parseMachineVersion(current?.tag) > owner.version
         ) {
           [owner, change] = [latest, latest.change(...call)];
         }

@@ -4,9 +4,9 @@ import {
   Pipeline,
   type RequestContext,
   ServiceError,
-  bytesOf,
+  requestSizeOf,
   deadlineOf,
-  failureOf,
+  toWireError,
   operationFor,
   operationsMax,
 } from "@quorate/services/internal";
@@ -31,7 +31,7 @@ export function localNode(context: RequestContext, url: string): LocalNode & Wat
       );
       if (slot !== undefined && !(await slot)) {
         const detail = `the request timed out in the queue behind ${operationsMax} running operations; start fewer at a time`;
-        return failureOf(context, request.kind, new ServiceError("OVERLOADED", detail));
+        return toWireError(context, request.kind, new ServiceError("OVERLOADED", detail));
       }
       try {
         const call = {
@@ -39,9 +39,9 @@ export function localNode(context: RequestContext, url: string): LocalNode & Wat
           deadline: deadlineOf(clock, requestTimeoutMs, endBy - clock.now()),
           isClosed,
         };
-        return await pipeline.invoke(context, operationFor(request), request, call, bytesOf(request));
+        return await pipeline.invoke(context, operationFor(request), request, call, requestSizeOf(request));
       } catch (error) {
-        return failureOf(context, request.kind, error);
+        return toWireError(context, request.kind, error);
       } finally {
         slots.give(1);
       }

@@ -3,8 +3,8 @@ import {
   type RequestContext,
   type Subscription,
   type WatchNotification,
-  failureOf,
-  watchFor,
+  toWireError,
+  startAuthorizedWatch,
 } from "@quorate/services/internal";
 
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
@@ -18,11 +18,11 @@ export function localWatch(node: RequestContext, target: Target, after: string):
     progress: () => subscription?.progress(),
     next: async () => {
       try {
-        subscription ??= watchFor(node, { ...wanted(target), keysOnly: false, after });
+        subscription ??= startAuthorizedWatch(node, { ...wanted(target), keysOnly: false, after });
         const events = await subscription.next();
         return events?.map(localEventOf);
       } catch (error) {
-        return failureOf(node, "watch", error);
+        return toWireError(node, "watch", error);
       }
     },
   };

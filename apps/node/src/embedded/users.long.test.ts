@@ -5,7 +5,7 @@ import { connect } from "@quorate/client";
 import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
 import { startAuth } from "../start/security/start-auth.ts";
-import { newToken, storedToken } from "@quorate/services/auth/caller";
+import { newToken, toStoredToken } from "@quorate/services/auth/caller";
 import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { updateUsers } from "@quorate/services/auth/update-users";
@@ -50,7 +50,7 @@ it("a node applies all offline user changes in its directory, and logs an error 
     await db.close();
 
     for (const user of ["ada", "eve"]) {
-      await leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken(systemRandom), Date.now()) });
+      await leaveNote(dir, { kind: "addToken", user, token: toStoredToken(newToken(systemRandom), Date.now()) });
     }
     db = await start();
     await vi.waitFor(() => expect(access(notes)).rejects.toThrow("ENOENT"), 5_000);
@@ -71,7 +71,7 @@ it("a node applies an offline user change that is queued while an earlier one wa
   const replica = new MemoryReplica();
   const node = memoryNode(replica);
   const leave = (user: string) =>
-    leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken(systemRandom), Date.now()) });
+    leaveNote(dir, { kind: "addToken", user, token: toStoredToken(newToken(systemRandom), Date.now()) });
   try {
     await writeFile(join(dir, "CURRENT"), "");
     for (const user of ["ada", "eve"]) await updateUsers(node, { kind: "addUser", user, id: user }, operator, 0);

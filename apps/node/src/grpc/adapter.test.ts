@@ -24,7 +24,7 @@ import {
   MemoryReplica,
   memoryNode,
   memberNamed,
-  stableOf,
+  stableConfigurationOf,
   stubReconfigure,
 } from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
@@ -373,9 +373,13 @@ describe("a streamed membership change", () => {
 describe("aborting a membership change", () => {
   it("returns the resulting epoch and members, even if the node's own configuration is still joint", async () => {
     const replica = new MemoryReplica();
-    replica.overrides.configuration = enterJoint(stableOf(["n1"], 3), [memberNamed("n2")], "c2" as Configuration["id"]);
+    replica.overrides.configuration = enterJoint(
+      stableConfigurationOf(["n1"], 3),
+      [memberNamed("n2")],
+      "c2" as Configuration["id"],
+    );
     const ballot = { epoch: 4, counter: 1, proposer: "p" } as ConfigurationEntry["ballot"];
-    replica.abort = async () => ({ configuration: stableOf(["n1"], 5), ballot });
+    replica.abort = async () => ({ configuration: stableConfigurationOf(["n1"], 5), ballot });
     const { abort } = await serve(memoryNode(replica));
     expect(await abort({})).toMatchObject({ header: { epoch: "5", member: "n1" }, members: [{ name: "n1" }] });
   });

@@ -14,7 +14,7 @@ import {
   type RpcCall,
   type RpcServer,
   type Services,
-  failureOf,
+  toWireError,
 } from "@quorate/services/internal";
 import { nameOnce } from "../net/tls/certified-name.ts";
 import { warnOfMissingField } from "./private-fields.ts";
@@ -71,7 +71,7 @@ export function guardStream(rpc: RpcServer, rule: AccessRule<unknown>, peer: Rpc
 
 /** Converts an error into a gRPC status, with the reason and the outcome in its trailers. */
 export function errorResponse(services: Services, method: string, thrown: unknown): ServerErrorResponse {
-  const { code, message, reason, outcome, metadata: facts } = failureOf(services, method, thrown);
+  const { code, message, reason, outcome, metadata: facts } = toWireError(services, method, thrown);
   const metadata = new Metadata();
   metadata.set("quorate-reason", reason);
   metadata.set("quorate-outcome", outcome);

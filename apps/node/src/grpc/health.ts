@@ -6,7 +6,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
-import { shown } from "@quorate/services/internal";
+import { quoteForMessage } from "@quorate/services/internal";
 
 /**
  * The enum of health.proto. Its messages are encoded by hand, because the health library would load two more packages
@@ -46,7 +46,7 @@ export class Health {
       if (service === undefined) return answer(malformed);
       const serving = this.#statuses.get(service);
       if (serving !== undefined) answer(null, written(serving));
-      else answer({ code: status.NOT_FOUND, details: `unknown service ${shown(service)}` });
+      else answer({ code: status.NOT_FOUND, details: `unknown service ${quoteForMessage(service)}` });
     };
     const Watch: handleServerStreamingCall<Buffer, Buffer> = (call) => {
       const service = serviceIn(call.request);

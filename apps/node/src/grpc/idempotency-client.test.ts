@@ -6,7 +6,7 @@ import { system, withCaller } from "@quorate/services/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
 import { edgesOf, tokenOf } from "../integration/interfaces.test-support.ts";
-import { stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
 const counter = defineMachine({
   name: "counter",
@@ -125,7 +125,7 @@ describe("the client's idempotencyKey", () => {
 describe("idempotency keys with authentication", () => {
   it.each([3, 4])("are scoped to the user at format level %i", async (level) => {
     const { ada, bob, enable, replica } = await setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
     await enable();
     expect([await add(ada), await add(bob), await add(ada), await add(bob)]).toEqual([1, 2, 1, 2]);
   });
@@ -188,7 +188,7 @@ describe("idempotency keys with authentication", () => {
 
   it("refresh the shared record that a 0.2.0 member reads whenever another user's record is written", async () => {
     const { ada, bob, enable, replica, records } = await setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await enable();
     await add(ada);
     const [shared = ""] = records();

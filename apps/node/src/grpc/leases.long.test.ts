@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { endLease } from "@quorate/services/leases/lease";
-import { acquireLock, holderOf } from "@quorate/services/leases/lock";
+import { acquireLock, readHolder } from "@quorate/services/leases/lock";
 import { createGrpcServer } from "./server.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
@@ -198,7 +198,7 @@ describe("a lock", () => {
     await Promise.all(ids.map((id) => client.leases.revoke(id)));
     const next = other.lock("job");
     await expect
-      .poll(async () => (await holderOf(node, { name: "job", otherThan: undefined }, 0)).waiting)
+      .poll(async () => (await readHolder(node, { name: "job", otherThan: undefined }, 0)).waiting)
       .toBeLessThan(400);
     const before = (await node.replica().read("time/lock/job", 1e9))?.version ?? 0;
     await _held.release();
@@ -224,7 +224,9 @@ it("an election is a lock whose holder publishes a value to observers", async ()
   const a = await client.election("scheduler").campaign("http://a");
   expect((await seen.next()).value).toEqual({ fence: a.fence, proposal: "http://a" });
   const b = other.election("scheduler").campaign("http://b");
-  await expect.poll(async () => (await holderOf(node, { name: "scheduler", otherThan: undefined }, 0)).waiting).toBe(1);
+  await expect
+    .poll(async () => (await readHolder(node, { name: "scheduler", otherThan: undefined }, 0)).waiting)
+    .toBe(1);
   await a.resign();
   expect((await seen.next()).value).toMatchObject({ proposal: "http://b" });
   await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(refusal("LOCKED"));

@@ -6,7 +6,7 @@ import {
   type RequestContext,
   type Services,
   authorize,
-  clientErrorOf,
+  toClientError,
 } from "@quorate/services/internal";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { certifiedName } from "../net/tls/certified-name.ts";
@@ -51,7 +51,7 @@ export function routeOf(request: FastifyRequest): Route | undefined {
 /** Responds to anything thrown with a problem document. */
 export function sendThrown(services: Services, reply: FastifyReply, thrown: unknown): FastifyReply {
   if (thrown instanceof HttpError) return sendHttpError(reply, thrown);
-  return sendServiceError(reply, clientErrorOf(services, nameOf(reply.request), thrown));
+  return sendServiceError(reply, toClientError(services, nameOf(reply.request), thrown));
 }
 
 async function serve(

@@ -1,4 +1,4 @@
-import { type Precondition, ServiceError, invalid } from "@quorate/services/internal";
+import { type Precondition, ServiceError, invalidArgument } from "@quorate/services/internal";
 
 /** The conditional headers of a request. */
 export interface ConditionalHeaders {
@@ -74,7 +74,10 @@ const tag = /(W\/)?"([\u0021\u0023-\u007e\u0080-\u00ff]*)"/g;
 function parseTags(header: string, text: string): Tags {
   const wrong = malformedPart(text);
   if (wrong !== undefined) {
-    throw invalid(header, `${header} must be * or entity tags in double quotes, as in the ETag header, got ${wrong}`);
+    throw invalidArgument(
+      header,
+      `${header} must be * or entity tags in double quotes, as in the ETag header, got ${wrong}`,
+    );
   }
   if (text.trim() === "*") return "*";
   return [...text.matchAll(tag)].map(([, weak, value = ""]) => ({ weak: weak !== undefined, value }));

@@ -1,4 +1,4 @@
-import { ServiceError, invalid } from "@quorate/services/internal";
+import { ServiceError, invalidArgument } from "@quorate/services/internal";
 import { UnitError, parseDurationMs } from "@quorate/services/values";
 import type { FastifyRequest } from "fastify";
 
@@ -32,7 +32,8 @@ function single<Value>(
   parse: (given: string, name: string) => Value,
 ): Parameter<Value | undefined> {
   const read = (values: readonly string[], name: string): Value | undefined => {
-    if (values.length > 1) throw invalid(name, `${name} must be given at most once, got ${values.length} values`);
+    if (values.length > 1)
+      throw invalidArgument(name, `${name} must be given at most once, got ${values.length} values`);
     return values[0] === undefined ? undefined : parse(values[0], name);
   };
   return { description, schema, read };
@@ -67,7 +68,7 @@ export function count(description: string): Parameter<number | undefined> {
   return single(description, { type: "integer", minimum: 1 }, (given, name) => {
     if (given === "") return undefined;
     if (/^0*[1-9]\d*$/.test(given)) return Number(given);
-    throw invalid(name, `${name} must be a positive integer, got ${JSON.stringify(given)}`);
+    throw invalidArgument(name, `${name} must be a positive integer, got ${JSON.stringify(given)}`);
   });
 }
 
@@ -75,7 +76,7 @@ export function count(description: string): Parameter<number | undefined> {
 export function flag(description: string): Parameter<boolean | undefined> {
   return single(description, { type: "boolean", default: false }, (given, name) => {
     if (given === "true" || given === "false" || given === "") return given !== "false";
-    throw invalid(name, `${name} must be true or false, got ${JSON.stringify(given)}`);
+    throw invalidArgument(name, `${name} must be true or false, got ${JSON.stringify(given)}`);
   });
 }
 
@@ -85,12 +86,12 @@ export function duration(description: string): Parameter<number | undefined> {
     try {
       return parseDurationMs(checkNotEmpty(given, name));
     } catch (error) {
-      throw error instanceof UnitError ? invalid(name, error.message) : error;
+      throw error instanceof UnitError ? invalidArgument(name, error.message) : error;
     }
   });
 }
 
 function checkNotEmpty(given: string, name: string): string {
-  if (given === "") throw invalid(name, `${name} must not be empty`);
+  if (given === "") throw invalidArgument(name, `${name} must not be empty`);
   return given;
 }

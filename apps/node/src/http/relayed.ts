@@ -1,4 +1,4 @@
-import { type ReceivedOperation, type RelayedRequest, ServiceError, invalid } from "@quorate/services/internal";
+import { type ReceivedOperation, type ProxiedRequest, ServiceError, invalidArgument } from "@quorate/services/internal";
 import * as v from "valibot";
 import { readQuery } from "./query.ts";
 import type { Decoded, Route } from "./route.ts";
@@ -30,7 +30,7 @@ export function isRelayable({ path }: Route): boolean {
 }
 
 /** Encodes a request for proxying as one line of JSON, followed by the body. */
-export function relayedHttp(route: Route, { body, headers, ...rest }: RawRequest): RelayedRequest<unknown> {
+export function relayedHttp(route: Route, { body, headers, ...rest }: RawRequest): ProxiedRequest<unknown> {
   const conditions = Object.fromEntries(headerNames.map((name) => [name, headers[name]]));
   const head = Buffer.from(`${JSON.stringify({ ...rest, route: route.id, headers: conditions })}\n`);
   return { form: "http", request: Buffer.concat([head, body]), isRead: route.method === "GET", decode: decodeOutput };
@@ -68,7 +68,7 @@ function envelopeIn(line: Buffer): v.InferOutput<typeof envelope> {
   try {
     return v.parse(envelope, JSON.parse(line.toString()));
   } catch {
-    throw invalid("request", "the relayed REST request is malformed; only nodes of the cluster may send it");
+    throw invalidArgument("request", "the relayed REST request is malformed; only nodes of the cluster may send it");
   }
 }
 

@@ -1,5 +1,5 @@
 import { cutText } from "@quorate/protos/contract";
-import { invalid, parseJson } from "@quorate/services/internal";
+import { invalidArgument, parseJson } from "@quorate/services/internal";
 import * as v from "valibot";
 
 /** A request body: its entry in the OpenAPI document, and its parser. */
@@ -20,7 +20,7 @@ export function jsonIn(bytes: Uint8Array): unknown {
   try {
     text = utf8.decode(bytes);
   } catch {
-    throw invalid("body", "the request body must be valid UTF-8");
+    throw invalidArgument("body", "the request body must be valid UTF-8");
   }
   return parseJson("body", text);
 }
@@ -37,7 +37,7 @@ export function jsonBody<Fields extends v.ObjectEntries>(
     const [issue] = parsed.issues;
     // Every interface reports a TTL that is out of range under the field `ttl`.
     const field = issue.path?.[0].key === "ttlMs" && issue.type.endsWith("_value") ? "ttl" : "body";
-    throw invalid(field, `${describe(issue)}; example: ${JSON.stringify(example)}`);
+    throw invalidArgument(field, `${describe(issue)}; example: ${JSON.stringify(example)}`);
   };
   return { json: { schema, example }, read };
 }

@@ -7,15 +7,15 @@ import { services } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { fireAlarm } from "@quorate/services/alarms/fire";
-import { alarmsIn } from "@quorate/services/transitions/tag";
-import { lockIn } from "@quorate/services/leases/content";
+import { parseAlarms } from "@quorate/services/transitions/tag";
+import { parseLock } from "@quorate/services/leases/content";
 import { Caller, hashOf } from "@quorate/services/auth/caller";
 import { changeUsers, operator } from "@quorate/services/auth/change";
-import { accessRegister, decodeUsers, encodeUsers, nobody } from "@quorate/services/auth/content";
+import { accessRegister, decodeUsers, encodeUsers, emptyUsers } from "@quorate/services/auth/content";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 import { UserIndex } from "@quorate/services/auth/user-index";
-import { watchFor } from "@quorate/services/watch/authorized-watch";
+import { startAuthorizedWatch } from "@quorate/services/watch/authorized-watch";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
 const reminder = defineMachine({
@@ -145,7 +145,7 @@ describe("changes to users and roles", () => {
     const register = "machine/reminder/1";
     await ada.machine("reminder", "1").execute("set");
     const read = () => replica.read(register, realClock.now() + 10_000);
-    const [alarm] = Object.values(alarmsIn((await read())?.tag));
+    const [alarm] = Object.values(parseAlarms((await read())?.tag));
     expect(alarm).toMatchObject({ by: "id-of-ada" });
     await change({ kind: "deleteUser", user: "ada", id: "" });
     await change({ kind: "addUser", user: "ada", id: "another" });
@@ -153,7 +153,7 @@ describe("changes to users and roles", () => {
     await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
     if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
     const after = await read();
-    expect(alarmsIn(after?.tag)).toEqual({});
+    expect(parseAlarms(after?.tag)).toEqual({});
     expect(JSON.parse(Buffer.from(after?.payload ?? []).toString())).toEqual({ rung: 0 });
   });
 
@@ -164,7 +164,7 @@ describe("changes to users and roles", () => {
     const alarm = { at: 1, transition: "ring", set: "s", code: "c" };
     const tag = JSON.stringify({ alarms: { one: alarm, two: { ...alarm, by: "id-of-ada" } } });
     const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag };
-    const setters = () => Object.values(alarmsIn(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
+    const setters = () => Object.values(parseAlarms(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
     await eve.putState(entry);
     expect(setters()).toEqual(["id-of-eve", "id-of-eve"]);
     await root.putState(entry);
@@ -194,7 +194,7 @@ describe("changes to users and roles", () => {
     onTestFinished(() => program.close());
     await program.machine("reminder", "1").execute("set");
     const register = "machine/reminder/1";
-    const [alarm] = Object.values(alarmsIn(replica.registers.get(register)?.tag));
+    const [alarm] = Object.values(parseAlarms(replica.registers.get(register)?.tag));
     if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
     expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 1 });
   });
@@ -226,7 +226,7 @@ describe("permission changes during long-running requests", () => {
     const { ada, root, http, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "grant", role: "ada", grant: on("write", "kv/ada/") });
-    const places = () => lockIn(replica.registers.get("time/lock/app/1")).places;
+    const places = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const waiting = Promise.all([
       ada.lock("app/1", { timeoutMs: 5_000 }).catch((error: unknown) => error),
@@ -267,7 +267,7 @@ describe("permission changes during long-running requests", () => {
 
   it("deny a lock to an anonymous waiter once authentication is enabled", async () => {
     const { url, http, replica, root, enable } = await setUp();
-    const places = () => lockIn(replica.registers.get("time/lock/app/1")).places;
+    const places = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const nobody = new GrpcClient(url.slice("http://".length), credentials.createInsecure());
     onTestFinished(() => nobody.close());
@@ -315,7 +315,7 @@ describe("permission changes during long-running requests", () => {
   it("revoke the rights of a node whose store is no longer a member", async () => {
     const hash = hashOf("pass");
     const members = new Set(["store-2"]);
-    const users = { ...nobody, isEnabled: true, nodes: [{ store: "store-2", hash }] };
+    const users = { ...emptyUsers, isEnabled: true, nodes: [{ store: "store-2", hash }] };
     const userIndex = new UserIndex(users, (_, store = "") => members.has(store));
     const caller = new Caller(() => userIndex, {
       authorization: "Bearer pass",
@@ -355,7 +355,13 @@ describe("permission changes during long-running requests", () => {
     /** Resumes a watch after a position, and resolves with the next position. */
     const comeBack = async (after: string): Promise<string> => {
       const own = { ...node, caller: node.access.callerWith(credentials) };
-      const watched = watchFor(own, { machine: undefined, name: undefined, prefix: "", keysOnly: false, after });
+      const watched = startAuthorizedWatch(own, {
+        machine: undefined,
+        name: undefined,
+        prefix: "",
+        keysOnly: false,
+        after,
+      });
       const told = await watched.next();
       watched.close();
       return told?.at(-1)?.position ?? "";

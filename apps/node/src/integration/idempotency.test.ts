@@ -2,8 +2,8 @@ import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
 import { describe, expect, it, vi } from "vitest";
 import { exact, rest } from "../http/rest.test-support.ts";
-import { MemoryReplica, memoryNode, stableOf } from "@quorate/services/testing/memory-node.test-support";
-import { runStep, transactOnce } from "@quorate/services/idempotency/idempotency";
+import { MemoryReplica, memoryNode, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
+import { runAsTransaction, transactOnce } from "@quorate/services/idempotency/idempotency";
 
 const counter = defineMachine({
   name: "counter",
@@ -18,7 +18,7 @@ const soon = () => performance.now() + 5_000;
 function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
-  const add = (key: string) => runStep(node, addStep, { idempotencyKey: key }, soon());
+  const add = (key: string) => runAsTransaction(node, addStep, { idempotencyKey: key }, soon());
   return { replica, node, add };
 }
 
@@ -45,7 +45,8 @@ describe("an operation with an idempotency key", () => {
 
   it("has the same result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
-    const withoutMachine = (key: string) => runStep(memoryNode(replica), addStep, { idempotencyKey: key }, soon());
+    const withoutMachine = (key: string) =>
+      runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, soon());
     const applied = await add("applied first");
     expect(await withoutMachine("applied first")).toEqual(applied);
     await expect(withoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
@@ -63,7 +64,7 @@ describe("an operation with an idempotency key", () => {
 
   it("records no rejection while a member may run release 0.2.0, which cannot read one", async () => {
     const { add, node, replica } = setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await add("one");
     await add("two");
     await expect(add("three")).rejects.toHaveProperty("metadata", { code: "FULL" });
@@ -74,10 +75,10 @@ describe("an operation with an idempotency key", () => {
     const { add, node } = setUp();
     await add("one");
     const put: TxnStep = { kind: "put", key: "k", value: Buffer.from("v") };
-    await expect(runStep(node, put, { idempotencyKey: "one" }, soon())).rejects.toMatchObject({
+    await expect(runAsTransaction(node, put, { idempotencyKey: "one" }, soon())).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
-    await expect(async () => runStep(node, put, { idempotencyKey: "" }, soon())).rejects.toMatchObject({
+    await expect(async () => runAsTransaction(node, put, { idempotencyKey: "" }, soon())).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
   });

@@ -1,5 +1,5 @@
 import { defineMachine } from "@quorate/machine";
-import { stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { rest } from "../http/rest.test-support.ts";
@@ -20,7 +20,8 @@ describe.each([
 ])("the retry of %s with an idempotency key", (_, url, bodyOf) => {
   function setUp() {
     const { ask, replica } = rest({ machines: new Map([[counter.name, counter]]) });
-    const setLevel = (level: number) => void (replica.overrides.configuration = { ...stableOf(["n1"]), level });
+    const setLevel = (level: number) =>
+      void (replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level });
     const send = async (input: string) => {
       const { text, problem } = await ask("POST", url, { headers: { "idempotency-key": "k" }, payload: bodyOf(input) });
       return problem?.["reason"] ?? /"output":(\d+)/.exec(text)?.[1];

@@ -3,7 +3,7 @@ import { services } from "@quorate/protos/contract";
 import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
 import type { CallEvents } from "@quorate/services/relay/port";
 import { RpcServer } from "@quorate/services/api/rpc/server";
-import { holderOf } from "@quorate/services/leases/lock";
+import { readHolder } from "@quorate/services/leases/lock";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 
@@ -51,7 +51,8 @@ describe("an in-process connection", () => {
     const { path, requestSerialize } = services.Lock.Acquire;
     const call = open().call(path, undefined, events);
     call.write(requestSerialize({ name: "l", lease: lease.id, waitMs: 30_000 }));
-    const waiting = async (): Promise<number> => (await holderOf(node, { name: "l", otherThan: undefined }, 0)).waiting;
+    const waiting = async (): Promise<number> =>
+      (await readHolder(node, { name: "l", otherThan: undefined }, 0)).waiting;
     await expect.poll(waiting).toBe(1);
     call.cancel();
     expect(await ended).toMatchObject({ kind: "error", code: 1 });

@@ -9,15 +9,15 @@ import { deleteKey } from "@quorate/services/kv/kv";
 import { keepAgesIn } from "../start/lease-age-file.ts";
 import { LeaseAges } from "@quorate/services/leases/ages";
 import { LeaseExpiry } from "@quorate/services/leases/expiry";
-import { endLease, grantLease, renewLease, showLease } from "@quorate/services/leases/lease";
-import { MovedClock } from "@quorate/services/base/manual-clock.test-support";
+import { endLease, grantLease, renewLease, readLeaseStatus } from "@quorate/services/leases/lease";
+import { ManualClock } from "@quorate/services/base/manual-clock.test-support";
 import { putWithLease } from "@quorate/services/leases/put";
 
 const never = Number.POSITIVE_INFINITY;
 
 /** Simulates a process whose clock starts at 0 and whose lease age log is `disk.text`. */
 function start(disk: { text: string; isFull?: boolean }) {
-  const clock = new MovedClock();
+  const clock = new ManualClock();
   const ages = new LeaseAges(clock);
   const write = async (text: string) => {
     if (disk.isFull === true) throw new Error("ENOSPC");
@@ -39,7 +39,7 @@ it("R24: the age of a lease accumulates across restarts, and is reset by a renew
   for (let run = 0; run < 5; run++) {
     const { clock, ageOf } = start(disk);
     expect([ageOf("a"), ageOf("b", `r${run}`)]).toEqual([run * 3_000, 0]);
-    await clock.move(3_400);
+    await clock.advance(3_400);
   }
 });
 
@@ -47,19 +47,19 @@ it("the age of a deleted lease is not restored after a restart", async () => {
   const disk = { text: "" };
   const { clock, ages, ageOf } = start(disk);
   ageOf("a");
-  await clock.move(500);
+  await clock.advance(500);
   expect(start({ ...disk }).ages.size).toBe(1);
   ages.forget("a");
-  await clock.move(500);
+  await clock.advance(500);
   expect(start(disk).ages.size).toBe(0);
 });
 
 it("a truncated or corrupt lease age log never makes a lease older", async () => {
   const disk = { text: "" };
   const { clock, ageOf } = start(disk);
-  await clock.move(1_000);
+  await clock.advance(1_000);
   ageOf("a");
-  await clock.move(2_000);
+  await clock.advance(2_000);
   const { text } = disk;
   expect(start({ text }).ageOf("a")).toBe(2_000);
   for (let at = 0; at < text.length; at++) {
@@ -76,22 +76,22 @@ it("the lease age log stays bounded, and is complete again after a failed write"
   for (let round = 0; round < 100; round++) {
     for (let index = 0; index < 1_200; index++) ageOf(`l${index}`, `r${round}`);
     disk.isFull = round === 99;
-    await clock.move(500);
+    await clock.advance(500);
     expect(disk.text.length).toBeLessThan(10_000 * 25);
   }
   disk.isFull = false;
-  await clock.move(500);
+  await clock.advance(500);
   expect(start(disk).ageOf("l1199", "r99")).toBe(1_000);
 });
 
 it("lease ages are stored in the data directory, and do not prevent the replacement of a damaged store", async () => {
   const directory = await mkdtemp(join(tmpdir(), "ages-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const clock = new MovedClock();
-  const [first, second] = [new LeaseAges(clock), new LeaseAges(new MovedClock())];
+  const clock = new ManualClock();
+  const [first, second] = [new LeaseAges(clock), new LeaseAges(new ManualClock())];
   await keepAgesIn(directory, first, pino({ level: "silent" }));
   first.see("a", "r1", 20_000);
-  await clock.move(500);
+  await clock.advance(500);
   await vi.waitFor(() => readFile(join(directory, "quorate-leases.json")));
   await keepAgesIn(directory, second, pino({ level: "silent" }));
   expect(second.see("a", "r1", 20_000).atMs).toBe(-500);
@@ -100,14 +100,14 @@ it("lease ages are stored in the data directory, and do not prevent the replacem
 });
 
 it("R24: only a keep-alive renews a lease", async () => {
-  const [clock, replica] = [new MovedClock(), new MemoryReplica()];
+  const [clock, replica] = [new ManualClock(), new MemoryReplica()];
   const leaseExpiry = new LeaseExpiry(clock);
   const node = memoryNode(replica, { clock, leaseExpiry });
   replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
   const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), expiry: { lease: "l" } }, never);
-  const leftMs = async () => (await showLease(node, "l", never)).remainingMs;
+  const leftMs = async () => (await readLeaseStatus(node, "l", never)).remainingMs;
   await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
-  await clock.move(5_000);
+  await clock.advance(5_000);
   await Promise.all(Array.from({ length: 1_000 }, (_, index) => put(`k${index}`)));
   await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
   await deleteKey(node, "k0", undefined, never);
@@ -115,7 +115,7 @@ it("R24: only a keep-alive renews a lease", async () => {
   expect(await leftMs()).toBe(15_000);
   await renewLease(node, "l", never);
   const renewal = replica.registers.get("time/lease/l")?.revision;
-  await clock.move(1_000);
+  await clock.advance(1_000);
   await deleteKey(node, "k1", undefined, never);
   await put("in place of k1");
   expect(await leftMs()).toBe(19_000);

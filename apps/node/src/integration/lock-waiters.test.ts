@@ -3,11 +3,11 @@ import { Client, credentials } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { edgesOf } from "./interfaces.test-support.ts";
-import { encoded, lockIn } from "@quorate/services/leases/content";
+import { encodeContent, parseLock } from "@quorate/services/leases/content";
 import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/leases/lease";
-import { acquireLock, acquireOrLeave, holderOf, releaseLock } from "@quorate/services/leases/lock";
+import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/leases/lock";
 import { lockChange } from "@quorate/services/leases/queue";
-import { stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
 const name = "job";
 const register = `time/lock/${name}`;
@@ -18,7 +18,7 @@ async function setUp() {
   const url = await http.listen({ host: "127.0.0.1", port: 0 });
   const grpc = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => grpc.close());
-  const places = () => lockIn(replica.registers.get(register)).places;
+  const places = () => parseLock(replica.registers.get(register)).places;
   const party = (lease: string) => ({ name, lease, by: "", value: "" });
   for (const id of ["first", "a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, never);
   await acquireLock(node, party("first"), 0);
@@ -188,7 +188,7 @@ describe("a cancelled gRPC lock acquisition", () => {
 
   it("keeps its queue entry while a member may run release 0.2.0", async () => {
     const { node, replica, overGrpc, queue } = await setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     const { call } = overGrpc("a");
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
     call.cancel();
@@ -200,7 +200,7 @@ describe("a cancelled gRPC lock acquisition", () => {
 describe("R24: a lock whose holder's lease has ended", () => {
   it.each([3, 4])("is not revived by granting the same lease ID again (level %i)", async (level) => {
     const { node, replica, party } = await setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
     const regrant = async () => {
       await revokeLease(node, "first", never);
       await grantLease(node, { id: "first", ttlMs: 60_000 }, never);
@@ -208,15 +208,15 @@ describe("R24: a lock whose holder's lease has ended", () => {
     await regrant();
     expect(await acquireLock(node, party("first"), 0)).toEqual({ fence: 2, ahead: 0 });
     await regrant();
-    expect(await holderOf(node, { name, otherThan: undefined }, 0)).toMatchObject({ fence: 0 });
+    expect(await readHolder(node, { name, otherThan: undefined }, 0)).toMatchObject({ fence: 0 });
   });
 
   it("is not revived by granting the same lease ID again if release 0.2.0 stored the lock", async () => {
     const { node, replica, party } = await setUp();
     const store = (key: string, payload: Uint8Array) =>
       replica.change(key, () => ({ kind: "write", payload, output: undefined }), never);
-    await store("time/lease/old", encoded({ ttlMs: 60_000, registers: [] }));
-    await store(register, encoded({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
+    await store("time/lease/old", encodeContent({ ttlMs: 60_000, registers: [] }));
+    await store(register, encodeContent({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
     await renewLease(node, "old", never);
     expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 7, ahead: 0 });
     await revokeLease(node, "old", never);
@@ -226,10 +226,13 @@ describe("R24: a lock whose holder's lease has ended", () => {
 
   it("can be acquired by a node of release 0.2.0 with a lease that a newer node granted", async () => {
     const { node, replica, release } = await setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await grantLease(node, { id: "mixed", ttlMs: 60_000 }, never);
     await release("first");
-    await replica.write(register, encoded({ fence: 2, places: [{ lease: "mixed", by: "", fence: 2, value: "" }] }));
-    expect(await holderOf(node, { name, otherThan: undefined }, 0)).toMatchObject({ lease: "mixed" });
+    await replica.write(
+      register,
+      encodeContent({ fence: 2, places: [{ lease: "mixed", by: "", fence: 2, value: "" }] }),
+    );
+    expect(await readHolder(node, { name, otherThan: undefined }, 0)).toMatchObject({ lease: "mixed" });
   });
 });

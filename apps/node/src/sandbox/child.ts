@@ -16,7 +16,15 @@ import {
 import { stampOf } from "./file-stamp.ts";
 import { loadMachines } from "./load.ts";
 import { ModuleRecord } from "./module-record.ts";
-import { type Checked, type Done, type Job, type Step, checkedText, factsOf, momentOf } from "@quorate/services/runner";
+import {
+  type Checked,
+  type Done,
+  type Job,
+  type Step,
+  serializeCheckResult,
+  describeMachine,
+  momentOf,
+} from "@quorate/services/runner";
 import { type Request, type Response, packed } from "./messages.ts";
 
 // The child process that runs machine code. If that code loops, leaks or crashes, the node replaces the process.
@@ -65,7 +73,7 @@ async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): 
     await lifeline;
     const read = new ModuleRecord(sources, (path) => answer({ kind: "dependency", path, stamp: stampOf(path) }));
     machines = await loadMachines(files, timeoutMs, read);
-    answer({ kind: "loaded", machines: [...machines.values()].map(factsOf), sources: read.snapshot() }, () => {
+    answer({ kind: "loaded", machines: [...machines.values()].map(describeMachine), sources: read.snapshot() }, () => {
       isWorking = false;
       runQueuedJobs();
     });
@@ -131,7 +139,7 @@ function run(machine: AnyMachine, transition: string, ...rest: RunArguments): Tr
 }
 
 function checked(machine: AnyMachine, [transition, input, , , , , version]: Step): Checked {
-  const result = checkedText(
+  const result = serializeCheckResult(
     checkTransition(machine, transition, typeof input === "string" ? JSON.parse(input) : undefined, version),
   );
   return result.kind === "ok" && result.input === input ? 0 : result;

@@ -5,7 +5,7 @@ import { StartRefusal } from "../base/start-refusal.ts";
 import {
   type HostedMachine,
   type Machines,
-  type Ran,
+  type TransitionResult,
   type Run,
   type TransitionHost,
   remoteChange,
@@ -33,7 +33,12 @@ export function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
     isForwarded,
     submittedAt: performance.now(),
   });
-  const change = (id: string, step: Step, isForwarded: boolean, host: TransitionHost | undefined): Change<Ran> => {
+  const change = (
+    id: string,
+    step: Step,
+    isForwarded: boolean,
+    host: TransitionHost | undefined,
+  ): Change<TransitionResult> => {
     const subject = subjectOf(id, isForwarded);
     const run: Run = (start, steps) => runner.run(subject, start, steps);
     return remoteChange({ run, isForwarded, version, fingerprint }, step, host);

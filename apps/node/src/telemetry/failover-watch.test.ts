@@ -1,10 +1,10 @@
 import type { Configuration } from "@quorate/membership";
-import { stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { describe, expect, it } from "vitest";
 import { FailoverWatch } from "./failover-watch.ts";
 
 function withWitness(names: readonly string[], suspended?: string): Configuration {
-  const stable = stableOf(names);
+  const stable = stableConfigurationOf(names);
   if (stable.kind !== "stable") return expect.unreachable();
   const members = stable.members.map((member) => {
     if (member.node === "w") return { ...member, role: "witness" as const };

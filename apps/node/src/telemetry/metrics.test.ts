@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import { type NodeId, membersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { MemoryReplica, stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { createMetrics } from "./metrics.ts";
 import type { RoleSources } from "./role-metrics.ts";
 
@@ -57,7 +57,7 @@ describe("node metrics", () => {
 
   it("report the role, the fault tolerance and autopilot", async () => {
     const replica = new MemoryReplica();
-    const configuration = stableOf(["n1", "n2", "n3"], 5);
+    const configuration = stableConfigurationOf(["n1", "n2", "n3"], 5);
     replica.overrides.configuration = configuration;
     const unreached: string[] = [];
     const latest = {
@@ -110,7 +110,7 @@ describe("node metrics", () => {
     });
     expect(await metrics.text()).toContain("quorate_cluster_epoch 0");
     open = true;
-    replica.overrides.configuration = stableOf(["n1", "n2", "n3"], 5);
+    replica.overrides.configuration = stableConfigurationOf(["n1", "n2", "n3"], 5);
     replica.overrides.collection = { waiting: 7, blockedBy: ["n3" as NodeId], collected: 12 };
     const standing = { store: "s" as StoreId, comparedMs: undefined, answers: true };
     replica.overrides.standings = [

@@ -1,7 +1,7 @@
 import type { TransportEvent } from "@quorate/transport-grpc";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { MemoryReplica, stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { PeerWatch } from "./peers.ts";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -9,7 +9,7 @@ afterEach(() => void vi.useRealTimers());
 
 it("PeerMonitor logs one line when a member becomes unreachable and one when it returns, and ignores flapping", () => {
   const replica = new MemoryReplica();
-  replica.overrides.configuration = stableOf(["n1", "n2"]);
+  replica.overrides.configuration = stableConfigurationOf(["n1", "n2"]);
   const log = pino({ level: "silent" });
   const said: unknown[] = [];
   vi.spyOn(log, "info").mockImplementation((...words) => void said.push(words[1]));
@@ -35,7 +35,7 @@ it("PeerMonitor logs one line when a member becomes unreachable and one when it 
   vi.advanceTimersByTime(5_000);
   expect(said).toEqual(["member n2 is unreachable", "member n2 is reachable again"]);
   see("peer-down");
-  replica.overrides.configuration = stableOf(["n1"]);
+  replica.overrides.configuration = stableConfigurationOf(["n1"]);
   vi.advanceTimersByTime(5_000);
   expect(said).toHaveLength(2);
 });

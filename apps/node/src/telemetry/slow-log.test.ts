@@ -2,7 +2,7 @@ import type { ReplicaStatus, SlowStep } from "@quorate/replica";
 import { type StoreId } from "@quorate/synod";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { MemoryReplica, stableOf } from "@quorate/services/testing/memory-node.test-support";
+import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { SlowLog } from "./slow-log.ts";
 
 beforeEach(() => vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
@@ -13,7 +13,7 @@ const store = (name: string): StoreId => `store-${name}` as StoreId;
 function logOf() {
   const lines: Record<string, unknown>[] = [];
   const replica = new MemoryReplica();
-  replica.overrides.configuration = stableOf(["n1", "n2", "n3"]);
+  replica.overrides.configuration = stableConfigurationOf(["n1", "n2", "n3"]);
   const log = pino({ base: null }, { write: (line) => void lines.push(JSON.parse(line)) });
   const status = (): ReplicaStatus => replica.status();
   const slow = new SlowLog({ slowMs: 300, clock: { now: () => performance.now() }, log, status });

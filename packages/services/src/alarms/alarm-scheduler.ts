@@ -1,6 +1,6 @@
 import type { Clock, Current } from "@quorate/replica";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
-import { alarmsIn, isSameAlarm, type NamedAlarm } from "../transitions/tag.ts";
+import { parseAlarms, isSameAlarm, type NamedAlarm } from "../transitions/tag.ts";
 
 export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf"> {
   /** The wall-clock time that a majority of the members have reached; undefined while it is unknown. */
@@ -13,21 +13,21 @@ export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf"> 
 }
 
 /** How often to check again while the cluster time is unknown. */
-const askMs = 200;
+const unknownTimePollMs = 200;
 
 /** The retry delay after a failure, such as a lost quorum. */
-const failedMs = 1_000;
+const failureRetryMs = 1_000;
 
 /** At startup, alarms that are overdue by `lateMs` wait until no more are found for `quietMs`, then fire in order. */
 const lateMs = 2_000;
 const quietMs = 300;
 /** After this long, overdue alarms no longer wait: a machine may set an alarm in the past at any time. */
-const findingMs = 10_000;
+const discoveryWindowMs = 10_000;
 
 /**
  * How often to check for a time jump, for example after a suspend, a clock correction or contact with another member.
  */
-const checkMs = 1_000;
+const jumpCheckMs = 1_000;
 const jumpMs = 250;
 
 /**
@@ -44,15 +44,15 @@ export class AlarmScheduler {
   readonly #tasks: Scheduler;
   #time: AlarmSchedulerOptions["time"] = () => undefined;
   /** The offset of the cluster time from the monotonic clock, with which all timers were set. */
-  #aheadMs: number;
+  #offsetMs: number;
   /** Until this time, more overdue alarms may still be discovered. */
-  #foundBy = 0;
-  #stopLooking = (): void => {};
+  #discoveryDeadline = 0;
+  #cancelJumpCheck = (): void => {};
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.#tasks = new Scheduler(clock);
-    this.#aheadMs = this.#timeOfDay() - clock.now();
+    this.#offsetMs = this.#clusterTime() - clock.now();
   }
 
   /** The number of instances in the local store that have a pending alarm. */
@@ -62,15 +62,15 @@ export class AlarmScheduler {
 
   begin({ rankOf, time, fire }: AlarmSchedulerOptions): void {
     this.#time = time;
-    this.#foundBy = this.#clock.now() + findingMs;
+    this.#discoveryDeadline = this.#clock.now() + discoveryWindowMs;
     this.#tasks.begin({
       rankOf: (register) => {
         const isOwn = this.#own.has(register);
         const isLate = this.#isLate(register);
         // One member fires all overdue alarms, which preserves their order.
         const rank = isOwn ? 0 : rankOf(isLate ? "" : register);
-        if (rank === 0 && isLate && this.#clock.now() <= this.#foundBy) {
-          this.#tasks.hold(quietMs);
+        if (rank === 0 && isLate && this.#clock.now() <= this.#discoveryDeadline) {
+          this.#tasks.pause(quietMs);
           return 0;
         }
         return isOwn || rank === undefined ? rank : rank + 1;
@@ -81,35 +81,35 @@ export class AlarmScheduler {
         if (alarm === undefined || this.#firing.has(register)) return;
         const now = time();
         // The timer was set from an earlier estimate of the cluster time.
-        if (now === undefined || now < alarm.at) return this.#afterwards(() => this.#wait(register, alarm));
+        if (now === undefined || now < alarm.at) return this.#defer(() => this.#schedule(register, alarm));
         this.#firing.add(register);
         const retryMs = await fire(register, alarm).catch(() => {
           // A voter that was suspended must stop retrying the alarms that it set.
           if (rankOf(register) === undefined) this.#own.delete(register);
-          return failedMs;
+          return failureRetryMs;
         });
         this.#firing.delete(register);
         const next = this.#next.get(register);
         if (next === undefined || (next === alarm && retryMs === undefined)) return;
-        this.#afterwards(() => {
+        this.#defer(() => {
           if (this.#next.get(register) !== next) return;
           if (next === alarm) this.#tasks.set(register, retryMs ?? 0, alarm.at);
-          else this.#wait(register, next);
+          else this.#schedule(register, next);
         });
       },
     });
-    this.#look();
+    this.#checkForTimeJump();
   }
 
   stop(): void {
-    this.#stopLooking();
+    this.#cancelJumpCheck();
     this.#tasks.stop();
   }
 
   /** Retries the overdue alarms immediately, for example because the state machine code has changed. */
   retryNow(): void {
-    const now = this.#timeOfDay();
-    for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#wait(register, alarm);
+    const now = this.#clusterTime();
+    for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#schedule(register, alarm);
   }
 
   /** Whether the last firing of the instance's alarms left one that must be retried. */
@@ -127,7 +127,7 @@ export class AlarmScheduler {
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     if (isOwn) this.#own.add(register);
     else this.#own.delete(register);
-    const next = nextOf(current);
+    const next = earliestAlarmOf(current);
     const known = this.#next.get(register);
     if (next === undefined) {
       this.#next.delete(register);
@@ -136,48 +136,48 @@ export class AlarmScheduler {
       this.#tasks.clear(register);
     } else if (known?.name !== next.name || !isSameAlarm(known, next)) {
       this.#next.set(register, next);
-      this.#wait(register, next);
+      this.#schedule(register, next);
     }
   }
 
-  #look(): void {
-    const aheadMs = this.#timeOfDay() - this.#clock.now();
-    const jumpedMs = aheadMs - this.#aheadMs;
+  #checkForTimeJump(): void {
+    const offsetMs = this.#clusterTime() - this.#clock.now();
+    const jumpedMs = offsetMs - this.#offsetMs;
     if (Math.abs(jumpedMs) > jumpMs) {
-      this.#aheadMs = aheadMs;
-      if (jumpedMs > lateMs) this.#foundBy = this.#clock.now() + findingMs;
-      for (const [register, alarm] of this.#next) this.#wait(register, alarm);
+      this.#offsetMs = offsetMs;
+      if (jumpedMs > lateMs) this.#discoveryDeadline = this.#clock.now() + discoveryWindowMs;
+      for (const [register, alarm] of this.#next) this.#schedule(register, alarm);
     }
-    this.#stopLooking = this.#clock.after(checkMs, () => this.#look());
+    this.#cancelJumpCheck = this.#clock.after(jumpCheckMs, () => this.#checkForTimeJump());
   }
 
-  #timeOfDay(): number {
+  #clusterTime(): number {
     return this.#time() ?? this.#clock.wall?.() ?? 0;
   }
 
   #isLate(register: string): boolean {
     const { at = Number.POSITIVE_INFINITY } = this.#next.get(register) ?? {};
-    return at < this.#timeOfDay() - lateMs;
+    return at < this.#clusterTime() - lateMs;
   }
 
   /**
    * Runs the callback after the current task has finished. Otherwise the scheduler would record that another member
    * completed the task late.
    */
-  #afterwards(task: () => void): void {
+  #defer(task: () => void): void {
     this.#clock.after(0, task);
   }
 
-  #wait(register: string, { at }: NamedAlarm): void {
-    const leftMs = at - this.#timeOfDay();
-    if (this.#time() === undefined) this.#tasks.set(register, Math.max(askMs, leftMs), at);
-    else this.#tasks.setPunctual(register, leftMs, at);
+  #schedule(register: string, { at }: NamedAlarm): void {
+    const remainingMs = at - this.#clusterTime();
+    if (this.#time() === undefined) this.#tasks.set(register, Math.max(unknownTimePollMs, remainingMs), at);
+    else this.#tasks.setPunctual(register, remainingMs, at);
   }
 }
 
-function nextOf(current: Current | undefined): NamedAlarm | undefined {
+function earliestAlarmOf(current: Current | undefined): NamedAlarm | undefined {
   let next: NamedAlarm | undefined;
-  for (const [name, alarm] of Object.entries(alarmsIn(current?.tag))) {
+  for (const [name, alarm] of Object.entries(parseAlarms(current?.tag))) {
     if (next === undefined || alarm.at < next.at) next = { name, ...alarm };
   }
   return next;

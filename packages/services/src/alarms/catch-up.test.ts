@@ -2,9 +2,9 @@ import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
 import { OperationError, type Replica } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
-import { runStep } from "../idempotency/idempotency.ts";
+import { runAsTransaction } from "../idempotency/idempotency.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
-import { commandsOf, type RequestContext } from "../assembly/services.ts";
+import { createCommandHandler, type RequestContext } from "../assembly/services.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { execute, readState } from "../machines/execute.ts";
 import { transact } from "../txn/txn.ts";
@@ -47,9 +47,9 @@ async function setUp(nowMs: number) {
 }
 
 /** Applies every command as the node to which it is forwarded would. */
-function forwarding(node: RequestContext, replica: MemoryReplica): RequestContext {
+function withForwarding(node: RequestContext, replica: MemoryReplica): RequestContext {
   const change: Replica["change"] = async (key, local, deadline, command) => {
-    const remote = command && commandsOf(node.machines)(command.encode());
+    const remote = command && createCommandHandler(node.machines)(command.encode());
     if (command === undefined || remote === undefined) return await replica.change(key, local, deadline);
     const applied = await replica.change(key, remote, deadline);
     return { ...applied, output: command.decode(applied.output) };
@@ -67,10 +67,13 @@ function forwarding(node: RequestContext, replica: MemoryReplica): RequestContex
 
 describe.each<[string, (node: RequestContext, replica: MemoryReplica) => Promise<unknown>]>([
   ["a transition", (node) => run(node, "pay")],
-  ["a forwarded transition", (node, replica) => run(forwarding(node, replica), "pay")],
+  ["a forwarded transition", (node, replica) => run(withForwarding(node, replica), "pay")],
   ["a transaction", (node) => transact(node, txnOf([payment("a"), payment("b")]), soon())],
   ["a preview", (node) => transact(node, txnOf([payment("a")], true), soon())],
-  ["a transition with an idempotency key", (node) => runStep(node, payment("a"), { idempotencyKey: "key" }, soon())],
+  [
+    "a transition with an idempotency key",
+    (node) => runAsTransaction(node, payment("a"), { idempotencyKey: "key" }, soon()),
+  ],
 ])("R24: %s", (_, pay) => {
   it("runs after all due alarms, including those that they set", async () => {
     const { node, replica, state } = await setUp(8_000);

@@ -1,6 +1,6 @@
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import { agreedTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/agreed-time.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import type { NamedAlarm } from "../transitions/tag.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
@@ -24,7 +24,7 @@ export class AlarmsDue extends Error {
 }
 
 /** Throws {@link AlarmsDue} if any instance among the contents of a transaction has a due alarm. */
-export function checkAlarms(contents: Contents, dueBy: DueBy): void {
+export function throwIfAlarmsDue(contents: Contents, dueBy: DueBy): void {
   const due = new Map<string, NamedAlarm>();
   for (const [register, current] of contents) {
     const alarm = register.startsWith(machinePrefix) ? dueAlarmOf(current, dueBy(register)) : undefined;
@@ -37,7 +37,7 @@ export function checkAlarms(contents: Contents, dueBy: DueBy): void {
  * Runs an operation after the alarms that are due when it begins (R24). The timers alone do not ensure this: they lag after a
  * restart, under load and while a member is down. `attempt` is repeated as long as it throws {@link AlarmsDue}.
  */
-export async function afterDueAlarms<Result>(
+export async function runAfterDueAlarms<Result>(
   node: MachineContext,
   deadline: number,
   attempt: (dueBy: DueBy) => Promise<Result>,
@@ -51,16 +51,16 @@ export async function afterDueAlarms<Result>(
   for (let pass = 0; ; pass++) {
     try {
       return await attempt((register) =>
-        pass >= passesMax || skipped.has(register) ? undefined : (now ??= agreedTime(node)),
+        pass >= passesMax || skipped.has(register) ? undefined : (now ??= clusterTime(node)),
       );
     } catch (error) {
       if (!(error instanceof AlarmsDue)) throw error;
       const firing = [...error.alarms].map(async ([register, alarm]) => {
-        const retryMs = await fire(node, register, alarm);
+        const retryMs = await fireShared(node, register, alarm);
         if (isPostponed(retryMs)) skipped.add(register);
-        else if (retryMs !== undefined) throw tooLate();
+        else if (retryMs !== undefined) throw alarmTimeoutError();
       });
-      await node.deadlines.within(deadline, Promise.all(firing), tooLate);
+      await node.deadlines.within(deadline, Promise.all(firing), alarmTimeoutError);
     }
   }
 }
@@ -68,7 +68,7 @@ export async function afterDueAlarms<Result>(
 /** The alarms that operations are firing, by replica and register. Concurrent operations share them. */
 const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
 
-function fire(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+function fireShared(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
   const all = firings.get(node.replica()) ?? new Map<string, Promise<number | undefined>>();
   firings.set(node.replica(), all);
   const firing =
@@ -76,14 +76,14 @@ function fire(node: MachineContext, register: string, alarm: NamedAlarm): Promis
     fireAlarm(node, register, alarm)
       .catch((error: unknown) => {
         // Only the outcome of the alarm is unknown: the caller's operation has not run.
-        throw error instanceof OperationError && error.outcome === "unknown" ? tooLate() : error;
+        throw error instanceof OperationError && error.outcome === "unknown" ? alarmTimeoutError() : error;
       })
       .finally(() => all.delete(register));
   all.set(register, firing);
   return firing;
 }
 
-function tooLate(): ServiceError {
+function alarmTimeoutError(): ServiceError {
   return new ServiceError(
     "OVERLOADED",
     "timed out waiting for a due alarm (a scheduled transition) of this state machine instance; retry later",

@@ -1,9 +1,9 @@
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it, vi } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
-import { alarmsIn, type NamedAlarm } from "../transitions/tag.ts";
+import { parseAlarms, type NamedAlarm } from "../transitions/tag.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
-import { execute, pendingAlarms } from "../machines/execute.ts";
+import { execute, readPendingAlarms } from "../machines/execute.ts";
 import { fireAlarm } from "./fire.ts";
 import type { RequestContext } from "../assembly/services.ts";
 
@@ -27,7 +27,7 @@ function setUp(machine: AnyMachine = bell) {
     execute(node, { machine: "bell", id: "a/b", transition, input: undefined }, soon());
   const state = () => Number(Buffer.from(replica.registers.get(register)?.payload ?? []).toString());
   const alarm = (): NamedAlarm => {
-    const [[name, one] = []] = Object.entries(alarmsIn(replica.registers.get(register)?.tag));
+    const [[name, one] = []] = Object.entries(parseAlarms(replica.registers.get(register)?.tag));
     if (name === undefined || one === undefined) throw new Error("no alarm is set");
     return { name, ...one };
   };
@@ -38,7 +38,7 @@ it("R24: an alarm fires once even if several nodes fire it concurrently", async 
   const { node, run, state, alarm } = setUp();
   await run("set");
   const first = alarm();
-  expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake", transition: "ring" }]);
+  expect(await readPendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake", transition: "ring" }]);
   await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, first)));
   expect(state()).toBe(1);
   // An alarm that is set again under the same name is a different alarm.
@@ -47,7 +47,7 @@ it("R24: an alarm fires once even if several nodes fire it concurrently", async 
   expect(state()).toBe(1);
   await fireAlarm(node, register, alarm());
   expect(state()).toBe(2);
-  expect(await pendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
+  expect(await readPendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
 });
 
 it("R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm", async () => {
@@ -91,13 +91,13 @@ it("one call fires all due alarms of an instance in order, but not the alarms th
   });
   const { replica, node, run, alarm } = setUp(chime);
   await run("set");
-  const [first] = await pendingAlarms(node, "bell", "a/b", soon());
+  const [first] = await readPendingAlarms(node, "bell", "a/b", soon());
   await fireAlarm(node, register, first ?? alarm());
   expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual([
     "first",
     "second",
   ]);
-  expect((await pendingAlarms(node, "bell", "a/b", soon())).map(({ name }) => name)).toEqual(["again", "later"]);
+  expect((await readPendingAlarms(node, "bell", "a/b", soon())).map(({ name }) => name)).toEqual(["again", "later"]);
 });
 
 describe("an alarm that this node cannot run", () => {
@@ -141,7 +141,7 @@ describe("an alarm that this node cannot run", () => {
     }));
     expect(await fireAlarm(other, register, alarm())).toBe(10_000);
     expect(state()).toBe(7);
-    expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake" }]);
+    expect(await readPendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake" }]);
   });
 
   it("is dropped immediately if this node has the code that set it", async () => {

@@ -1,17 +1,17 @@
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Services } from "../assembly/services.ts";
-import { ServiceError, serviceErrorOf, wireStatus } from "../base/error.ts";
+import { ServiceError, toServiceError, wireStatus } from "../base/error.ts";
 
 type Reporter = Pick<Services, "log" | "random">;
 
 /** Converts anything thrown into the error that the client sees. An unexpected error is logged and becomes INTERNAL. */
-export function clientErrorOf({ log, random }: Reporter, method: string, thrown: unknown): ServiceError {
-  return serviceErrorOf(thrown, random, (errorId, err) => log.error({ err, errorId, method }, "internal error"));
+export function toClientError({ log, random }: Reporter, method: string, thrown: unknown): ServiceError {
+  return toServiceError(thrown, random, (errorId, err) => log.error({ err, errorId, method }, "internal error"));
 }
 
 /** Like {@link clientErrorOf}, in the form that gRPC, sessions and embedded calls send. */
-export function failureOf(services: Reporter, method: string, thrown: unknown): SessionFailure {
-  const { reason, message, outcome, metadata } = clientErrorOf(services, method, thrown);
+export function toWireError(services: Reporter, method: string, thrown: unknown): SessionFailure {
+  const { reason, message, outcome, metadata } = toClientError(services, method, thrown);
   return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
 }
 

@@ -2,7 +2,7 @@ import type { services } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import type { RequiredPermission } from "../auth/rights.ts";
 import type { TraceHeaders } from "../base/tracing.ts";
-import type { RelayedRequest } from "../relay/relay.ts";
+import type { ProxiedRequest } from "../relay/relay.ts";
 
 /** Declares who may call an operation. */
 export interface AccessRule<Input> {
@@ -43,7 +43,7 @@ export interface Call extends Partial<TraceHeaders> {
    * Encodes the request for a voter, in case this node is a standby that proxies it (G2). Session operations do not
    * need it.
    */
-  readonly toRelayed?: (() => RelayedRequest<unknown>) | undefined;
+  readonly toRelayed?: (() => ProxiedRequest<unknown>) | undefined;
   /** Whether a response can no longer reach the client. */
   isClosed(): boolean;
 }

@@ -3,14 +3,14 @@ import type { RequestContext, Services } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
 import { type Credentials, system } from "../auth/caller.ts";
 import { anyUser } from "../auth/required-permissions.ts";
-import { refusalOf } from "../auth/rights.ts";
+import { denialReasonFor } from "../auth/rights.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, gracePhases, overdueError, phaseMsOf } from "../base/deadline.ts";
 import type { ServiceError } from "../base/error.ts";
-import { clientErrorOf } from "./failure.ts";
-import { warnOfIgnored } from "./ignored-input.ts";
+import { toClientError } from "./failure.ts";
+import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
-import { relay } from "./relayed.ts";
+import { proxyToVoter } from "./relayed.ts";
 
 /** How often the pipeline checks for overdue calls. */
 const sweepMs = 50;
@@ -28,7 +28,7 @@ export interface PendingCall<Output> extends Call {
 /**
  * The operation that runs in place of an invalid request. Only an authenticated user receives the cause of the error.
  */
-export const rejection: Operation<Error, never> = {
+export const invalidRequestOperation: Operation<Error, never> = {
   permission: () => anyUser,
   run: (_, error) => Promise.reject(error),
 };
@@ -94,7 +94,7 @@ export class Pipeline {
 
   /** Logs input that an adapter drops before it reaches an operation. See {@link warnAboutIgnoredInput}. */
   warnOfIgnored(message: string): void {
-    warnOfIgnored(this.#services, message);
+    warnAboutIgnoredInput(this.#services, message);
   }
 
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
@@ -116,7 +116,7 @@ export class Pipeline {
     }
     if (this.#running.has(call)) this.#admitted.add(call);
     else arriving.give(call.bytes);
-    this.#checkWanted(call);
+    this.#throwIfAbandoned(call);
     return await this.#trace(context, operation, input, call);
   }
 
@@ -141,26 +141,26 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): Promise<Output> {
     try {
-      const relayed = context.role.relays ? relay(context, operation, input, call) : undefined;
+      const relayed = context.role.relays ? proxyToVoter(context, operation, input, call) : undefined;
       if (relayed !== undefined) return relayed;
       const authorization = authorize(context, operation, input, call);
-      if (authorization === undefined) return run(context, operation, input, call);
+      if (authorization === undefined) return runOperation(context, operation, input, call);
       return authorization.then(() => {
-        this.#checkWanted(call);
-        return run(context, operation, input, call);
+        this.#throwIfAbandoned(call);
+        return runOperation(context, operation, input, call);
       });
     } catch (error) {
-      return Promise.reject(clientErrorOf(context, call.name, error));
+      return Promise.reject(toClientError(context, call.name, error));
     }
   }
 
   /** Throws if the call was cancelled or timed out while it waited, so that it does not start. */
-  #checkWanted(call: PendingCall<never>): void {
+  #throwIfAbandoned(call: PendingCall<never>): void {
     if (call.isClosed() || !this.#running.has(call)) throw overdueError();
   }
 
   #fail(call: PendingCall<never>, thrown: unknown): void {
-    if (this.#finish(call)) call.reject(clientErrorOf(this.#services, call.name, thrown));
+    if (this.#finish(call)) call.reject(toClientError(this.#services, call.name, thrown));
   }
 
   /** Releases the resources of a call. Returns false if the call has already been failed as overdue. */
@@ -203,7 +203,12 @@ export function authorize<Input>(
   if (peer === "name") return check();
   // A proxying node learns of a new token only with its next health check, so it refreshes the users before it denies a
   // call.
-  if (role.relays && access.isConfirmed && !caller.isAnonymous && refusalOf(caller.rights, required) !== undefined) {
+  if (
+    role.relays &&
+    access.isConfirmed &&
+    !caller.isAnonymous &&
+    denialReasonFor(caller.rights, required) !== undefined
+  ) {
     return access.refreshIfPossible(true)?.then(check);
   }
   // A peer is served even without a quorum. If there is one, the refresh reveals whether the certificate belongs to a
@@ -213,7 +218,7 @@ export function authorize<Input>(
   return refresh === undefined ? check() : refresh.then(check);
 }
 
-function run<Input, Output>(
+function runOperation<Input, Output>(
   context: RequestContext,
   operation: Operation<Input, Output>,
   input: Input,
@@ -222,7 +227,7 @@ function run<Input, Output>(
   const { idempotencyKey } = call;
   if (idempotencyKey === undefined) return operation.run(context, input, call);
   if (operation.acceptsIdempotencyKey === true) return operation.run(context, { ...input, idempotencyKey }, call);
-  warnOfIgnored(
+  warnAboutIgnoredInput(
     context,
     `${call.name} ignores idempotency keys; only writes of keys and machines, and transactions, use them`,
   );

@@ -2,11 +2,11 @@ import { defineMachine } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
 import { expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
-import { noCredentials, storedToken } from "../auth/caller.ts";
+import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { updateUsers } from "../auth/update-users.ts";
-import { pendingAlarms } from "../machines/execute.ts";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { readPendingAlarms } from "../machines/execute.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { txn } from "./operations/kv.ts";
 import { Pipeline } from "./pipeline.ts";
 
@@ -29,7 +29,7 @@ const start: TxnStep = { kind: "execute", machine: "timer", id: "t", transition:
  * may not.
  */
 async function setUp(hasOtherCode = false) {
-  const { clock, nodes } = await routedCluster({ machines: [timer] });
+  const { clock, nodes } = await startRoutedCluster({ machines: [timer] });
   const [coordinator, sender, other] = nodes;
   if (hasOtherCode) {
     vi.spyOn(coordinator.machines, "get").mockReturnValue({ ...sender.machines.get("timer")!, fingerprint: "other" });
@@ -37,7 +37,7 @@ async function setUp(hasOtherCode = false) {
   const changes: readonly UsersChange[] = [
     ...["ann", "bob", "eve"].flatMap((user): UsersChange[] => [
       { kind: "addUser", user, id: `id of ${user}` },
-      { kind: "addToken", user, token: storedToken(user, 0) },
+      { kind: "addToken", user, token: toStoredToken(user, 0) },
     ]),
     { kind: "giveRole", user: "ann", role: "admin" },
     { kind: "giveRole", user: "bob", role: "admin" },
@@ -78,7 +78,7 @@ it("records the user in an alarm that a forwarded transition sets", async () => 
   const { clock, sender, send, ranThere } = await setUp();
   await send(sender, "bob", [put, start]);
   expect(ranThere).toHaveBeenCalledOnce();
-  expect(JSON.stringify(await clock.run(pendingAlarms(sender, "timer", "t", clock.now() + 5_000)))).toContain(
+  expect(JSON.stringify(await clock.run(readPendingAlarms(sender, "timer", "t", clock.now() + 5_000)))).toContain(
     "id of bob",
   );
 });

@@ -15,7 +15,7 @@ export interface ReceivedOperation extends Pick<Call, "name" | "idempotencyKey">
 }
 
 /** The operations that describe the node that receives them. */
-const perNode: ReadonlySet<unknown> = new Set([
+const nodeLocalOperations: ReadonlySet<unknown> = new Set([
   Maintenance.Status,
   Maintenance.Examine,
   Maintenance.Inspect,
@@ -27,22 +27,24 @@ const perNode: ReadonlySet<unknown> = new Set([
  * Whether this node proxies an operation. A member has a configuration, so it serves the operations that need no quorum
  * itself.
  */
-export function isRelayed<Input>(
+export function isProxied<Input>(
   { role }: Pick<RequestContext, "role">,
   rule: AccessRule<Input>,
   input: Input,
 ): boolean {
-  return role.relays && !perNode.has(rule) && (role.current === "standby" || rule.isLocal?.(input) !== true);
+  return (
+    role.relays && !nodeLocalOperations.has(rule) && (role.current === "standby" || rule.isLocal?.(input) !== true)
+  );
 }
 
 /** Passes an operation on to a voter, which authorizes it. Returns undefined if this node must serve it. */
-export function relay<Input, Output>(
+export function proxyToVoter<Input, Output>(
   context: RequestContext,
   operation: Operation<Input, Output>,
   input: Input,
   call: Call,
 ): Promise<Output> | undefined {
-  if (!isRelayed(context, operation, input)) return undefined;
+  if (!isProxied(context, operation, input)) return undefined;
   const { caller } = context;
   if (call.toRelayed !== undefined) return context.relay.call(caller, call.toRelayed(), call) as Promise<Output>;
   const request = input as SessionOperation | undefined;

@@ -1,9 +1,9 @@
 import { type AnyMachine, compareAndSetChange, defineMachine, deleteChange, putChange, reject } from "@quorate/machine";
 import type { Change, Command, Current } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { travellingMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../transitions/inline.test-support.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
-import { commandsOf } from "./services.ts";
+import { createCommandHandler } from "./services.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "../kv/commands.ts";
 import { transitionCommand } from "../transitions/commands.ts";
 
@@ -19,12 +19,12 @@ const counter = defineMachine({
     },
   },
 });
-const machines = travellingMachines([counter]);
-const run = commandsOf(machines);
+const machines = forwardableMachines([counter]);
+const run = createCommandHandler(machines);
 
 /** Returns the hosted form of a machine. */
-function hosted(machine: AnyMachine): HostedMachine {
-  const [found] = travellingMachines([machine]).values();
+function hostMachine(machine: AnyMachine): HostedMachine {
+  const [found] = forwardableMachines([machine]).values();
   if (found === undefined) throw new Error("there is one");
   return found;
 }
@@ -32,7 +32,7 @@ const value = Uint8Array.of(1, 2, 3);
 const current: Current = { payload: new TextEncoder().encode("7"), revision: "3.4.größe.0", version: 7 };
 
 /** Runs a command as a remote node would, and decodes its output as the sender would. */
-function made(command: Command<unknown>, on: Current | undefined) {
+function runRemotely(command: Command<unknown>, on: Current | undefined) {
   // The copy imitates the transfer over the network.
   const change = run(new Uint8Array(command.encode()));
   if (change === undefined) throw new Error("the command is not known");
@@ -61,21 +61,21 @@ const cases: readonly (readonly [string, Change<unknown>, Command<unknown>])[] =
       ];
     },
   ),
-  ["a transition", hosted(counter).change("c1", ["add"]), transitionCommand(hosted(counter), "c1", ["add"])],
+  ["a transition", hostMachine(counter).change("c1", ["add"]), transitionCommand(hostMachine(counter), "c1", ["add"])],
   [
     "a transition that rejects",
-    hosted(counter).change("c1", ["fail", '{"a":1}']),
-    transitionCommand(hosted(counter), "c1", ["fail", '{"a":1}']),
+    hostMachine(counter).change("c1", ["fail", '{"a":1}']),
+    transitionCommand(hostMachine(counter), "c1", ["fail", '{"a":1}']),
   ],
 ];
 
 describe("a forwarded command", () => {
   it.each(cases)("makes the same change and returns the same output as local execution: %s", (_, change, command) => {
-    for (const on of [undefined, current]) expect(made(command, on)).toEqual(change(on));
+    for (const on of [undefined, current]) expect(runRemotely(command, on)).toEqual(change(on));
   });
 
   it("is declined by a node that does not have its state machine", () => {
-    expect(run(transitionCommand({ ...hosted(counter), name: "other" }, "c1", ["add"]).encode())).toBeUndefined();
+    expect(run(transitionCommand({ ...hostMachine(counter), name: "other" }, "c1", ["add"]).encode())).toBeUndefined();
   });
 
   it("is declined by a node that has a different version of its state machine", () => {
@@ -85,7 +85,7 @@ describe("a forwarded command", () => {
       initial: 0,
       transitions: { ...counter.transitions, add: { apply } },
     });
-    expect(run(transitionCommand(hosted(changed), "c1", ["add"]).encode())).toBeUndefined();
+    expect(run(transitionCommand(hostMachine(changed), "c1", ["add"]).encode())).toBeUndefined();
   });
 
   it("is declined in the format of release 0.1.0, which has no code fingerprint", () => {

@@ -7,7 +7,7 @@ import { Access } from "../auth/access.ts";
 import { system } from "../auth/caller.ts";
 import { accessRegister } from "../auth/content.ts";
 import { withCaller } from "../auth/context.ts";
-import { keysIn, peerKeysLevel } from "../auth/peer-keys.ts";
+import { decodePeerKeys, peerKeysLevel } from "../auth/peer-keys.ts";
 import { Autopilot } from "../autopilot/autopilot.ts";
 import { autopilotRegister } from "../autopilot/content.ts";
 import { isSurvey, serveSurvey } from "../autopilot/survey.ts";
@@ -26,16 +26,16 @@ import { directoryRegister } from "../directory/content.ts";
 import { Directory } from "../directory/directory.ts";
 import { LocalRole } from "../directory/local-role.ts";
 import { isAnnouncement, serveAnnouncement } from "../effects/announcements.ts";
-import { effectTasks } from "../effects/background.ts";
+import { createEffectTasks } from "../effects/background.ts";
 import { EffectIndex } from "../effects/effect-index.ts";
 import { failurePrefix } from "../failures/failure-id.ts";
 import { FailureIndex } from "../failures/failure-index.ts";
-import { coordinate } from "../idempotency/coordinator.ts";
+import { runForwardedTxn } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
 import { leasePrefix, timePrefix } from "../leases/content.ts";
 import { deleteExpired } from "../leases/delete-expired.ts";
-import { expiryRanking } from "../leases/expiry-rank.ts";
+import { createExpiryRanker } from "../leases/expiry-rank.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
 import { rankOf } from "../leases/lease.ts";
 import { type LockFollowers, notifyLockFollowers } from "../leases/lock-events.ts";
@@ -45,7 +45,7 @@ import type { LeaseContext } from "../leases/permissions.ts";
 import { deleteStateCommands } from "../machines/delete-state.ts";
 import { MessageDispatcher, isDeliveryRequest } from "../messages/dispatcher.ts";
 import type { Connect } from "../relay/port.ts";
-import { Relay } from "../relay/relay.ts";
+import { VoterProxy } from "../relay/relay.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "../transitions/hosted-machine.ts";
@@ -139,7 +139,7 @@ export function createServices(options: ServicesOptions): Services {
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
-  const { role, directory, relay, access } = membershipServices(base, options, () => attached !== undefined);
+  const { role, directory, relay, access } = createMembershipServices(base, options, () => attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const autopilot = new Autopilot({ ...base, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
@@ -151,7 +151,7 @@ export function createServices(options: ServicesOptions): Services {
     lockWaiters: new LockWaiters(clock, hasLease),
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
-  const health = healthMonitorOf({ ...base, access, role }, { watchers, effects, ...locks }, options.onHealth);
+  const health = createHealthMonitor({ ...base, access, role }, { watchers, effects, ...locks }, options.onHealth);
   const services: Services = {
     ...base,
     access,
@@ -180,9 +180,9 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
     replicaOptions: {
-      attention: attentionOf({ ...followers, access, autopilot, directory }, locks, log),
-      commands: commandsOf(machines, { ...base, machines, valueBytesMax }),
-      onRelay: (request, origin, deadline) => serveRelayed(services, request, origin, deadline),
+      attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
+      commands: createCommandHandler(machines, { ...base, machines, valueBytesMax }),
+      onRelay: (request, origin, deadline) => servePeerRequest(services, request, origin, deadline),
     },
     start(opened) {
       attached = opened;
@@ -225,7 +225,7 @@ function fail(reason: ErrorReason, message: string): never {
  * Creates the health monitor. It ends watches, lock waits and polls when the node loses its quorum, and when the node
  * starts or stops proxying.
  */
-function healthMonitorOf(
+function createHealthMonitor(
   node: BaseContext & Pick<Services, "access" | "role">,
   { watchers, lockWaiters, effects }: Pick<Services, "watchers" | "lockWaiters" | "effects">,
   onHealth: ServicesOptions["onHealth"],
@@ -250,7 +250,7 @@ function healthMonitorOf(
 const noConnection: Connect = () => ({ ready: Promise.resolve(undefined), cancel: () => {} });
 
 /** Creates the services that track the nodes and the users of the cluster. They depend on each other. */
-function membershipServices(
+function createMembershipServices(
   base: BaseContext,
   { zone, machines, connect = noConnection, token, peerKeys = () => undefined, hasPeerCa }: ServicesOptions,
   isAttached: () => boolean,
@@ -259,7 +259,7 @@ function membershipServices(
   const role = new LocalRole(() => (isAttached() ? replica().status() : undefined), zone);
   const shared = { ...base, role, access: () => access };
   const directory: Directory = new Directory({ ...shared, isVoter: () => role.current === "voter" });
-  const relay: Relay = new Relay({
+  const relay: VoterProxy = new VoterProxy({
     ...shared,
     directory,
     connect,
@@ -274,7 +274,8 @@ function membershipServices(
     read: async (deadline) => (role.relays ? relay.readUsers(deadline) : replica().read(accessRegister, deadline)),
     storeOfToken: (hash) => directory.storeOfToken(hash),
     // There is a current peer key exactly while authentication is enabled.
-    lacksUsers: () => role.relays && !access.userIndex.users.isEnabled && keysIn(peerKeys(), "")?.current !== undefined,
+    lacksUsers: () =>
+      role.relays && !access.userIndex.users.isEnabled && decodePeerKeys(peerKeys(), "")?.current !== undefined,
     isMember: (store) => {
       const { configuration } = replica().status();
       return configuration !== undefined && findMember(configuration, store as StoreId) !== undefined;
@@ -288,23 +289,23 @@ function membershipServices(
 }
 
 /** Returns the handler for commands that other nodes forward. It declines unknown kinds. */
-export function commandsOf(machines: Machines, host?: TransitionHost): Commands {
+export function createCommandHandler(machines: Machines, host?: TransitionHost): Commands {
   const handlers = { ...kvCommands, ...lockCommands, ...deleteStateCommands, ...transitionCommands(machines, host) };
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 
 /** Dispatches a request from another member to the service that handles it. */
-function serveRelayed(
+function servePeerRequest(
   services: Services,
   ...[request, origin, deadline]: Parameters<PeerChannelHandler>
 ): Promise<Uint8Array> {
   if (isAnnouncement(request)) return serveAnnouncement(withCaller(services, system), request);
   if (isDeliveryRequest(request)) return services.messages.serve(request);
-  return isSurvey(request) ? serveSurvey(services, request) : coordinate(services, request, origin, deadline);
+  return isSurvey(request) ? serveSurvey(services, request) : runForwardedTxn(services, request, origin, deadline);
 }
 
 /** Creates the subscription that routes writes of the local store to the services that track them. */
-function attentionOf(
+function createWriteSubscription(
   {
     access,
     autopilot,
@@ -353,12 +354,12 @@ function attentionOf(
 /** Expires leases and keys, fires alarms, delivers messages and times out effects from now on, while this node is a member. */
 function startSchedulers(node: RequestContext): void {
   node.leaseExpiry.begin({
-    rankOf: expiryRanking(node),
+    rankOf: createExpiryRanker(node),
     end: (register, renewal) => deleteExpired(node, register, renewal),
   });
   node.lockMaintenance.begin(node);
   node.messages.begin(node, () => rankOf(node, "messages"));
-  node.effects.begin(effectTasks(node));
+  node.effects.begin(createEffectTasks(node));
   node.alarms.begin({
     rankOf: (register) => rankOf(node, register),
     time: () => node.replica().time?.(),

@@ -4,7 +4,7 @@ import { ServiceError } from "../base/error.ts";
 import { Audit } from "./audit.ts";
 import { Caller, type Credentials, hashOf, noCredentials } from "./caller.ts";
 import { decodeUsers } from "./content.ts";
-import { type RequiredPermission, type Wanted, refusalOf } from "./rights.ts";
+import { type RequiredPermission, type PermissionCheck, denialReasonFor } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
 
 /** If its copy of the users is older than this, a node reads them from a quorum before it allows anything. */
@@ -55,9 +55,9 @@ export class Access {
   /** The version of the users register in the latest quorum read. */
   #version = -1;
   /** When the last successful read started, on both clocks: the monotonic one stops while the host is suspended. */
-  #askedAt = Number.NEGATIVE_INFINITY;
-  #askedAtWall = Number.NEGATIVE_INFINITY;
-  #asking: Promise<void> | undefined;
+  #lastReadAt = Number.NEGATIVE_INFINITY;
+  #lastReadAtWall = Number.NEGATIVE_INFINITY;
+  #pendingRefresh: Promise<void> | undefined;
   #pass: string | undefined;
   #memberTokenHash: string | undefined;
   readonly #listeners = new Set<() => void>();
@@ -133,28 +133,28 @@ export class Access {
    */
   stored(current: Current | undefined): void {
     if (current === undefined || current.version <= this.#version) return;
-    if (this.#version < 0) this.#know(current);
+    if (this.#version < 0) this.#setUsers(current);
     else void this.ask(this.#options.clock.now() + this.#options.askMs).catch(() => {});
   }
 
   /** Reads the users from a quorum and adopts them. Rejects if no quorum responds. */
   async ask(deadline: number): Promise<void> {
     const { clock, read } = this.#options;
-    const [askedAt, askedAtWall] = [clock.now(), clock.wall?.() ?? 0];
-    const answer = await read(deadline);
+    const [startedAt, startedAtWall] = [clock.now(), clock.wall?.() ?? 0];
+    const current = await read(deadline);
     this.#ownReads++;
-    this.heardOf(answer, askedAt, askedAtWall);
+    this.heardOf(current, startedAt, startedAtWall);
   }
 
   /** Records the result of a quorum read that started at `startedAt`. */
   heardOf(
     current: Current | undefined,
-    askedAt: number,
-    askedAtWall: number = this.#options.clock.wall?.() ?? 0,
+    startedAt: number,
+    startedAtWall: number = this.#options.clock.wall?.() ?? 0,
   ): void {
-    this.#take(current);
-    this.#askedAt = Math.max(this.#askedAt, askedAt);
-    this.#askedAtWall = Math.max(this.#askedAtWall, askedAtWall);
+    this.#adoptIfNewer(current);
+    this.#lastReadAt = Math.max(this.#lastReadAt, startedAt);
+    this.#lastReadAtWall = Math.max(this.#lastReadAtWall, startedAtWall);
   }
 
   /**
@@ -168,11 +168,11 @@ export class Access {
 
   /** Reads the users from a quorum. Concurrent callers share one read. */
   refresh(): Promise<void> {
-    const { clock, askMs } = this.#options;
-    this.#asking ??= this.ask(clock.now() + askMs).finally(() => {
-      this.#asking = undefined;
+    const { clock, askMs: readTimeoutMs } = this.#options;
+    this.#pendingRefresh ??= this.ask(clock.now() + readTimeoutMs).finally(() => {
+      this.#pendingRefresh = undefined;
     });
-    return this.#asking;
+    return this.#pendingRefresh;
   }
 
   /** Like {@link refreshIfStale}, for requests that need no quorum. After a short wait it falls back to the last known users. */
@@ -190,9 +190,9 @@ export class Access {
   }
 
   /** Throws UNAUTHENTICATED or PERMISSION_DENIED unless the caller has the required permission. */
-  check(asked: AccessRequest): void {
-    const refusal = this.judge(asked);
-    if (refusal !== undefined) throw refusal;
+  check(request: AccessRequest): void {
+    const rejection = this.judge(request);
+    if (rejection !== undefined) throw rejection;
   }
 
   /**
@@ -206,17 +206,17 @@ export class Access {
       );
     }
     const { rights, known } = caller;
-    const reason = refusalOf(rights, required);
-    const about = (): { user: string | undefined; from: string; call: string; on: string | undefined } => {
-      const on = required.kind === "each" ? missingIn(caller, required.wanted)?.on : subject;
+    const reason = denialReasonFor(rights, required);
+    const auditEntry = (): { user: string | undefined; from: string; call: string; on: string | undefined } => {
+      const on = required.kind === "each" ? firstMissingPermission(caller, required.wanted)?.on : subject;
       return { user: known?.name, from: caller.from(), call, on };
     };
     if (reason === undefined) {
-      if (required.kind === "administrator" && this.#userIndex.users.isEnabled) this.audit.allowed(about());
+      if (required.kind === "administrator" && this.#userIndex.users.isEnabled) this.audit.allowed(auditEntry());
       return undefined;
     }
-    this.audit.refused(about(), reason);
-    return reason === "UNAUTHENTICATED" ? unknownCaller(caller) : denied(caller, required);
+    this.audit.refused(auditEntry(), reason);
+    return reason === "UNAUTHENTICATED" ? unauthenticatedError(caller) : permissionDeniedError(caller, required);
   }
 
   /** Whether the user with this id still has execute permission on the instance in which the user set an alarm. */
@@ -227,19 +227,19 @@ export class Access {
 
   get #isFresh(): boolean {
     const { clock } = this.#options;
-    if (clock.now() - this.#askedAt >= staleMs) return false;
-    return clock.wall === undefined || clock.wall() - this.#askedAtWall < staleMs;
+    if (clock.now() - this.#lastReadAt >= staleMs) return false;
+    return clock.wall === undefined || clock.wall() - this.#lastReadAtWall < staleMs;
   }
 
-  #take(current: Current | undefined): void {
+  #adoptIfNewer(current: Current | undefined): void {
     const version = current?.version ?? 0;
     // Responses may arrive out of order.
     if (version <= this.#version) return;
     this.#version = version;
-    this.#know(current);
+    this.#setUsers(current);
   }
 
-  #know(current: Current | undefined): void {
+  #setUsers(current: Current | undefined): void {
     this.#userIndex = new UserIndex(
       decodeUsers(current?.payload),
       (hash, store) => hash === this.#memberTokenHash || (store !== undefined && this.#options.isMember(store)),
@@ -249,7 +249,7 @@ export class Access {
   }
 }
 
-function unknownCaller(caller: Caller): ServiceError {
+function unauthenticatedError(caller: Caller): ServiceError {
   // The client's own credentials may be valid, so it should retry at another node.
   if (!caller.hasTrustedRelay) return new ServiceError("NOT_READY", "the node that relays this call is not registered");
   const detail = caller.isAnonymous
@@ -259,11 +259,11 @@ function unknownCaller(caller: Caller): ServiceError {
 }
 
 /** The message names what was requested and reveals nothing about the stored data. */
-function denied(caller: Caller, required: RequiredPermission): ServiceError {
+function permissionDeniedError(caller: Caller, required: RequiredPermission): ServiceError {
   const name = JSON.stringify(caller.known?.name ?? "");
   if (required.kind === "administrator")
     return new ServiceError("PERMISSION_DENIED", `user ${name} is not an administrator`);
-  const wanted = required.kind === "each" ? missingIn(caller, required.wanted) : undefined;
+  const wanted = required.kind === "each" ? firstMissingPermission(caller, required.wanted) : undefined;
   const [right, on] =
     required.kind === "some" ? [required.right, required.within] : [wanted?.right ?? "", wanted?.on ?? ""];
   return new ServiceError(
@@ -272,6 +272,6 @@ function denied(caller: Caller, required: RequiredPermission): ServiceError {
   );
 }
 
-function missingIn(caller: Caller, wanted: readonly Wanted[]): Wanted | undefined {
-  return wanted.find((one) => refusalOf(caller.rights, { kind: "each", wanted: [one] }) !== undefined);
+function firstMissingPermission(caller: Caller, wanted: readonly PermissionCheck[]): PermissionCheck | undefined {
+  return wanted.find((one) => denialReasonFor(caller.rights, { kind: "each", wanted: [one] }) !== undefined);
 }

@@ -2,7 +2,7 @@ import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 
 /** An operation that was performed or attempted. */
-export interface Act {
+export interface AuditEntry {
   /** The user name; undefined if the caller is not authenticated. */
   readonly user: string | undefined;
   /** The caller's address. */
@@ -23,36 +23,36 @@ export class Audit {
   readonly #clock: Clock;
   readonly #log: Logger;
   #lines = 0;
-  #more = 0;
+  #suppressed = 0;
 
   constructor(clock: Clock, log: Logger) {
     this.#clock = clock;
     this.#log = log;
   }
 
-  allowed(act: Act): void {
-    this.#log.info({ audit: "allowed", ...shown(act) }, "administrative operation allowed");
+  allowed(entry: AuditEntry): void {
+    this.#log.info({ audit: "allowed", ...toLogFields(entry) }, "administrative operation allowed");
   }
 
   /** Rate-limited, so that a flood of requests cannot flood the log. */
-  refused(act: Act, reason: string): void {
-    if (this.#lines === 0) this.#clock.after(secondMs, () => this.#count());
-    if (this.#lines++ < linesMax) this.#log.warn({ audit: "refused", reason, ...shown(act) }, "request denied");
-    else this.#more++;
+  refused(entry: AuditEntry, reason: string): void {
+    if (this.#lines === 0) this.#clock.after(secondMs, () => this.#logSuppressedCount());
+    if (this.#lines++ < linesMax) this.#log.warn({ audit: "refused", reason, ...toLogFields(entry) }, "request denied");
+    else this.#suppressed++;
   }
 
-  #count(): void {
-    if (this.#more > 0)
+  #logSuppressedCount(): void {
+    if (this.#suppressed > 0)
       this.#log.warn(
-        { audit: "refused", more: this.#more },
+        { audit: "refused", more: this.#suppressed },
         "audit log rate limit reached; some denied requests of the last second were not logged",
       );
     this.#lines = 0;
-    this.#more = 0;
+    this.#suppressed = 0;
   }
 }
 
-function shown({ user, from, call, on }: Act): object {
+function toLogFields({ user, from, call, on }: AuditEntry): object {
   const what = on === undefined ? {} : { on: on.slice(0, charactersMax) };
   return { user: user?.slice(0, charactersMax) ?? null, from, call, ...what };
 }

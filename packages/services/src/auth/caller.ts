@@ -49,7 +49,7 @@ export class Caller {
       const name = certified() ?? "without a name";
       this.#node = nodeIdentity(`node with certificate ${name}`, name);
     }
-    this.token = authorization === undefined ? undefined : hashOf(tokenIn(authorization));
+    this.token = authorization === undefined ? undefined : hashOf(parseAuthorizationHeader(authorization));
     this.#certified = this.token === undefined ? certified() : undefined;
   }
 
@@ -96,14 +96,14 @@ const noUsers = new UserIndex();
 export const system: Caller = new Caller(() => noUsers, noCredentials);
 
 /** The prefix makes a token recognizable if it leaks into a log or a repository. */
-const tokenMark = "quorate_";
+const tokenPrefix = "quorate_";
 
 export function newToken(random: Random): string {
-  return tokenMark + randomId(random, 32);
+  return tokenPrefix + randomId(random, 32);
 }
 
 /** The stored form of a token. The id can be derived from the token, but reveals nothing about it. */
-export function storedToken(token: string, createdMs: number): Token {
+export function toStoredToken(token: string, createdMs: number): Token {
   const id = hashOf(`id of ${token}`)
     .replaceAll(/[^A-Za-z0-9]/g, "")
     .slice(0, 12);
@@ -115,7 +115,7 @@ export function hashOf(token: string): string {
 }
 
 /** Accepts the Bearer scheme, and the Basic scheme for browsers and `curl -u NAME:TOKEN`. */
-function tokenIn(authorization: string): string {
+function parseAuthorizationHeader(authorization: string): string {
   const [, scheme = "", value = ""] = /^(\S+) +(\S+) *$/.exec(authorization) ?? [];
   if (scheme.toLowerCase() === "bearer") return value;
   if (scheme.toLowerCase() !== "basic") return "";

@@ -1,33 +1,37 @@
 import { describe, expect, it } from "vitest";
 import { type UsersChange, changeUsers, operator } from "./change.ts";
-import { type Users, nobody } from "./content.ts";
-import { Rights, refusalOf } from "./rights.ts";
+import { type Users, emptyUsers } from "./content.ts";
+import { Rights, denialReasonFor } from "./rights.ts";
 
-const after = (...changes: readonly UsersChange[]): Users =>
-  changes.reduce((users, change) => changeUsers(users, change, operator), nobody);
-const added = (user: string): UsersChange => ({ kind: "addUser", user, id: user });
+const applyChanges = (...changes: readonly UsersChange[]): Users =>
+  changes.reduce((users, change) => changeUsers(users, change, operator), emptyUsers);
+const addUser = (user: string): UsersChange => ({ kind: "addUser", user, id: user });
 const reason = (expected: string) => expect.objectContaining({ reason: expected });
 
 describe("user and role names", () => {
   it.each(["__proto__", "constructor", "Zoë Müller", "a/b", "*", "CN=x, O=y", "\u{1f511}"])(
     "accepts the name %s and rejects a duplicate of it",
     (name) => {
-      const users = after(added(name), { kind: "addRole", role: name }, { kind: "giveRole", user: name, role: name });
+      const users = applyChanges(
+        addUser(name),
+        { kind: "addRole", role: name },
+        { kind: "giveRole", user: name, role: name },
+      );
       expect(users.users).toMatchObject([{ name, roles: [name] }]);
-      expect(() => changeUsers(users, added(name), operator)).toThrow(reason("NAME_EXISTS"));
+      expect(() => changeUsers(users, addUser(name), operator)).toThrow(reason("NAME_EXISTS"));
     },
   );
 
   it("treats names with the same Unicode normalization as equal", () => {
-    const users = after(added("Zoe\u0308"));
-    expect(() => changeUsers(users, added("Zo\u00eb"), operator)).toThrow(reason("NAME_EXISTS"));
+    const users = applyChanges(addUser("Zoe\u0308"));
+    expect(() => changeUsers(users, addUser("Zo\u00eb"), operator)).toThrow(reason("NAME_EXISTS"));
     expect(changeUsers(users, { kind: "deleteUser", user: "Zo\u00eb", id: "" }, operator).users).toEqual([]);
   });
 
   it.each(["", " ada", "ada\n", "a\u0000", "a\u202eb", "\ud800", "x".repeat(257)])(
     "rejects the invalid name %j",
     (name) => {
-      expect(() => after(added(name))).toThrow(reason("INVALID_ARGUMENT"));
+      expect(() => applyChanges(addUser(name))).toThrow(reason("INVALID_ARGUMENT"));
     },
   );
 });
@@ -36,10 +40,10 @@ describe("users and roles at their size limit", () => {
   const grants = Array.from({ length: 256 }, (_, at) => {
     return { right: "read", on: `kv/${at}`.padEnd(2_048, "k"), isPrefix: true } as const;
   });
-  const full: Users = { ...after(added("ada")), roles: [{ name: "r", grants }] };
+  const full: Users = { ...applyChanges(addUser("ada")), roles: [{ name: "r", grants }] };
 
   it("reject a change that adds data", () => {
-    expect(() => changeUsers(full, added("bob"), operator)).toThrow(reason("VALUE_TOO_LARGE"));
+    expect(() => changeUsers(full, addUser("bob"), operator)).toThrow(reason("VALUE_TOO_LARGE"));
   });
 
   it("still allow deleting a user and adding a node", () => {
@@ -68,19 +72,19 @@ describe("permissions", () => {
       return { name, id: name, roles: [name === "root" ? "admin" : "tenant"], tokens };
     });
     const before: Users = { isEnabled: true, users, roles: [{ name: "tenant", grants }] };
-    expect(changeUsers(before, added("one more"), operator).users).toHaveLength(12);
+    expect(changeUsers(before, addUser("one more"), operator).users).toHaveLength(12);
   }, 5_000);
 
   it("a lookup among 10,000 grants matches a linear scan and takes sublinear time", () => {
-    const named = (at: number): string => `kv/${String(at).padStart(5, "0")}`;
-    const rightsOn = (count: number): Rights => {
+    const keyAt = (at: number): string => `kv/${String(at).padStart(5, "0")}`;
+    const buildAndCheckRights = (count: number): Rights => {
       const grants = Array.from(
         { length: count },
-        (_, at) => ({ right: "read", on: named(2 * at), isPrefix: at % 3 > 0 }) as const,
+        (_, at) => ({ right: "read", on: keyAt(2 * at), isPrefix: at % 3 > 0 }) as const,
       );
       const rights = new Rights(grants);
       for (let at = -1; at < 25; at++) {
-        for (const on of [named(at), `${named(at)}/x`, "kv/", "kv/0000", "\u{1f511}"]) {
+        for (const on of [keyAt(at), `${keyAt(at)}/x`, "kv/", "kv/0000", "\u{1f511}"]) {
           const wanted = grants.some((grant) => (grant.isPrefix ? on.startsWith(grant.on) : on === grant.on));
           expect(rights.allows("read", on), on).toBe(wanted);
           const isWhole = grants.some((grant) => grant.isPrefix && on.startsWith(grant.on));
@@ -93,29 +97,30 @@ describe("permissions", () => {
       return rights;
     };
     // The minimum of several runs is the least affected by other load on the machine.
-    const timeOf = (rights: Rights): number => {
+    const measureLookups = (rights: Rights): number => {
       const times = Array.from({ length: 5 }, () => {
         const began = performance.now();
-        for (let at = 0; at < 20_000; at++) rights.allows("read", named(at));
+        for (let at = 0; at < 20_000; at++) rights.allows("read", keyAt(at));
         return performance.now() - began;
       });
       return Math.min(...times);
     };
-    const [few, many] = [rightsOn(10), rightsOn(10_000)];
+    const [few, many] = [buildAndCheckRights(10), buildAndCheckRights(10_000)];
     // A linear scan would take about a thousand times as long.
-    expect(timeOf(many)).toBeLessThan(50 * timeOf(few));
+    expect(measureLookups(many)).toBeLessThan(50 * measureLookups(few));
   });
 
   it("a grant covers exactly one key or one prefix, and cannot name internal registers", () => {
     const grant = (on: string, isPrefix: boolean) => ({ right: "read", on, isPrefix }) as const;
-    const may = (rights: Rights, on: string) => refusalOf(rights, { kind: "each", wanted: [{ right: "read", on }] });
+    const may = (rights: Rights, on: string) =>
+      denialReasonFor(rights, { kind: "each", wanted: [{ right: "read", on }] });
     const one = new Rights([grant("kv/app", false)]);
     const below = new Rights([grant("kv/app/", true)]);
     expect(["kv/app", "kv/apple", "kv/app/1"].map((on) => may(one, on) === undefined)).toEqual([true, false, false]);
     expect(["kv/app", "kv/apple", "kv/app/1"].map((on) => may(below, on) === undefined)).toEqual([false, false, true]);
     for (const on of ["", "access/users", "time/lease/x", "machine/counter"]) {
       const change = { kind: "grant", role: "r", grant: grant(on, on !== "") } as const;
-      expect(() => after({ kind: "addRole", role: "r" }, change), on).toThrow(reason("INVALID_ARGUMENT"));
+      expect(() => applyChanges({ kind: "addRole", role: "r" }, change), on).toThrow(reason("INVALID_ARGUMENT"));
     }
   });
 });

@@ -51,7 +51,7 @@ const growing: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole"
 
 /** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
-  const author = by === operator ? undefined : authorIn(before, by);
+  const author = by === operator ? undefined : findAuthor(before, by);
   if (by !== operator && before.isEnabled && (author === undefined || !isAdministrator(before, author))) {
     throw new ServiceError("PERMISSION_DENIED", "only an administrator can change users, roles and tokens");
   }
@@ -63,13 +63,13 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
       `enabling authentication requires the credentials of an administrator: ${how}`,
     );
   }
-  const after = changed(before, change);
+  const after = applyChange(before, change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
   const isAboutUsers = change.kind !== "peerKeys" && change.kind !== "addNode";
   if (
     isAboutUsers &&
     after.isEnabled &&
-    !after.users.some((user) => isAdministrator(after, user) && canProve(user, by))
+    !after.users.some((user) => isAdministrator(after, user) && canAuthenticate(user, by))
   ) {
     const detail =
       "this change would leave no administrator who can authenticate; first give another user the admin role and a token";
@@ -86,7 +86,7 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
   return after;
 }
 
-function authorIn({ users }: Users, { user: id, token }: Author): User | undefined {
+function findAuthor({ users }: Users, { user: id, token }: Author): User | undefined {
   const author = users.find((user) => user.id === id);
   return token === undefined || author?.tokens.some(({ hash }) => hash === token) ? author : undefined;
 }
@@ -95,11 +95,11 @@ function authorIn({ users }: Users, { user: id, token }: Author): User | undefin
  * Whether the user is known to have credentials. A certificate counts only if the author of the change has just
  * presented it.
  */
-function canProve({ id, tokens }: User, by: Author | typeof operator): boolean {
+function canAuthenticate({ id, tokens }: User, by: Author | typeof operator): boolean {
   return tokens.length > 0 || (by !== operator && by.user === id && by.token === undefined);
 }
 
-function changed(before: Users, change: UsersChange): Users {
+function applyChange(before: Users, change: UsersChange): Users {
   switch (change.kind) {
     case "enable":
     case "disable":
@@ -107,25 +107,25 @@ function changed(before: Users, change: UsersChange): Users {
     case "peerKeys":
       return before;
     case "addUser": {
-      const name = checkedName("user", change.user);
-      if (before.users.some((user) => user.name === name)) throw taken("user", name);
+      const name = validateName("user", change.user);
+      if (before.users.some((user) => user.name === name)) throw nameExistsError("user", name);
       return { ...before, users: [...before.users, { name, id: change.id, roles: [], tokens: [] }] };
     }
     case "deleteUser": {
-      const { name } = userNamed(before, change.user);
+      const { name } = requireUser(before, change.user);
       const deleted = [...new Set([name, ...(before.deleted ?? [])])].slice(0, deletedMax);
       return { ...before, users: before.users.filter((user) => user.name !== name), deleted };
     }
     case "giveRole":
     case "takeRole": {
-      const role = roleNamed(before, change.role).name;
-      return withUser(before, change.user, (user) => {
+      const role = requireRole(before, change.role).name;
+      return updateUser(before, change.user, (user) => {
         const others = user.roles.filter((each) => each !== role);
         return { ...user, roles: change.kind === "giveRole" ? [...others, role] : others };
       });
     }
     case "addToken":
-      return withUser(before, change.user, (user) => {
+      return updateUser(before, change.user, (user) => {
         // A retry after a lost response must not add the token twice.
         const others = user.tokens.filter(({ id }) => id !== change.token.id);
         if (others.length < tokensMax) return { ...user, tokens: [...others, change.token] };
@@ -134,18 +134,18 @@ function changed(before: Users, change: UsersChange): Users {
       });
     case "revokeToken": {
       const owner = before.users.find(({ tokens }) => tokens.some(({ id }) => id === change.token));
-      if (owner === undefined) throw missing("token", change.token);
-      return withUser(before, owner.name, (user) => {
+      if (owner === undefined) throw nameNotFoundError("token", change.token);
+      return updateUser(before, owner.name, (user) => {
         return { ...user, tokens: user.tokens.filter(({ id }) => id !== change.token) };
       });
     }
     case "addRole": {
-      const name = checkedName("role", change.role);
-      if ([adminRole, ...before.roles].some((role) => role.name === name)) throw taken("role", name);
+      const name = validateName("role", change.role);
+      if ([adminRole, ...before.roles].some((role) => role.name === name)) throw nameExistsError("role", name);
       return { ...before, roles: [...before.roles, { name, grants: [] }] };
     }
     case "deleteRole": {
-      const { name } = ownRole(before, change.role);
+      const { name } = requireCustomRole(before, change.role);
       const users = before.users.map((user) => ({ ...user, roles: user.roles.filter((role) => role !== name) }));
       return { ...before, users, roles: before.roles.filter((role) => role.name !== name) };
     }
@@ -156,11 +156,11 @@ function changed(before: Users, change: UsersChange): Users {
     }
     case "grant":
     case "revoke": {
-      const role = ownRole(before, change.role);
-      const grant = checkedGrant(change.grant);
-      const others = role.grants.filter((each) => !isSame(each, grant));
+      const role = requireCustomRole(before, change.role);
+      const grant = validateGrant(change.grant);
+      const others = role.grants.filter((each) => !isSameGrant(each, grant));
       if (change.kind === "revoke" && others.length === role.grants.length) {
-        throw missing("permission", `${grant.right} on ${grant.on}`);
+        throw nameNotFoundError("permission", `${grant.right} on ${grant.on}`);
       }
       const grants = change.kind === "grant" ? [...others, grant] : others;
       return { ...before, roles: before.roles.map((each) => (each === role ? { ...role, grants } : each)) };
@@ -168,33 +168,33 @@ function changed(before: Users, change: UsersChange): Users {
   }
 }
 
-function withUser(before: Users, name: string, change: (user: User) => User): Users {
-  const found = userNamed(before, name);
+function updateUser(before: Users, name: string, change: (user: User) => User): Users {
+  const found = requireUser(before, name);
   return { ...before, users: before.users.map((user) => (user === found ? change(user) : user)) };
 }
 
-function userNamed({ users }: Users, given: string): User {
-  const name = checkedName("user", given);
+function requireUser({ users }: Users, given: string): User {
+  const name = validateName("user", given);
   const found = users.find((user) => user.name === name);
-  if (found === undefined) throw missing("user", name);
+  if (found === undefined) throw nameNotFoundError("user", name);
   return found;
 }
 
-function roleNamed({ roles }: Users, given: string): Role {
-  const name = checkedName("role", given);
+function requireRole({ roles }: Users, given: string): Role {
+  const name = validateName("role", given);
   const found = [adminRole, ...roles].find((role) => role.name === name);
-  if (found === undefined) throw missing("role", name);
+  if (found === undefined) throw nameNotFoundError("role", name);
   return found;
 }
 
-function ownRole(before: Users, name: string): Role {
-  const role = roleNamed(before, name);
+function requireCustomRole(before: Users, name: string): Role {
+  const role = requireRole(before, name);
   if (role !== adminRole) return role;
   throw new ServiceError("INVALID_ARGUMENT", "the built-in role admin cannot be changed or deleted", { field: "role" });
 }
 
 /** Normalizes a name to NFC. Throws INVALID_ARGUMENT for a name that could be mistaken for another. */
-function checkedName(what: string, given: string): string {
+function validateName(what: string, given: string): string {
   const name = given.toWellFormed().normalize("NFC");
   const isFine = name !== "" && name === name.trim() && !/\p{C}/u.test(name) && Buffer.byteLength(name) <= nameBytesMax;
   if (isFine && given.isWellFormed()) return name;
@@ -202,13 +202,13 @@ function checkedName(what: string, given: string): string {
   throw new ServiceError("INVALID_ARGUMENT", form, { field: what });
 }
 
-function checkedGrant({ right, on, isPrefix }: Grant): Grant {
+function validateGrant({ right, on, isPrefix }: Grant): Grant {
   const invalid = (detail: string): ServiceError =>
     new ServiceError("INVALID_ARGUMENT", detail, { field: "permission" });
   if (!rightNames.includes(right))
     throw invalid(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
-  const isPlace = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));
-  if (!isPlace || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
+  const isValidTarget = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));
+  if (!isValidTarget || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
     throw invalid(
       `permission must apply to kv/KEY, machine/NAME/ID or a prefix of these (at most 2048 bytes), got ${JSON.stringify(on.slice(0, 80))}`,
     );
@@ -216,14 +216,14 @@ function checkedGrant({ right, on, isPrefix }: Grant): Grant {
   return { right, on, isPrefix };
 }
 
-function isSame(one: Grant, other: Grant): boolean {
+function isSameGrant(one: Grant, other: Grant): boolean {
   return one.right === other.right && one.on === other.on && one.isPrefix === other.isPrefix;
 }
 
-function taken(what: string, name: string): ServiceError {
+function nameExistsError(what: string, name: string): ServiceError {
   return new ServiceError("NAME_EXISTS", `${what} ${JSON.stringify(name)} already exists`, { [what]: name });
 }
 
-function missing(what: string, name: string): ServiceError {
+function nameNotFoundError(what: string, name: string): ServiceError {
   return new ServiceError("NAME_NOT_FOUND", `${what} ${JSON.stringify(name)} does not exist`, { [what]: name });
 }

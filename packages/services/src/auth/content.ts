@@ -1,4 +1,4 @@
-import { type Grant, administers } from "./rights.ts";
+import { type Grant, grantsAdministration } from "./rights.ts";
 
 // The stored form of users, roles and tokens. They share one register, so each change is one compare-and-set and each
 // read is a consistent snapshot. Pure.
@@ -54,7 +54,7 @@ export interface Users {
   readonly deleted?: readonly string[];
 }
 
-export const nobody: Users = { isEnabled: false, users: [], roles: [] };
+export const emptyUsers: Users = { isEnabled: false, users: [], roles: [] };
 
 /** The built-in role, which cannot be changed. */
 export const adminRole: Role = { name: "admin", grants: [{ right: "admin", on: "", isPrefix: true }] };
@@ -64,7 +64,7 @@ export function encodeUsers(users: Users): Uint8Array {
 }
 
 export function decodeUsers(payload: Uint8Array | undefined): Users {
-  return payload === undefined ? nobody : (JSON.parse(Buffer.from(payload).toString()) as Users);
+  return payload === undefined ? emptyUsers : (JSON.parse(Buffer.from(payload).toString()) as Users);
 }
 
 /** The grants of all roles of a user. */
@@ -73,5 +73,5 @@ export function grantsOf({ roles }: Users, user: User): readonly Grant[] {
 }
 
 export function isAdministrator(users: Users, user: User): boolean {
-  return administers(grantsOf(users, user));
+  return grantsAdministration(grantsOf(users, user));
 }

@@ -15,6 +15,6 @@ export function withCaller<Context>(context: Context, caller: Caller): Context &
 }
 
 /** Throws unless the caller has the permission now. Long operations check again, because it may have been revoked. */
-export function allow({ access, caller }: AuthContext, call: string, required: RequiredPermission): void {
+export function requirePermission({ access, caller }: AuthContext, call: string, required: RequiredPermission): void {
   if (caller !== system && !access.isOff) access.check({ caller, call, required });
 }

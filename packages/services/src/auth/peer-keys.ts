@@ -19,7 +19,7 @@ export interface ClusterFacts {
   readonly level: number;
 }
 
-export function keysOf(keys: PeerKeys | undefined, cluster: string | undefined): PeerKeys | undefined {
+export function peerKeysOfCluster(keys: PeerKeys | undefined, cluster: string | undefined): PeerKeys | undefined {
   return keys?.cluster === cluster ? keys : undefined;
 }
 
@@ -28,7 +28,7 @@ export function keysOf(keys: PeerKeys | undefined, cluster: string | undefined):
  * anyone could read the register through the peer service while authentication was disabled.
  */
 export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, freshKey: string): Users {
-  const { current, previous = [] } = keysOf(users.peerKeys, cluster) ?? {};
+  const { current, previous = [] } = peerKeysOfCluster(users.peerKeys, cluster) ?? {};
   if (users.isEnabled && current === undefined && level >= peerKeysLevel) {
     return { ...users, peerKeys: { cluster, current: freshKey, previous } };
   }
@@ -47,18 +47,18 @@ export function withoutPeerKeys(register: BackupEntry): BackupEntry {
   return peerKeys === undefined ? register : { ...register, payload: encodeUsers(users) };
 }
 
-export function credentialOf({ current = "", previous }: PeerKeys): string {
+export function encodePeerKeys({ current = "", previous }: PeerKeys): string {
   return [current, ...previous].join(",");
 }
 
 /** Whether a credential contains the key. It compares hashes, so that timing does not leak the key. */
 export function presentsKey(credential: string | undefined, key: string): boolean {
-  const { current = "", previous = [] } = keysIn(credential, "") ?? {};
+  const { current = "", previous = [] } = decodePeerKeys(credential, "") ?? {};
   return [current, ...previous].map(hashOf).includes(hashOf(key));
 }
 
 /** The inverse of {@link encodePeerKeys}. Returns undefined if the credential is missing or malformed. */
-export function keysIn(credential: string | undefined, cluster: string): PeerKeys | undefined {
+export function decodePeerKeys(credential: string | undefined, cluster: string): PeerKeys | undefined {
   if (credential === undefined || credential === "" || !credentialForm.test(credential)) return undefined;
   const [current = "", ...previous] = credential.split(",");
   return { cluster, ...(current !== "" && { current }), previous };

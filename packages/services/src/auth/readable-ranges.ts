@@ -2,11 +2,11 @@ import type { ListPart } from "@quorate/protos/codecs";
 import { type KeyRange, type ListedEntry, type Listing, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import type { Caller } from "./caller.ts";
-import { type Rights, type Span, isAll } from "./rights.ts";
+import { type Rights, type Span, coversPrefix } from "./rights.ts";
 
 interface Query extends ListPart {
   /** The prefix of the listed registers: `kv/` or `machine/NAME/`. */
-  readonly room: string;
+  readonly namespace: string;
   /** After this time on the `now` clock, the page ends with the entries found so far. */
   readonly restAtMs: number;
   readonly bytesMax: number;
@@ -22,8 +22,8 @@ interface Page extends Listing {
 }
 
 /** The bounds on the number of registers per read. A smaller read would cost the same. */
-const leastAsked = 100;
-const mostAsked = 1_000;
+const readLimitMin = 100;
+const readLimitMax = 1_000;
 
 /**
  * Lists one page of the registers that a caller may read. If the readable part has several spans, the whole range from
@@ -36,55 +36,55 @@ export async function listReadable(
   now: () => number,
   list: (part: RangePart) => Promise<Page>,
 ): Promise<Page> {
-  const { room, prefix, reverse, snapshot } = query;
+  const { namespace, prefix, reverse, snapshot } = query;
   const { rights } = caller;
   // An empty page would claim that the range has no keys.
   if (rights === undefined)
     throw new ServiceError("UNAUTHENTICATED", "listing keys or instances requires valid credentials");
-  const spans = rights.within("read", room + prefix);
-  if (isAll(spans, room + prefix)) return await list({});
+  const spans = rights.within("read", namespace + prefix);
+  if (coversPrefix(spans, namespace + prefix)) return await list({});
   const [only] = spans;
-  if (only?.isPrefix === true && spans.length === 1) return await list({ prefix: only.on.slice(room.length) });
+  if (only?.isPrefix === true && spans.length === 1) return await list({ prefix: only.on.slice(namespace.length) });
   if (snapshot) {
     throw new ServiceError(
       "PERMISSION_DENIED",
       "cannot list a snapshot, because you may read only parts of this prefix; request a prefix that you may read entirely",
     );
   }
-  return await listParts(rights, reverse ? spans.toReversed() : spans, query, now, list);
+  return await listSpans(rights, reverse ? spans.toReversed() : spans, query, now, list);
 }
 
-async function listParts(
+async function listSpans(
   rights: Rights,
   spans: readonly Span[],
-  { room, after, limit, reverse, restAtMs, bytesMax }: Query,
+  { namespace, after, limit, reverse, restAtMs, bytesMax }: Query,
   now: () => number,
   list: (part: RangePart) => Promise<Page>,
 ): Promise<Listing> {
   const entries: ListedEntry[] = [];
-  let [bytes, at, place] = [0, 0, after === "" ? undefined : room + after];
+  let [bytes, at, cursor] = [0, 0, after === "" ? undefined : namespace + after];
   for (;;) {
-    while (place !== undefined && at < spans.length && isBehind(spans[at] as Span, place, reverse)) at++;
+    while (cursor !== undefined && at < spans.length && isBeforeCursor(spans[at] as Span, cursor, reverse)) at++;
     const [first, last] = [spans[at], spans.at(-1)];
     if (first === undefined || last === undefined) return { entries, next: undefined };
     const range = reverse ? { from: last.on, end: endOf(first) } : { from: first.on, end: endOf(last) };
     // One extra entry shows whether this is the last page.
     const wanted = first.isPrefix ? limit + 1 - entries.length : 0;
-    const asked = Math.max(leastAsked, wanted, Math.min(spans.length - at, mostAsked));
-    const found = await list({ range, after: place?.slice(room.length) ?? "", limit: asked });
+    const readLimit = Math.max(readLimitMin, wanted, Math.min(spans.length - at, readLimitMax));
+    const found = await list({ range, after: cursor?.slice(namespace.length) ?? "", limit: readLimit });
     for (const entry of found.entries) {
       if (!rights.allows("read", entry.key)) continue;
       bytes += entry.key.length + entry.current.payload.length;
-      if (entries.length >= limit || (entries.length > 0 && bytes > bytesMax)) return endedAt(entries);
+      if (entries.length >= limit || (entries.length > 0 && bytes > bytesMax)) return partialPage(entries);
       entries.push(entry);
     }
     if (found.next === undefined) return { entries, next: undefined };
-    if (entries.length > 0 && now() > restAtMs) return endedAt(entries);
-    place = found.next;
+    if (entries.length > 0 && now() > restAtMs) return partialPage(entries);
+    cursor = found.next;
   }
 }
 
-function endedAt(entries: readonly ListedEntry[]): Listing {
+function partialPage(entries: readonly ListedEntry[]): Listing {
   return { entries, next: entries.at(-1)?.key };
 }
 
@@ -93,8 +93,8 @@ function endOf({ on, isPrefix }: Span): string | undefined {
 }
 
 /** Whether a span lies entirely before the position at which the listing continues. */
-function isBehind({ on, isPrefix }: Span, place: string, reverse: boolean): boolean {
-  if (isPrefix && place.startsWith(on)) return false;
-  const order = compareKeys(on, place);
+function isBeforeCursor({ on, isPrefix }: Span, cursor: string, reverse: boolean): boolean {
+  if (isPrefix && cursor.startsWith(on)) return false;
+  const order = compareKeys(on, cursor);
   return reverse ? order >= 0 : order <= 0;
 }

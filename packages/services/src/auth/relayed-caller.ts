@@ -8,7 +8,7 @@ const noUsers = new UserIndex();
  * The principal of a request that another node has authorized and forwarded (R27). It has the user's id but no
  * permissions, so a request that needs a further check must not be forwarded.
  */
-export class RelayedCaller extends Caller {
+export class ForwardedCaller extends Caller {
   readonly #actor: string | undefined;
 
   constructor(actor: string | undefined) {

@@ -26,18 +26,18 @@ export type RequiredPermission =
   | { readonly kind: "user" }
   | { readonly kind: "administrator" }
   /** All of these permissions. */
-  | { readonly kind: "each"; readonly wanted: readonly Wanted[] }
+  | { readonly kind: "each"; readonly wanted: readonly PermissionCheck[] }
   /** This permission on anything under the prefix. The response omits what the caller may not access. */
   | { readonly kind: "some"; readonly right: Right; readonly within: string };
 
 /** A permission on one register or, with `isWhole`, on a whole prefix. */
-export interface Wanted {
+export interface PermissionCheck {
   readonly right: Right;
   readonly on: string;
   readonly isWhole?: true;
 }
 
-export type Refusal = "UNAUTHENTICATED" | "PERMISSION_DENIED";
+export type DenialReason = "UNAUTHENTICATED" | "PERMISSION_DENIED";
 
 /** The permissions of one user, indexed for fast checks. */
 export class Rights {
@@ -48,9 +48,9 @@ export class Rights {
 
   constructor(grants: readonly Grant[]) {
     this.grants = grants;
-    this.isAdministrator = administers(grants);
+    this.isAdministrator = grantsAdministration(grants);
     const spansOf = (right: Right): readonly Span[] =>
-      simplified(grants.filter((grant) => grant.right === right || grant.right === "admin"));
+      normalizeSpans(grants.filter((grant) => grant.right === right || grant.right === "admin"));
     this.#spans = {
       read: spansOf("read"),
       write: spansOf("write"),
@@ -61,23 +61,23 @@ export class Rights {
 
   /** Whether the user has this permission on one register. */
   allows(right: Right, register: string): boolean {
-    const span = lastUpTo(this.#spans[right], register);
+    const span = lastSpanAtOrBefore(this.#spans[right], register);
     return span !== undefined && covers(span, register);
   }
 
   /** The sorted spans under a prefix on which the user has this permission. */
   within(right: Right, prefix: string): readonly Span[] {
     const spans = this.#spans[right];
-    const around = lastUpTo(spans, prefix);
+    const around = lastSpanAtOrBefore(spans, prefix);
     if (around?.isPrefix === true && covers(around, prefix)) return [{ on: prefix, isPrefix: true }];
-    const first = findFirstIndex(spans.length, (place) => compareKeys(onAt(spans, place), prefix) >= 0);
-    const count = findFirstIndex(spans.length - first, (place) => !onAt(spans, first + place).startsWith(prefix));
+    const first = findFirstIndex(spans.length, (index) => compareKeys(spanNameAt(spans, index), prefix) >= 0);
+    const count = findFirstIndex(spans.length - first, (index) => !spanNameAt(spans, first + index).startsWith(prefix));
     return spans.slice(first, first + count);
   }
 }
 
 /** Whether these grants allow cluster administration. */
-export function administers(grants: readonly Grant[]): boolean {
+export function grantsAdministration(grants: readonly Grant[]): boolean {
   return grants.some(({ right, on, isPrefix }) => right === "admin" && isPrefix && on === "");
 }
 
@@ -85,13 +85,13 @@ export function administers(grants: readonly Grant[]): boolean {
 export const allRights: Rights = new Rights([{ right: "admin", on: "", isPrefix: true }]);
 
 /** The reason to deny a request, or undefined to allow it. `rights` is undefined for an unauthenticated caller. */
-export function refusalOf(rights: Rights | undefined, required: RequiredPermission): Refusal | undefined {
+export function denialReasonFor(rights: Rights | undefined, required: RequiredPermission): DenialReason | undefined {
   if (required.kind === "nothing") return undefined;
   if (rights === undefined) return "UNAUTHENTICATED";
-  return isEnough(rights, required) ? undefined : "PERMISSION_DENIED";
+  return hasPermission(rights, required) ? undefined : "PERMISSION_DENIED";
 }
 
-function isEnough(rights: Rights, required: Exclude<RequiredPermission, { readonly kind: "nothing" }>): boolean {
+function hasPermission(rights: Rights, required: Exclude<RequiredPermission, { readonly kind: "nothing" }>): boolean {
   switch (required.kind) {
     case "user":
       return true;
@@ -99,7 +99,7 @@ function isEnough(rights: Rights, required: Exclude<RequiredPermission, { readon
       return rights.isAdministrator;
     case "each":
       return required.wanted.every(({ right, on, isWhole }) =>
-        isWhole === true ? isAll(rights.within(right, on), on) : rights.allows(right, on),
+        isWhole === true ? coversPrefix(rights.within(right, on), on) : rights.allows(right, on),
       );
     case "some":
       return rights.within(required.right, required.within).length > 0;
@@ -107,17 +107,17 @@ function isEnough(rights: Rights, required: Exclude<RequiredPermission, { readon
 }
 
 /** Whether the spans cover the whole prefix. */
-export function isAll([first]: readonly Span[], prefix: string): boolean {
+export function coversPrefix([first]: readonly Span[], prefix: string): boolean {
   return first !== undefined && first.isPrefix && first.on === prefix;
 }
 
-function onAt(spans: readonly Span[], place: number): string {
-  return (spans[place] as Span).on;
+function spanNameAt(spans: readonly Span[], index: number): string {
+  return (spans[index] as Span).on;
 }
 
 /** Returns the only span that can cover `name`. Spans do not overlap, so an earlier one ends before this one starts. */
-function lastUpTo(spans: readonly Span[], name: string): Span | undefined {
-  return spans[findFirstIndex(spans.length, (place) => compareKeys(onAt(spans, place), name) > 0) - 1];
+function lastSpanAtOrBefore(spans: readonly Span[], name: string): Span | undefined {
+  return spans[findFirstIndex(spans.length, (index) => compareKeys(spanNameAt(spans, index), name) > 0) - 1];
 }
 
 function covers({ on, isPrefix }: Span, register: string): boolean {
@@ -125,7 +125,7 @@ function covers({ on, isPrefix }: Span, register: string): boolean {
 }
 
 /** Sorts spans in key order and removes those that are nested in another. */
-function simplified(spans: readonly Span[]): readonly Span[] {
+function normalizeSpans(spans: readonly Span[]): readonly Span[] {
   const ordered = spans.toSorted((a, b) => compareKeys(a.on, b.on) || Number(b.isPrefix) - Number(a.isPrefix));
   const kept: Span[] = [];
   for (const { on, isPrefix } of ordered) {

@@ -1,4 +1,4 @@
-import { type User, type Users, grantsOf, isAdministrator, nobody } from "./content.ts";
+import { type User, type Users, grantsOf, isAdministrator, emptyUsers } from "./content.ts";
 import { Rights, allRights } from "./rights.ts";
 
 /** An authenticated identity. */
@@ -32,7 +32,7 @@ export class UserIndex {
    * it up in the directory.
    */
   constructor(
-    users: Users = nobody,
+    users: Users = emptyUsers,
     isNode: (hash: string, store: string | undefined) => boolean = () => false,
     storeOfToken: (hash: string) => string | undefined = () => undefined,
   ) {

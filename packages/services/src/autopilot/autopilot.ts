@@ -32,15 +32,15 @@ import {
   autopilotRegister,
   confirmedLeaving,
   decodeState,
-  reconciled,
+  reconcileState,
   withAttempt,
   withLeaving,
   withOutcome,
-  withoutRestarted,
+  clearLeavingOfRestarted,
 } from "./content.ts";
 import { type SettingsChange, changeSettings, isSameState, updateState } from "./settings.ts";
-import { type AutopilotStatus, describeAction, offStatus, statusOf } from "./status.ts";
-import { runSurvey, shortlist } from "./survey.ts";
+import { type AutopilotStatus, describeAction, offStatus, buildAutopilotStatus } from "./status.ts";
+import { runSurvey, selectStandbysToProbe } from "./survey.ts";
 
 /** The dependencies of autopilot. */
 export interface AutopilotContext extends BaseContext {
@@ -52,9 +52,9 @@ export interface AutopilotContext extends BaseContext {
 /** The interval between surveys while a member waits to leave, and between its checks. */
 const leavingMs = 100;
 /** A leaving voter gives up after this long without a usable standby. */
-const hopelessMs = 10_000;
+const giveUpMs = 10_000;
 /** These errors come from races and do not mean that the action is bad, so they cause no backoff. */
-const races: ReadonlySet<string> = new Set(["EPOCH_MISMATCH", "RECONFIG_IN_PROGRESS", "NOT_READY", "DRAINING"]);
+const raceReasons: ReadonlySet<string> = new Set(["EPOCH_MISMATCH", "RECONFIG_IN_PROGRESS", "NOT_READY", "DRAINING"]);
 
 /**
  * Runs autopilot on one node: surveys the cluster, decides, and starts the decided change. Every voter does so, and one
@@ -114,12 +114,12 @@ export class Autopilot {
 
   /** Reads the settings from a quorum, and explains the decision that follows from the latest survey. */
   async status(deadline: number): Promise<AutopilotStatus> {
-    return await this.#statusOf(await this.#read(deadline));
+    return await this.#computeStatus(await this.#read(deadline));
   }
 
   /** Changes the settings, and resolves with the resulting status. */
   async configure(change: SettingsChange, deadline: number): Promise<AutopilotStatus> {
-    return await this.#statusOf(await changeSettings(this.#node, change, deadline));
+    return await this.#computeStatus(await changeSettings(this.#node, change, deadline));
   }
 
   /**
@@ -129,7 +129,7 @@ export class Autopilot {
    */
   async leave(deadline: number): Promise<boolean> {
     const { clock, replica } = this.#node;
-    const leaving = (this.#leaving ??= { giveUpAtMs: clock.now() + hopelessMs });
+    const leaving = (this.#leaving ??= { giveUpAtMs: clock.now() + giveUpMs });
     this.#wake();
     for (;;) {
       const { stage, store, configuration } = replica().status();
@@ -137,8 +137,8 @@ export class Autopilot {
       if (configuration === undefined || roleIn(configuration, store) !== "voter") return false;
       // Reads can time out while a change copies data. Stopping then could cost the cluster its quorum.
       const isChanging = configuration.kind === "joint" || this.#isChanging;
-      const hasHope = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
-      if (isChanging || (hasHope && this.#hasPromotable())) leaving.giveUpAtMs = clock.now() + hopelessMs;
+      const canProgress = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
+      if (isChanging || (canProgress && this.#hasPromotableStandby())) leaving.giveUpAtMs = clock.now() + giveUpMs;
       if (this.#phase === "stopped" || clock.now() >= Math.min(deadline, leaving.giveUpAtMs)) return false;
       await new Promise<void>((resolve) => void clock.after(leavingMs / 4, resolve));
     }
@@ -176,7 +176,7 @@ export class Autopilot {
   async #step(): Promise<void> {
     const { clock, replica, directory, requestTimeoutMs } = this.#node;
     const { stage, store, process = "", configuration: known } = replica().status();
-    if (stage.kind !== "member" || known === undefined || roleIn(known, store) !== "voter") return this.#forget();
+    if (stage.kind !== "member" || known === undefined || roleIn(known, store) !== "voter") return this.#reset();
     // The directory is read only on a node that knows it is a voter.
     this.#node.role.refresh();
     if (this.#state !== undefined) await this.#survey(this.#state);
@@ -186,26 +186,26 @@ export class Autopilot {
     this.#state = before;
     if (before === undefined) {
       if (this.#leaving) this.#leaving.giveUpAtMs = 0;
-      return this.#forget();
+      return this.#reset();
     }
     // Sampled after the read, so it is at least as recent as the state.
     const { configuration = known } = replica().status();
-    const current = reconciled(before, configuration, (attempt) => this.#ageOf(attempt));
-    const unmarked = withoutRestarted(current, { observations: this.#latestObservations() });
+    const current = reconcileState(before, configuration, (attempt) => this.#ageOf(attempt));
+    const unmarked = clearLeavingOfRestarted(current, { observations: this.#latestObservations() });
     const state = withLeaving(unmarked, store, this.#leaving && process);
-    const view = this.#viewOf(state, configuration);
+    const view = this.#buildView(state, configuration);
     const decision = decideAutopilot(view);
-    this.#publish(statusOf(state, view, decision), view);
+    this.#publish(buildAutopilotStatus(state, view, decision), view);
     if (isFirst) this.#wake();
 
-    const attempt = this.#attemptFor(decision, view, store);
+    const attempt = this.#planAttempt(decision, view, store);
     const after = attempt === undefined ? state : withAttempt(state, attempt);
     if (isSameState(before, after)) return;
     const result = await updateState(this.#node, deadline, (latest) => (isSameState(latest, before) ? after : latest));
     if (attempt !== undefined && isSameState(result, after)) void this.#change(attempt, configuration);
   }
 
-  #forget(): void {
+  #reset(): void {
     this.#state = undefined;
     this.#latest = undefined;
     this.#observations = [];
@@ -220,7 +220,11 @@ export class Autopilot {
 
   async #survey({ settings }: AutopilotState): Promise<void> {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
-    const reports = await runSurvey(this.#node, shortlist(this.#candidates(), this.#rejectedAtMs), timeoutMs);
+    const reports = await runSurvey(
+      this.#node,
+      selectStandbysToProbe(this.#candidates(), this.#rejectedAtMs),
+      timeoutMs,
+    );
     this.#surveyedAtMs = this.#node.clock.now();
     this.#full = reports.flatMap(({ full = [] }) => full);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });
@@ -232,7 +236,7 @@ export class Autopilot {
     });
   }
 
-  #hasPromotable(): boolean {
+  #hasPromotableStandby(): boolean {
     return this.#node.directory.standbys().some(({ neverPromote }) => neverPromote !== true);
   }
 
@@ -240,7 +244,7 @@ export class Autopilot {
     return this.#observations.filter(({ atMs }) => atMs === this.#surveyedAtMs);
   }
 
-  #viewOf(state: AutopilotState, configuration: Configuration): AutopilotView {
+  #buildView(state: AutopilotState, configuration: Configuration): AutopilotView {
     const { settings, attempts } = state;
     const observations = this.#latestObservations();
     const { clock, directory, machines } = this.#node;
@@ -276,7 +280,7 @@ export class Autopilot {
     return nowMs - (this.#seenAtMs.get(key) ?? nowMs);
   }
 
-  async #statusOf(stored: AutopilotState | undefined): Promise<AutopilotStatus> {
+  async #computeStatus(stored: AutopilotState | undefined): Promise<AutopilotStatus> {
     if (stored === undefined) return offStatus;
     // This store may have missed the write that turned autopilot on.
     if (this.#state === undefined) this.#wake();
@@ -284,9 +288,9 @@ export class Autopilot {
     await this.#node.directory.refresh().catch(() => undefined);
     const { configuration } = this.#node.replica().status();
     if (configuration === undefined) return offStatus;
-    const state = reconciled(stored, configuration, (attempt) => this.#ageOf(attempt));
-    const view = this.#viewOf(state, configuration);
-    return statusOf(state, view, decideAutopilot(view));
+    const state = reconcileState(stored, configuration, (attempt) => this.#ageOf(attempt));
+    const view = this.#buildView(state, configuration);
+    return buildAutopilotStatus(state, view, decideAutopilot(view));
   }
 
   #publish(status: AutopilotStatus, view: AutopilotView): void {
@@ -305,12 +309,12 @@ export class Autopilot {
     });
     this.#rejectedAtMs = new Map(rejected);
     if (this.#leaving === undefined) return;
-    if (state === "paused" || (state === "blocked" && !this.#hasPromotable())) this.#leaving.giveUpAtMs = 0;
-    else if (state !== "blocked") this.#leaving.giveUpAtMs = clock.now() + hopelessMs;
+    if (state === "paused" || (state === "blocked" && !this.#hasPromotableStandby())) this.#leaving.giveUpAtMs = 0;
+    else if (state !== "blocked") this.#leaving.giveUpAtMs = clock.now() + giveUpMs;
   }
 
   /** Returns the attempt that this voter should record, unless another voter is better placed to coordinate it. */
-  #attemptFor(decision: AutopilotDecision, view: AutopilotView, self: StoreId): StoredAttempt | undefined {
+  #planAttempt(decision: AutopilotDecision, view: AutopilotView, self: StoreId): StoredAttempt | undefined {
     if (decision.state !== "ready" || this.#isChanging) return undefined;
     const { next: action } = decision;
     if (action.add !== undefined && !hasReached(view.observations, self, action.add.store)) return undefined;
@@ -340,7 +344,7 @@ export class Autopilot {
       log.warn({ ...fields, reason }, `autopilot: failed to ${description}: ${message}`);
       // If the outcome is unknown, it is derived from the configuration later.
       if (outcome === "unknown") result = { outcome: "running" };
-      else if (!races.has(reason)) result = { outcome: "failed", error: message?.slice(0, 500) };
+      else if (!raceReasons.has(reason)) result = { outcome: "failed", error: message?.slice(0, 500) };
     }
     this.#isChanging = false;
     if (result?.outcome === "running") return;

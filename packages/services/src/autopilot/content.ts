@@ -51,7 +51,7 @@ export function decodeState(payload: Uint8Array | undefined, cluster: string | u
 }
 
 /** Brings the state up to date with a configuration that is at least as recent. */
-export function reconciled(
+export function reconcileState(
   state: AutopilotState,
   configuration: Configuration,
   ageOf: (attempt: StoredAttempt) => number,
@@ -64,7 +64,7 @@ export function reconciled(
     return { ...attempt, outcome, error: outcome === "failed" ? "the change was aborted or never started" : undefined };
   });
   return {
-    ...keepingMarks(state, (store) => findMember(configuration, store) !== undefined),
+    ...filterLeaving(state, (store) => findMember(configuration, store) !== undefined),
     settings: { ...settings, mayShrink: settings.mayShrink && !hasShrunk },
     attempts,
   };
@@ -72,7 +72,7 @@ export function reconciled(
 
 /** Flags a member as leaving on behalf of `process`, or clears its flag if `process` is undefined. */
 export function withLeaving(state: AutopilotState, store: StoreId, process: string | undefined): AutopilotState {
-  if (process === undefined) return keepingMarks(state, (each) => each !== store);
+  if (process === undefined) return filterLeaving(state, (each) => each !== store);
   const leaving = state.leaving.includes(store) ? state.leaving : [...state.leaving, store];
   return { ...state, leaving, leavingProcesses: { ...state.leavingProcesses, [store]: process } };
 }
@@ -83,14 +83,15 @@ type Surveyed = Pick<AutopilotView, "configuration" | "observations">;
  * Clears the leaving flags of members that have restarted since they set them. A suspended voter cannot do so itself
  * (G7).
  */
-export function withoutRestarted(
+export function clearLeavingOfRestarted(
   state: AutopilotState,
   { observations }: Pick<Surveyed, "observations">,
 ): AutopilotState {
-  return keepingMarks(state, (store) => {
-    const marker = state.leavingProcesses?.[store];
+  return filterLeaving(state, (store) => {
+    const flaggingProcess = state.leavingProcesses?.[store];
     return (
-      marker === undefined || observations.every(({ observer, process }) => observer !== store || process === marker)
+      flaggingProcess === undefined ||
+      observations.every(({ observer, process }) => observer !== store || process === flaggingProcess)
     );
   });
 }
@@ -101,12 +102,12 @@ export function withoutRestarted(
  */
 export function confirmedLeaving(state: AutopilotState, view: Surveyed): readonly StoreId[] {
   const hasReported = (store: StoreId): boolean => view.observations.some(({ observer }) => observer === store);
-  return withoutRestarted(state, view).leaving.filter(
+  return clearLeavingOfRestarted(state, view).leaving.filter(
     (store) => hasReported(store) || nodeHealthOf(view, store).state === "unreachable",
   );
 }
 
-function keepingMarks(state: AutopilotState, isKept: (store: StoreId) => boolean): AutopilotState {
+function filterLeaving(state: AutopilotState, isKept: (store: StoreId) => boolean): AutopilotState {
   const leaving = state.leaving.filter(isKept);
   const processes = Object.entries(state.leavingProcesses ?? {}).filter(([store]) =>
     leaving.includes(store as StoreId),

@@ -8,7 +8,7 @@ import {
   votersOf,
 } from "@quorate/membership";
 import type { BaseContext } from "../base/context.ts";
-import { ServiceError, invalid } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { formatDurationMs } from "../base/units.ts";
 import { type AutopilotState, autopilotRegister, decodeState, encodeState } from "./content.ts";
 
@@ -34,14 +34,14 @@ export async function changeSettings(
   if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} has not joined a cluster yet`);
   if (change.kind === "set") {
     checkSettings(change, configuration);
-    checkOdd(change.voters, configuration, decodeState(stored?.payload, cluster)?.settings.voters);
+    checkVoterCountIsOdd(change.voters, configuration, decodeState(stored?.payload, cluster)?.settings.voters);
   }
   const state = await updateState(node, deadline, (before) => {
     if (change.kind === "disable") return undefined;
     if (change.kind !== "set") {
       return before && { ...before, settings: { ...before.settings, isPaused: change.kind === "pause" } };
     }
-    const settings = settingsAfter(before?.settings, change, configuration);
+    const settings = applySettingsChange(before?.settings, change, configuration);
     return { cluster, leaving: [], attempts: [], ...before, settings };
   });
   if (state === undefined && change.kind !== "disable") {
@@ -76,18 +76,18 @@ export function isSameState(a: AutopilotState | undefined, b: AutopilotState | u
   return JSON.stringify(a) === JSON.stringify(b);
 }
 
-function settingsAfter(
+function applySettingsChange(
   before: AutopilotSettings | undefined,
   { voters, replaceAfterMs }: SettingsChange & { readonly kind: "set" },
   configuration: Configuration,
 ): AutopilotSettings {
   // The change in progress may be adding voters.
-  const most = Math.max(voterCountOf(configuration), votersOf(configuration).length);
+  const voterCount = Math.max(voterCountOf(configuration), votersOf(configuration).length);
   return {
     voters: voters ?? before?.voters ?? voterCountOf(configuration),
     replaceAfterMs: replaceAfterMs ?? before?.replaceAfterMs ?? replaceAfterMsDefault,
     isPaused: before?.isPaused ?? false,
-    mayShrink: voters === undefined ? (before?.mayShrink ?? false) : voters < most,
+    mayShrink: voters === undefined ? (before?.mayShrink ?? false) : voters < voterCount,
   };
 }
 
@@ -96,11 +96,11 @@ function checkSettings(
   configuration: Configuration,
 ): void {
   if (voters !== undefined && !(voters >= 1 && voters <= votersMax)) {
-    throw invalid("voters", `voters must be between 1 and ${votersMax}, got ${voters}`);
+    throw invalidArgument("voters", `voters must be between 1 and ${votersMax}, got ${voters}`);
   }
   if (replaceAfterMs !== undefined && !(replaceAfterMs >= replaceAfterMsMin && replaceAfterMs <= replaceAfterMsMax)) {
     const message = `replace-after must be between 1s and 24h, got ${formatDurationMs(replaceAfterMs)}`;
-    throw invalid("replace_after_ms", message);
+    throw invalidArgument("replace_after_ms", message);
   }
   if (levelOf(configuration) < rolesLevel) {
     const requirement = `autopilot requires format level ${rolesLevel}, got ${levelOf(configuration)}`;
@@ -108,14 +108,18 @@ function checkSettings(
   }
   if (voters !== undefined && voters !== 2 && hasWitness(configuration)) {
     const requirement = `voters must be 2 in a cluster with a witness, got ${voters}`;
-    throw invalid("voters", `${requirement}; replace the witness with a voter first`);
+    throw invalidArgument("voters", `${requirement}; replace the witness with a voter first`);
   }
 }
 
 /** Rejects an even target, except the current number or target, and 2, which a witness requires. */
-function checkOdd(voters: number | undefined, configuration: Configuration, target: number | undefined): void {
+function checkVoterCountIsOdd(
+  voters: number | undefined,
+  configuration: Configuration,
+  target: number | undefined,
+): void {
   if (voters === undefined || voters % 2 === 1 || voters === 2) return;
   if (voters === voterCountOf(configuration) || voters === target) return;
   const cause = `${voters} voters tolerate no more failures than ${voters - 1}`;
-  throw invalid("voters", `voters must be odd, got ${voters}; ${cause}, so use ${voters - 1} or ${voters + 1}`);
+  throw invalidArgument("voters", `voters must be odd, got ${voters}; ${cause}, so use ${voters - 1} or ${voters + 1}`);
 }

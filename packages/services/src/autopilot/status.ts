@@ -60,8 +60,12 @@ export const offStatus: AutopilotStatus = {
   history: [],
 };
 
-export function statusOf(state: AutopilotState, view: AutopilotView, decision: AutopilotDecision): AutopilotStatus {
-  const shown =
+export function buildAutopilotStatus(
+  state: AutopilotState,
+  view: AutopilotView,
+  decision: AutopilotDecision,
+): AutopilotStatus {
+  const reported =
     decision.state === "ready" ? ({ ...decision, state: "changing", reason: "change-in-progress" } as const) : decision;
   const healthOf = (store: StoreId): { health: "reachable" | "unreachable" | "unknown"; silentMs: number } => {
     const { state: health, forMs } = nodeHealthOf(view, store);
@@ -70,13 +74,13 @@ export function statusOf(state: AutopilotState, view: AutopilotView, decision: A
   const members = decidersOf(view.configuration);
   const remaining = members.filter(({ store }) => store !== decision.next?.remove?.store);
   return {
-    state: shown.state,
-    reason: shown.reason,
-    explanation: explain(view, shown),
+    state: reported.state,
+    reason: reported.reason,
+    explanation: explainDecision(view, reported),
     voters: state.settings.voters,
     replaceAfterMs: state.settings.replaceAfterMs,
     next: decision.next && actionStatusOf(decision.next),
-    waitMs: "waitMs" in shown ? Math.ceil(shown.waitMs ?? 0) : undefined,
+    waitMs: "waitMs" in reported ? Math.ceil(reported.waitMs ?? 0) : undefined,
     nodes: [
       ...members.map((member) => {
         const disk = view.full?.includes(member.store) ? diskFull : undefined;
@@ -118,7 +122,7 @@ export function describeAction({ cause, add, remove }: AutopilotAction): string 
   }
 }
 
-function explain(view: AutopilotView, decision: Exclude<AutopilotDecision, { state: "ready" }>): string {
+function explainDecision(view: AutopilotView, decision: Exclude<AutopilotDecision, { state: "ready" }>): string {
   const { configuration, settings } = view;
   const action = decision.next && describeAction(decision.next);
   const later = `will ${action} in ${formatDurationMs(decision.waitMs ?? 0)}`;

@@ -1,13 +1,13 @@
 import type { Candidate } from "@quorate/membership";
 import { expect, it } from "vitest";
-import { shortlist } from "./survey.ts";
+import { selectStandbysToProbe } from "./survey.ts";
 
 const standbyOf = (name: string, zone: string) =>
   ({ node: name, store: name, address: name, zone, machines: [] }) as unknown as Candidate;
 const crowd = Array.from({ length: 100 }, (_, index) => standbyOf(`a${index}`, "a"));
 
 it("a survey probes a bounded number of standbys, drawn from every zone", () => {
-  const probed = shortlist([...crowd, standbyOf("b0", "b")], new Map()).map(({ node }) => node);
+  const probed = selectStandbysToProbe([...crowd, standbyOf("b0", "b")], new Map()).map(({ node }) => node);
   expect(probed).toHaveLength(16);
   expect(probed).toContain("b0");
 });
@@ -15,7 +15,7 @@ it("a survey probes a bounded number of standbys, drawn from every zone", () => 
 it("successive surveys probe every standby if all probed ones are rejected", () => {
   const rejectedAtMs = new Map<Candidate["store"], number>();
   for (let survey = 0; survey < 7; survey++) {
-    for (const { store } of shortlist(crowd, rejectedAtMs)) rejectedAtMs.set(store, survey);
+    for (const { store } of selectStandbysToProbe(crowd, rejectedAtMs)) rejectedAtMs.set(store, survey);
   }
   expect(rejectedAtMs.size).toBe(crowd.length);
 });

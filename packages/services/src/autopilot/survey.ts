@@ -47,14 +47,17 @@ export async function runSurvey(
   const encoded = Buffer.concat([Uint8Array.of(surveyFormat), Buffer.from(JSON.stringify(request))]);
   const deadline = node.clock.now() + 2 * timeoutMs;
   const own = probeAll(node, request);
-  const ask = async ({ store }: Member, index: number): Promise<SurveyResponse> => {
+  const requestReport = async ({ store }: Member, index: number): Promise<SurveyResponse> => {
     if (store === self) return await own;
-    const asked = node.replica().relay?.ask?.(store, encoded, deadline);
+    const pending = node.replica().relay?.ask?.(store, encoded, deadline);
     // Does not wait for a member that failed this node's probe, which would double the duration of every survey.
-    const response = await Promise.race([asked, own.then((mine) => (mine?.reached[index] ? asked : undefined))]);
+    const response = await Promise.race([
+      pending,
+      own.then((ownReport) => (ownReport?.reached[index] ? pending : undefined)),
+    ]);
     return response === undefined ? null : (JSON.parse(Buffer.from(response).toString()) as SurveyResponse);
   };
-  const responses = await Promise.all(members.map(ask));
+  const responses = await Promise.all(members.map(requestReport));
   return members.flatMap(({ store: observer }, index) => {
     const response = responses[index];
     if (!response) return [];
@@ -67,7 +70,7 @@ export async function runSurvey(
  * Selects the standbys to probe, evenly from all zones. Within a zone, the standby that was rejected least recently
  * comes first, so that dead or unsuitable standbys cannot hide a good one.
  */
-export function shortlist(
+export function selectStandbysToProbe(
   standbys: readonly Candidate[],
   rejectedAtMs: ReadonlyMap<StoreId, number>,
 ): readonly Candidate[] {
@@ -91,10 +94,10 @@ async function probeAll(node: BaseContext, { timeoutMs, targets }: SurveyRequest
   const reached = await Promise.all(
     targets.map(async ({ store, address, isStandby }) => {
       if (store === self) return true;
-      const answer = await replica.probe?.(address, deadline);
-      if (answer?.store === store && answer.isFull) full.push(store);
+      const response = await replica.probe?.(address, deadline);
+      if (response?.store === store && response.isFull) full.push(store);
       // Only a blank store can be promoted (G4).
-      return answer?.store === store && (!isStandby || answer.stage === "blank");
+      return response?.store === store && (!isStandby || response.stage === "blank");
     }),
   );
   return node.clock.now() > deadline + timeoutMs / 2 ? null : { process, reached, full };

@@ -3,7 +3,7 @@ import type { Clock } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 
 /** The wall-clock time that a majority of the members have reached. It determines when alarms are due (R24). */
-export function agreedTime({ replica, clock }: BaseContext): number {
+export function clusterTime({ replica, clock }: BaseContext): number {
   return Math.floor(replica().time?.() ?? clock.wall?.() ?? clock.now());
 }
 
@@ -11,13 +11,13 @@ export function agreedTime({ replica, clock }: BaseContext): number {
 const checkMs = 10;
 
 /** Returns the cluster time and the random seed that the transitions of one operation see. */
-export async function momentAt({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
+export async function sampleMoment({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
   const time = (): number | undefined => replica().timeAtMost?.();
-  const isToCome = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
-  while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && isToCome()) {
+  const willLearnTime = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
+  while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {
     await new Promise<void>((resolve) => void clock.after(checkMs, resolve));
   }
-  const now = notBefore(clock, Math.floor(time() ?? clock.wall?.() ?? clock.now()));
+  const now = suppressSmallRegression(clock, Math.floor(time() ?? clock.wall?.() ?? clock.now()));
   return { now, seed: random.uint32() };
 }
 
@@ -25,13 +25,13 @@ export async function momentAt({ clock, replica, random }: BaseContext, deadline
  * The time estimate narrows as members exchange their times, so it can move back slightly. Backward steps below this
  * are suppressed.
  */
-const steadyMs = 1_000;
+const regressionMsMax = 1_000;
 const latest = new WeakMap<Clock, number>();
 
-function notBefore(clock: Clock, now: number): number {
+function suppressSmallRegression(clock: Clock, now: number): number {
   const last = latest.get(clock) ?? now;
   // A larger step means that a clock was set back, and is passed on.
-  const steady = last > now && last - now < steadyMs ? last : now;
+  const steady = last > now && last - now < regressionMsMax ? last : now;
   latest.set(clock, steady);
   return steady;
 }

@@ -4,7 +4,7 @@ import { ServiceError } from "./error.ts";
 /** Values up to this size are not counted, because the accounting would cost more than it saves. */
 export const smallBytes: number = 16 * 1024;
 
-const lentMs = 1_000;
+const chargeMsMax = 1_000;
 
 interface Waiter {
   readonly bytes: number;
@@ -35,7 +35,7 @@ export class ByteBudget {
       this.#bytes += bytes;
       return undefined;
     }
-    if (this.#waiting.size >= this.#waitingMax) return Promise.reject(this.#overloaded());
+    if (this.#waiting.size >= this.#waitingMax) return Promise.reject(this.#overloadedError());
     return new Promise((resolve, reject) => {
       const waiter = {
         bytes,
@@ -46,9 +46,9 @@ export class ByteBudget {
       };
       const cancel = this.#clock.after(Math.max(0, deadline - this.#clock.now()), () => {
         this.#waiting.delete(waiter);
-        reject(this.#overloaded());
+        reject(this.#overloadedError());
         // Later waiters may need fewer bytes.
-        this.#admitLater();
+        this.#scheduleAdmission();
       });
       this.#waiting.add(waiter);
     });
@@ -60,19 +60,19 @@ export class ByteBudget {
    */
   lend(bytes: number): () => void {
     this.#bytes += bytes;
-    let isOut = true;
-    const back = (): void => {
+    let isCharged = true;
+    const release = (): void => {
       cancel();
-      if (isOut) this.give(bytes);
-      isOut = false;
+      if (isCharged) this.give(bytes);
+      isCharged = false;
     };
-    const cancel = this.#clock.after(lentMs, back);
-    return back;
+    const cancel = this.#clock.after(chargeMsMax, release);
+    return release;
   }
 
   give(bytes: number): void {
     this.#bytes -= bytes;
-    this.#admitLater();
+    this.#scheduleAdmission();
   }
 
   #fits(bytes: number): boolean {
@@ -83,7 +83,7 @@ export class ByteBudget {
    * Admits waiting requests on the next tick, because bytes that one stage of a request releases are often counted
    * again by the next.
    */
-  #admitLater(): void {
+  #scheduleAdmission(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;
     this.#clock.defer(() => {
@@ -97,7 +97,7 @@ export class ByteBudget {
     });
   }
 
-  #overloaded(): ServiceError {
+  #overloadedError(): ServiceError {
     const detail =
       "the node's memory budget for large values is exhausted; retry, or send fewer large requests concurrently";
     return new ServiceError("OVERLOADED", detail, { limit: String(this.#bytesMax) });

@@ -12,49 +12,49 @@ interface Wait {
 export class DeadlineTimer {
   readonly #clock: Clock;
   readonly #waits = new Set<Wait>();
-  #isLooking = false;
+  #isCheckScheduled = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Calls `onTimeout` shortly after the deadline, unless the returned function is called first. */
-  until(deadline: number, late: () => void): () => void {
-    const wait = { deadline, late };
+  until(deadline: number, onTimeout: () => void): () => void {
+    const wait = { deadline, late: onTimeout };
     this.#waits.add(wait);
-    this.#lookLater();
+    this.#scheduleCheck();
     return () => void this.#waits.delete(wait);
   }
 
   /** Settles like `result`, or rejects with the error from `timeoutError` shortly after the deadline. */
-  within<Result>(deadline: number, result: Promise<Result>, late: () => Error): Promise<Result> {
+  within<Result>(deadline: number, result: Promise<Result>, timeoutError: () => Error): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const done = this.until(deadline, () => reject(late()));
+      const cancel = this.until(deadline, () => reject(timeoutError()));
       result.then(
         (value) => {
-          done();
+          cancel();
           resolve(value);
         },
         (error: Error) => {
-          done();
+          cancel();
           reject(error);
         },
       );
     });
   }
 
-  #lookLater(): void {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled) return;
+    this.#isCheckScheduled = true;
     this.#clock.after(checkMs, () => {
-      this.#isLooking = false;
+      this.#isCheckScheduled = false;
       const now = this.#clock.now();
       for (const wait of this.#waits) {
         if (wait.deadline > now) continue;
         this.#waits.delete(wait);
         wait.late();
       }
-      if (this.#waits.size > 0) this.#lookLater();
+      if (this.#waits.size > 0) this.#scheduleCheck();
     });
   }
 }

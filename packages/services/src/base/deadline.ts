@@ -5,7 +5,7 @@ import { ServiceError } from "./error.ts";
 /**
  * The time reserved for sending the response. An error from the node is more informative than the client's own timeout.
  */
-const answerMarginMs = 50;
+const responseMarginMs = 50;
 /** The replica responds by its deadline. If it is this much later, something is broken and the request fails anyway. */
 export const graceMs = 1_000;
 /** On a slow network, resolving the outcome of a transaction that timed out takes up to this many phases more. */
@@ -28,7 +28,7 @@ export function deadlineOf(clock: Clock, limitMs: number, callerMs: number): num
 
 /** The time available to an operation whose client waits for `callerMs`. */
 export function timeoutOf(limitMs: number, callerMs: number): number {
-  const margin = Math.min(answerMarginMs, callerMs / 10);
+  const margin = Math.min(responseMarginMs, callerMs / 10);
   return Math.max(0, Math.min(limitMs, callerMs - margin));
 }
 

@@ -38,7 +38,7 @@ export class ServiceError extends Error {
     outcome: Outcome = "not-applied",
   ) {
     // The message may contain user input or truncated text, and every interface must be able to encode it.
-    super(message.toWellFormed().replaceAll(unprintable, escaped));
+    super(message.toWellFormed().replaceAll(unprintable, escapeCharacter));
     this.name = "ServiceError";
     this.reason = reason;
     this.outcome = outcome;
@@ -46,13 +46,17 @@ export class ServiceError extends Error {
   }
 }
 
-function escaped(character: string): string {
+function escapeCharacter(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
 /** Creates an INVALID_ARGUMENT error about one field of a request. */
-export function invalid(field: string, message: string, facts: Readonly<Record<string, string>> = {}): ServiceError {
-  return new ServiceError("INVALID_ARGUMENT", message, { field, ...facts });
+export function invalidArgument(
+  field: string,
+  message: string,
+  metadata: Readonly<Record<string, string>> = {},
+): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", message, { field, ...metadata });
 }
 
 /** The status codes of an error reason. */
@@ -126,7 +130,7 @@ export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
  * Converts anything thrown to a {@link ServiceError}. An unexpected error becomes INTERNAL with an unknown outcome and
  * an id, and `report` receives the original with the same id.
  */
-export function serviceErrorOf(
+export function toServiceError(
   error: unknown,
   random: Random,
   report: (id: string, error: unknown) => void,

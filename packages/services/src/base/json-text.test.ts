@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lossyPart } from "./json-text.ts";
+import { findLossyJson } from "./json-text.ts";
 
 it.each([
   ['{"a":1,"a":2}', '"a" twice'],
@@ -7,7 +7,7 @@ it.each([
   ['[0,{"b":{"a":1},"a":[{"a":1}],"b":1}]', '"b" twice'],
   [`{"a":${"[".repeat(250)}${"]".repeat(250)}}`, "nested more than 250"],
 ])("reports a duplicate property or excessive nesting in %s", (json, part) => {
-  expect(lossyPart(json)).toContain(part);
+  expect(findLossyJson(json)).toContain(part);
 });
 
 it.each([
@@ -19,5 +19,5 @@ it.each([
   `[${"[],".repeat(1_000)}{}]`,
 ])("reports no problem in the JSON text %s", (json) => {
   JSON.parse(json);
-  expect(lossyPart(json)).toBeUndefined();
+  expect(findLossyJson(json)).toBeUndefined();
 });

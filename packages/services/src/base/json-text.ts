@@ -5,7 +5,7 @@ const depthMax = 250;
  * Describes what would be lost in parsing a valid JSON text: a duplicate property name, or nesting too deep to process.
  * Returns undefined if nothing would be lost.
  */
-export function lossyPart(json: string): string | undefined {
+export function findLossyJson(json: string): string | undefined {
   /** The property names of each enclosing object; undefined for an array or an object without names so far. */
   const open: (Set<string> | undefined)[] = [];
   for (let at = 0; at < json.length; at++) {
@@ -15,8 +15,8 @@ export function lossyPart(json: string): string | undefined {
     } else if (character === "}" || character === "]") {
       open.pop();
     } else if (character === '"') {
-      const end = endOfText(json, at);
-      if (isName(json, end)) {
+      const end = endOfString(json, at);
+      if (isPropertyName(json, end)) {
         const name = JSON.parse(json.slice(at, end)) as string;
         const names = (open[open.length - 1] ??= new Set());
         if (names.has(name)) return `has the property ${JSON.stringify(name)} twice in one object`;
@@ -29,7 +29,7 @@ export function lossyPart(json: string): string | undefined {
 }
 
 /** The index after the closing quote of the string that starts at `start`. */
-function endOfText(json: string, start: number): number {
+function endOfString(json: string, start: number): number {
   for (let at = start + 1; at < json.length; at++) {
     if (json[at] === "\\") at++;
     else if (json[at] === '"') return at + 1;
@@ -37,7 +37,7 @@ function endOfText(json: string, start: number): number {
   return json.length;
 }
 
-function isName(json: string, end: number): boolean {
+function isPropertyName(json: string, end: number): boolean {
   let next = end;
   while (next < json.length && /\s/.test(json[next] ?? "")) next++;
   return json[next] === ":";

@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 
 /** A clock that advances only when the test advances it. */
-export class MovedClock implements Clock {
+export class ManualClock implements Clock {
   #now = 0;
   readonly #timers = new Set<{ readonly atMs: number; readonly task: () => void }>();
 
@@ -15,7 +15,7 @@ export class MovedClock implements Clock {
 
   defer = (task: () => void): void => queueMicrotask(task);
 
-  async move(ms: number): Promise<void> {
+  async advance(ms: number): Promise<void> {
     for (const until = this.#now + ms; ; ) {
       const [next] = [...this.#timers].toSorted((a, b) => a.atMs - b.atMs);
       this.#now = Math.max(this.#now, Math.min(until, next?.atMs ?? until));

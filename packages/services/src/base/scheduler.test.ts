@@ -1,10 +1,10 @@
 import { streamOf } from "@quorate/simulator/services";
 import { expect, it, vi } from "vitest";
-import { MovedClock } from "./manual-clock.test-support.ts";
+import { ManualClock } from "./manual-clock.test-support.ts";
 import { Scheduler, type SchedulerOptions } from "./scheduler.ts";
 
 it("runs each task once at its due time, after random rescheduling and cancellation", async () => {
-  const [clock, random] = [new MovedClock(), streamOf(Number(process.env["SEED"] ?? 1))];
+  const [clock, random] = [new ManualClock(), streamOf(Number(process.env["SEED"] ?? 1))];
   const scheduler = new Scheduler(clock);
   const [expected, ran] = [new Map<string, number>(), [] as (readonly [string, number])[]];
   scheduler.begin({ rankOf: () => 0, act: async (register) => void ran.push([register, clock.now()]) });
@@ -18,23 +18,23 @@ it("runs each task once at its due time, after random rescheduling and cancellat
       expected.set(register, inMs);
     }
   }
-  await clock.move(100_000);
+  await clock.advance(100_000);
   expect(new Map(ran)).toEqual(expected);
   expect([ran.length, scheduler.size]).toEqual([expected.size, 0]);
 });
 
 it("sets one timer for any number of waiting tasks", async () => {
-  const clock = new MovedClock();
+  const clock = new ManualClock();
   const after = vi.spyOn(clock, "after");
   const scheduler = new Scheduler(clock);
   scheduler.begin({ rankOf: () => 0, act: async () => {} });
   for (let index = 0; index < 20_000; index++) scheduler.set(`r${index}`, 60_000 + 1_000 * index, index);
-  await clock.move(59_000);
+  await clock.advance(59_000);
   expect(after).toHaveBeenCalledTimes(1);
 });
 
 it("advances a bounded number of due tasks in one turn of the event loop", async () => {
-  const clock = new MovedClock();
+  const clock = new ManualClock();
   const perTimer: number[] = [];
   const counting = (task: () => void) => () => {
     perTimer.push(0);
@@ -51,7 +51,7 @@ it("advances a bounded number of due tasks in one turn of the event loop", async
   };
   scheduler.begin({ rankOf, act: async () => {} });
   for (let index = 0; index < 3_500; index++) scheduler.set(`r${index}`, 1_000, index);
-  await clock.move(1_000);
+  await clock.advance(1_000);
   expect(perTimer).toEqual([1_000, 1_000, 1_000, 500]);
 });
 
@@ -59,13 +59,13 @@ it.each([
   { state: "is not a member", rank: undefined, callsMax: 11 },
   { state: "has no quorum", rank: 0, callsMax: 51 * 128 },
 ])("does not poll a backlog while the node $state", async ({ rank, callsMax }) => {
-  const clock = new MovedClock();
+  const clock = new ManualClock();
   const scheduler = new Scheduler(clock);
   const rankOf = vi.fn<SchedulerOptions["rankOf"]>(() => rank);
   const act = vi.fn<SchedulerOptions["act"]>(() => Promise.reject(new Error("no quorum")));
   scheduler.begin({ rankOf, act });
   for (let index = 0; index < 10_000; index++) scheduler.set(`r${index}`, 0, index);
-  await clock.move(10_000);
+  await clock.advance(10_000);
   const { length } = (rank === undefined ? rankOf : act).mock.calls;
   expect(length).toBeGreaterThan(1);
   expect(length).toBeLessThanOrEqual(callsMax);

@@ -18,7 +18,7 @@ const lagWeight = 0.05;
 /** The half-life of the lag estimate without new samples, so that it recovers after an outage. */
 const lagHalfLifeMs = 2_000;
 /** How often a waiting member re-evaluates the lag. */
-const lagLookMs = 1_000;
+const lagPollMs = 1_000;
 
 /** The retry delay after a failure, such as a lost quorum. */
 const retryMs = 1_000;
@@ -47,7 +47,7 @@ interface ScheduledTask extends HeapItem {
   readonly order: number;
   readonly dueMs: number;
   /** This node's rank when the task became due; undefined before that, and once this node runs the task. */
-  turn: number | undefined;
+  rank: number | undefined;
   /** Undefined while the task runs. */
   queue: Queue | undefined;
 }
@@ -65,17 +65,17 @@ export class Scheduler {
   /** The tasks that are not due yet, by due time. */
   readonly #pending: Queue = new Heap();
   /** For each rank, the due tasks that wait for the members ranked before this one, by the start of that wait. */
-  readonly #yielding = new Map<number, Queue>();
+  readonly #awaitingTakeover = new Map<number, Queue>();
   /** The tasks that this node runs as soon as it has capacity, by order. */
   readonly #ready: Queue = new Heap();
   #options: SchedulerOptions | undefined;
-  #acting = 0;
+  #runningCount = 0;
   /**
    * How late other members recently completed tasks. Taking over from a member that is only slow would add to the load.
    */
   #lagMs = 0;
   #lagAtMs = 0;
-  #heldUntil = 0;
+  #pausedUntil = 0;
   /** While this node is not a member, pending tasks are not examined before this time. */
   #unrankedUntil = 0;
   #wakesAtMs = Number.POSITIVE_INFINITY;
@@ -102,26 +102,26 @@ export class Scheduler {
   }
 
   /** Starts no task for the given duration. */
-  hold(ms: number): void {
-    this.#heldUntil = Math.max(this.#heldUntil, this.#clock.now() + ms);
-    this.#wakeAt(this.#heldUntil);
+  pause(ms: number): void {
+    this.#pausedUntil = Math.max(this.#pausedUntil, this.#clock.now() + ms);
+    this.#wakeAt(this.#pausedUntil);
   }
 
   /** Schedules the task of a register, replacing any earlier schedule. */
-  set(register: string, inMs: number, order: number): void {
-    this.#set(register, inMs, order, tickMs);
+  set(register: string, delayMs: number, order: number): void {
+    this.#set(register, delayMs, order, tickMs);
   }
 
   /** Like {@link set}, for a task that may schedule its successor, so that its lateness would accumulate. */
-  setPunctual(register: string, inMs: number, order: number): void {
-    this.#set(register, inMs, order, punctualTicksMs.find((ms) => ms <= latenessMax * inMs) ?? 1);
+  setPunctual(register: string, delayMs: number, order: number): void {
+    this.#set(register, delayMs, order, punctualTicksMs.find((ms) => ms <= latenessMax * delayMs) ?? 1);
   }
 
-  #set(register: string, inMs: number, order: number, stepMs: number): void {
+  #set(register: string, delayMs: number, order: number, stepMs: number): void {
     this.clear(register);
     if (this.#isStopped) return;
-    const dueMs = stepMs * Math.ceil((this.#clock.now() + Math.max(0, inMs)) / stepMs);
-    const task: ScheduledTask = { register, order, dueMs, turn: undefined, queue: undefined, priority: 0, index: 0 };
+    const dueMs = stepMs * Math.ceil((this.#clock.now() + Math.max(0, delayMs)) / stepMs);
+    const task: ScheduledTask = { register, order, dueMs, rank: undefined, queue: undefined, priority: 0, index: 0 };
     this.#tasks.set(register, task);
     this.#postpone(task, dueMs);
   }
@@ -136,13 +136,13 @@ export class Scheduler {
     const lateMs = now - task.dueMs;
     // Only the first-ranked member's delay is sampled. Later ranks include their own wait, so with a member down each
     // sample would lengthen the next wait.
-    if (lateMs < 0 || task.turn !== 1) return;
-    const lagMs = this.#lagNow();
+    if (lateMs < 0 || task.rank !== 1) return;
+    const lagMs = this.#currentLagMs();
     this.#lagMs = lateMs > lagMs ? lateMs : lagMs + lagWeight * (lateMs - lagMs);
     this.#lagAtMs = now;
   }
 
-  #lagNow(): number {
+  #currentLagMs(): number {
     return this.#lagMs * 0.5 ** ((this.#clock.now() - this.#lagAtMs) / lagHalfLifeMs);
   }
 
@@ -160,9 +160,9 @@ export class Scheduler {
       this.#wakesAtMs = Number.POSITIVE_INFINITY;
       const now = this.#clock.now();
       this.#wakeAt(this.#rankDueTasks(now));
-      for (const [rank, queue] of this.#yielding) this.#wakeAt(this.#takeOver(rank, queue, now));
-      if (now < this.#heldUntil) this.#wakeAt(this.#heldUntil);
-      this.#actOnSome();
+      for (const [rank, queue] of this.#awaitingTakeover) this.#wakeAt(this.#takeOver(rank, queue, now));
+      if (now < this.#pausedUntil) this.#wakeAt(this.#pausedUntil);
+      this.#startReadyTasks();
     });
   }
 
@@ -172,59 +172,59 @@ export class Scheduler {
       const task = this.#pending.first;
       const atMs = Math.max(task?.priority ?? Number.POSITIVE_INFINITY, this.#unrankedUntil);
       if (task === undefined || atMs > now || steps === stepsMax) return atMs;
-      task.turn = this.#options?.rankOf(task.register);
-      if (task.turn === undefined) this.#unrankedUntil = now + retryMs;
-      else if (task.turn === 0) enqueue(task, this.#ready, task.order);
-      else enqueue(task, this.#yieldingAt(task.turn), now);
+      task.rank = this.#options?.rankOf(task.register);
+      if (task.rank === undefined) this.#unrankedUntil = now + retryMs;
+      else if (task.rank === 0) enqueue(task, this.#ready, task.order);
+      else enqueue(task, this.#takeoverQueueFor(task.rank), now);
     }
   }
 
-  #yieldingAt(rank: number): Queue {
-    const queue = this.#yielding.get(rank) ?? new Heap();
-    this.#yielding.set(rank, queue);
+  #takeoverQueueFor(rank: number): Queue {
+    const queue = this.#awaitingTakeover.get(rank) ?? new Heap();
+    this.#awaitingTakeover.set(rank, queue);
     return queue;
   }
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */
   #takeOver(rank: number, queue: Queue, now: number): number {
-    const waitMs = rank * (this.#rankMs + lagFactor * this.#lagNow());
+    const waitMs = rank * (this.#rankMs + lagFactor * this.#currentLagMs());
     for (let steps = 0; ; steps++) {
       const task = queue.first;
       if (task === undefined) return Number.POSITIVE_INFINITY;
       const atMs = task.priority + waitMs;
-      if (atMs > now || steps === stepsMax) return Math.min(atMs, now + lagLookMs);
+      if (atMs > now || steps === stepsMax) return Math.min(atMs, now + lagPollMs);
       enqueue(task, this.#ready, task.order);
     }
   }
 
-  #actOnSome(): void {
+  #startReadyTasks(): void {
     const options = this.#options;
     while (
       options !== undefined &&
       !this.#isStopped &&
-      this.#acting < (options.concurrency ?? defaultConcurrency) &&
-      this.#clock.now() >= this.#heldUntil
+      this.#runningCount < (options.concurrency ?? defaultConcurrency) &&
+      this.#clock.now() >= this.#pausedUntil
     ) {
       const task = this.#ready.first;
       if (task === undefined) return;
       dequeue(task);
-      this.#acting++;
-      void this.#act(task, options).finally(() => {
-        this.#acting--;
-        this.#actOnSome();
+      this.#runningCount++;
+      void this.#runTask(task, options).finally(() => {
+        this.#runningCount--;
+        this.#startReadyTasks();
       });
     }
   }
 
-  async #act(task: ScheduledTask, { act }: SchedulerOptions): Promise<void> {
-    const isSame = (): boolean => this.#tasks.get(task.register) === task;
-    task.turn = undefined;
+  async #runTask(task: ScheduledTask, { act: runTask }: SchedulerOptions): Promise<void> {
+    const isCurrent = (): boolean => this.#tasks.get(task.register) === task;
+    task.rank = undefined;
     try {
-      await act(task.register);
-      if (isSame()) this.#tasks.delete(task.register);
+      await runTask(task.register);
+      if (isCurrent()) this.#tasks.delete(task.register);
     } catch {
-      this.hold(failurePauseMs);
-      if (isSame()) this.#postpone(task, this.#clock.now() + retryMs);
+      this.pause(failurePauseMs);
+      if (isCurrent()) this.#postpone(task, this.#clock.now() + retryMs);
     }
   }
 }

@@ -20,7 +20,7 @@ const DURATION_MAX_MS = 2 ** 31 - 1;
 
 /** Parses `250ms`, `10s`, `1.5m` or `1h` into whole milliseconds, at least 1. Throws {@link UnitError}. */
 export function parseDurationMs(text: string): number {
-  const scaled = scale(text, MILLISECONDS);
+  const scaled = parseWithUnit(text, MILLISECONDS);
   if (scaled === undefined || scaled < 1 || scaled > DURATION_MAX_MS) {
     // An option may have a lower maximum of its own, so this one is named only when it is the cause.
     const limit = scaled !== undefined && scaled > DURATION_MAX_MS ? "; the maximum is 596h" : "";
@@ -33,7 +33,7 @@ export function parseDurationMs(text: string): number {
 
 /** Parses `512`, `64KiB` or `1MiB` into bytes, at least 1. Throws {@link UnitError}. */
 export function parseSizeBytes(text: string): number {
-  const scaled = scale(text, BYTES);
+  const scaled = parseWithUnit(text, BYTES);
   if (scaled === undefined || scaled < 1 || !Number.isSafeInteger(scaled)) {
     throw new UnitError(`"${text}" is not a size: use a number and a unit (B, KiB, MiB, GiB), such as 64KiB or 1MiB`);
   }
@@ -58,7 +58,7 @@ export function formatSizeBytes(sizeBytes: number): string {
   return `${sizeBytes}B`;
 }
 
-function scale(text: string, units: Readonly<Record<string, number>>): number | undefined {
+function parseWithUnit(text: string, units: Readonly<Record<string, number>>): number | undefined {
   const match = /^(\d{1,15}(?:\.\d{1,6})?)([A-Za-z]*)$/.exec(text.trim());
   if (match === null) return undefined;
   const [, digits = "", unit = ""] = match;

@@ -1,7 +1,7 @@
 import type { NodeId } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
-import { checkReady, checkWhole, statusOf } from "./status.ts";
+import { checkReady, checkFullyHealthy, buildNodeStatus } from "./status.ts";
 
 /** Starts the voters, a witness if `w` is listed, and standbys, with autopilot on. */
 async function setUp(members: readonly string[], standbys: readonly string[] = []): Promise<VirtualCluster> {
@@ -24,14 +24,14 @@ async function setUp(members: readonly string[], standbys: readonly string[] = [
   return cluster;
 }
 
-async function reportsOf(cluster: VirtualCluster) {
+async function collectHealthReports(cluster: VirtualCluster) {
   const node = cluster.node("n1");
   const { state, reason, explanation } = await node.autopilot.status(Infinity);
-  const health = await checkWhole(node, Infinity).then(
+  const health = await checkFullyHealthy(node, Infinity).then(
     () => "healthy",
     (error: Error) => error.message,
   );
-  return { tolerated: statusOf(node).failuresTolerated, health, autopilot: `${state} ${reason}`, explanation };
+  return { tolerated: buildNodeStatus(node).failuresTolerated, health, autopilot: `${state} ${reason}`, explanation };
 }
 
 describe("a member with a full disk", () => {
@@ -47,7 +47,7 @@ describe("a member with a full disk", () => {
       cluster.host(name).room = "low";
       await cluster.sleep(3_000);
       const cause = expect.stringContaining(`the disk of ${name} is full; free space there`);
-      expect(await reportsOf(cluster)).toEqual({
+      expect(await collectHealthReports(cluster)).toEqual({
         tolerated: 0,
         health: cause,
         autopilot: "blocked disk-full",
@@ -55,8 +55,8 @@ describe("a member with a full disk", () => {
       });
       await checkReady(cluster.node("n1"), Infinity);
       cluster.host(name).room = "ample";
-      await cluster.until(async () => (await reportsOf(cluster)).autopilot === "idle healthy");
-      expect(await reportsOf(cluster)).toMatchObject({ tolerated: 1, health: "healthy" });
+      await cluster.until(async () => (await collectHealthReports(cluster)).autopilot === "idle healthy");
+      expect(await collectHealthReports(cluster)).toMatchObject({ tolerated: 1, health: "healthy" });
     },
   );
 
@@ -87,7 +87,7 @@ describe("a member with a full disk", () => {
     ] as const) {
       cluster.host("n5").room = room;
       await cluster.sleep(3_000);
-      expect(await reportsOf(cluster)).toMatchObject({ tolerated, health: "healthy" });
+      expect(await collectHealthReports(cluster)).toMatchObject({ tolerated, health: "healthy" });
     }
   });
 
@@ -95,7 +95,7 @@ describe("a member with a full disk", () => {
     const cluster = await setUp(["n1", "n2", "n3"], ["s"]);
     for (const name of ["n1", "n2", "n3"]) cluster.host(name).room = "low";
     await cluster.reconfigure("n1", ["n1", "n2", "s"]);
-    expect(statusOf(cluster.node("s")).role).toBe("voter");
+    expect(buildNodeStatus(cluster.node("s")).role).toBe("voter");
   });
 
   it("prevents the removal of a healthy voter, but can itself be replaced", async () => {
@@ -106,7 +106,7 @@ describe("a member with a full disk", () => {
       message: expect.stringContaining("the disk of n3 at n3 is full"),
     });
     await cluster.reconfigure("n1", ["n1", "n2", "s"]);
-    await cluster.until(async () => (await reportsOf(cluster)).autopilot === "idle healthy");
+    await cluster.until(async () => (await collectHealthReports(cluster)).autopilot === "idle healthy");
   });
 });
 
@@ -115,7 +115,7 @@ describe("a standby with a full disk", () => {
     const cluster = await setUp(["n1"], ["s"]);
     cluster.host("s").room = "low";
     await expect(cluster.reconfigure("n1", ["n1", "s"])).rejects.toThrow("the disk of s at s is full");
-    expect(statusOf(cluster.node("n1")).epoch).toBe(1);
+    expect(buildNodeStatus(cluster.node("n1")).epoch).toBe(1);
   });
 
   it("is not promoted by autopilot", async () => {

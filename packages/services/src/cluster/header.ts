@@ -38,7 +38,7 @@ export interface Membership {
 /**
  * The members according to this node. Throws NOT_READY, instead of returning an empty list, if it has no cluster yet.
  */
-export function knownMembership(node: ClusterContext): Membership {
+export function requireMembership(node: ClusterContext): Membership {
   const membership = currentMembership(node);
   if (membership.epoch === 0) throw new ServiceError("NOT_READY", `${node.name} has not joined a cluster yet`);
   return membership;
@@ -71,7 +71,7 @@ export interface WireMember {
   readonly neverPromote?: true;
 }
 
-export function wireMembers({ directory }: ClusterContext, members: readonly Member[]): WireMember[] {
+export function toWireMembers({ directory }: ClusterContext, members: readonly Member[]): WireMember[] {
   return members.map((member) => {
     const { node: name, store: storeId, address: peerUrl } = member;
     const zone = directory?.zoneOf(storeId);

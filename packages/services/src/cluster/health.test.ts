@@ -4,13 +4,13 @@ import { silentLog } from "../testing/platform.test-support.ts";
 import type { RequestContext } from "../assembly/services.ts";
 
 /** Creates a health monitor and captures its log. `runCheck` runs one health check, with or without a quorum. */
-function watched(...stages: string[]) {
-  const said: { level: string; msg: string }[] = [];
-  const at = (level: string) => (msg: string) => void said.push({ level, msg });
+function setUp(...stages: string[]) {
+  const logged: { level: string; msg: string }[] = [];
+  const at = (level: string) => (msg: string) => void logged.push({ level, msg });
   const log = { ...silentLog, info: at("info"), warn: at("warn") };
-  let [reaches, next] = [true, (): void => undefined];
+  let [hasQuorum, next] = [true, (): void => undefined];
   const replica = { status: () => ({ stage: { kind: stages.length > 1 ? stages.shift() : stages[0] } }) };
-  const access = { ask: () => (reaches ? Promise.resolve() : Promise.reject(new Error("no quorum"))) };
+  const access = { ask: () => (hasQuorum ? Promise.resolve() : Promise.reject(new Error("no quorum"))) };
   const clock = { now: () => 0, after: (_: number, callback: () => void) => ((next = callback), () => undefined) };
   const node = {
     name: "n1",
@@ -20,23 +20,23 @@ function watched(...stages: string[]) {
     access,
     requestTimeoutMs: 1_000,
   } as unknown as RequestContext;
-  let looks = 0;
-  const watch = new HealthMonitor(node, () => void looks++);
-  const look = async (quorum: boolean): Promise<void> => {
-    reaches = quorum;
-    const before = looks;
-    if (before === 0) watch.start();
+  let checks = 0;
+  const monitor = new HealthMonitor(node, () => void checks++);
+  const runCheck = async (quorum: boolean): Promise<void> => {
+    hasQuorum = quorum;
+    const before = checks;
+    if (before === 0) monitor.start();
     else next();
-    await expect.poll(() => looks, { interval: 1 }).toBeGreaterThan(before);
+    await expect.poll(() => checks, { interval: 1 }).toBeGreaterThan(before);
   };
-  const lines = () => said;
-  return { look, lines };
+  const lines = () => logged;
+  return { look: runCheck, lines };
 }
 
 describe("HealthMonitor", () => {
   it("logs the loss and the recovery of the quorum once each", async () => {
-    const { look, lines } = watched("member");
-    for (const quorum of [true, false, false, true, true]) await look(quorum);
+    const { look: runCheck, lines } = setUp("member");
+    for (const quorum of [true, false, false, true, true]) await runCheck(quorum);
     expect(lines()).toMatchObject([
       { level: "warn", msg: expect.stringContaining("cannot reach a quorum") },
       { level: "info", msg: expect.stringContaining("can reach a quorum again") },
@@ -44,14 +44,14 @@ describe("HealthMonitor", () => {
   });
 
   it("logs nothing if the node became a member during a failed check", async () => {
-    const { look, lines } = watched("forming", "member");
-    for (const quorum of [false, true]) await look(quorum);
+    const { look: runCheck, lines } = setUp("forming", "member");
+    for (const quorum of [false, true]) await runCheck(quorum);
     expect(lines()).toEqual([]);
   });
 
   it("logs nothing while the node is not a member", async () => {
-    const { look, lines } = watched("joining");
-    for (const quorum of [false, false, true]) await look(quorum);
+    const { look: runCheck, lines } = setUp("joining");
+    for (const quorum of [false, false, true]) await runCheck(quorum);
     expect(lines()).toEqual([]);
   });
 });

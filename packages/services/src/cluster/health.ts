@@ -2,7 +2,7 @@ import { checkReady, readyMsMax, type HealthContext } from "./status.ts";
 
 const intervalMs = 1_000;
 /** An unhealthy node is checked more often, so that waiting clients see its recovery quickly. */
-const soonMs = 100;
+const unhealthyIntervalMs = 100;
 
 /** Checks once a second whether this node is a member and reaches a quorum, for `grpc.health.v1`. */
 export class HealthMonitor {
@@ -29,7 +29,7 @@ export class HealthMonitor {
   }
 
   start(): void {
-    void this.#look();
+    void this.#check();
   }
 
   /** Reports NOT_SERVING permanently. */
@@ -39,19 +39,19 @@ export class HealthMonitor {
     this.#setServing(false);
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     // A node that is not yet a member has no quorum to lose. It may become one while the check runs.
     const isMember = this.#node.replica().status().stage.kind === "member";
     const serving = await this.#isReady();
     if (this.#stopped) return;
     this.#isServing = serving;
     this.#setServing(serving);
-    if (serving || (isMember && this.#node.replica().status().stage.kind === "member")) this.#tell(serving);
-    this.#cancel = this.#node.clock.after(serving ? intervalMs : soonMs, () => void this.#look());
+    if (serving || (isMember && this.#node.replica().status().stage.kind === "member")) this.#logQuorumChange(serving);
+    this.#cancel = this.#node.clock.after(serving ? intervalMs : unhealthyIntervalMs, () => void this.#check());
   }
 
   /** Logs the loss or recovery of the quorum, once per change. */
-  #tell(serving: boolean): void {
+  #logQuorumChange(serving: boolean): void {
     const { name, log } = this.#node;
     if (serving === this.#hasQuorum) return;
     this.#hasQuorum = serving;

@@ -17,24 +17,24 @@ const stored = (key: string, more: Partial<StoredRegister> = {}): StoredRegister
   payload: Buffer.from("v"),
   ...more,
 });
-const nobody = { key: "", machine: "", id: "" };
+const emptySubject = { key: "", machine: "", id: "" };
 
 describe("inspectStored", () => {
   it("returns the ballots and lease of a register, and its value only on request", async () => {
     const replica = new MemoryReplica();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", { tag: "l1" })], last: true });
-    const { members, stage, register } = await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, false);
+    const { members, stage, register } = await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, false);
     expect([members, stage]).toEqual([[expect.objectContaining({ name: "n1" })], "member"]);
     expect(register).toMatchObject({ accepted: "3.7.p1", promised: "3.8.p1", revision: "3.7.p1.0", lease: "l1" });
     expect(register).not.toHaveProperty("value");
-    const asked = await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, true);
-    expect(asked.register?.value).toEqual(Buffer.from("v"));
+    const withValue = await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, true);
+    expect(withValue.register?.value).toEqual(Buffer.from("v"));
   });
 
   it("returns null if only a longer key with the same prefix exists", async () => {
     const replica = new MemoryReplica();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/ab")], last: true });
-    expect((await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, true)).register).toBeNull();
+    expect((await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, true)).register).toBeNull();
   });
 
   it("reports transaction state, alarms without their input, and a register that has only a promise", async () => {
@@ -48,7 +48,7 @@ describe("inspectStored", () => {
       registers: [stored("machine/m/1", { tag, hold, note })],
       last: true,
     });
-    const subject = { ...nobody, machine: "m", id: "1" };
+    const subject = { ...emptySubject, machine: "m", id: "1" };
     const { register } = await inspectStored(memoryNode(replica), subject, false);
     expect(register).toMatchObject({ heldBy: "t1", home: "kv/h", decided: "t0", unfinished: ["kv/x"] });
     expect(register).not.toHaveProperty("lease");
@@ -73,11 +73,11 @@ describe("inspectStored", () => {
     const userIndex = new UserIndex(users);
     const credentials = { authorization: undefined, certified: () => "ada", from: () => "there" };
     const own = { ...node, caller: new Caller(() => userIndex, credentials) };
-    const shownOf = async (more: Partial<StoredRegister>) => {
+    const inspectWith = async (more: Partial<StoredRegister>) => {
       vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", more)], last: true });
-      return (await inspectStored(own, { ...nobody, key: "a" }, false)).register;
+      return (await inspectStored(own, { ...emptySubject, key: "a" }, false)).register;
     };
-    const seen = await shownOf({
+    const seen = await inspectWith({
       tag: "l1",
       hold: { transaction: "t1", home: "kv/secret" },
       note: { transaction: "t0", keys: ["kv/ab", "kv/secret"] },
@@ -85,15 +85,19 @@ describe("inspectStored", () => {
     expect(seen).toMatchObject({ kind: "value", version: 2 });
     expect(JSON.stringify(seen)).not.toMatch(/secret|l1/);
     const mine = { hold: { transaction: "t1", home: "kv/a" }, note: { transaction: "t0", keys: ["kv/ab"] } };
-    expect(await shownOf({ tag: "~1", ...mine })).toMatchObject({ lease: "~1", home: "kv/a", unfinished: ["kv/ab"] });
+    expect(await inspectWith({ tag: "~1", ...mine })).toMatchObject({
+      lease: "~1",
+      home: "kv/a",
+      unfinished: ["kv/ab"],
+    });
   });
 
   it("rejects an invalid subject, and fails with NOT_READY on a node without a cluster", async () => {
     const replica = new MemoryReplica();
     for (const subject of [
-      nobody,
-      { ...nobody, machine: "m" },
-      { ...nobody, id: "1" },
+      emptySubject,
+      { ...emptySubject, machine: "m" },
+      { ...emptySubject, id: "1" },
       { key: "a", machine: "m", id: "1" },
     ]) {
       await expect(inspectStored(memoryNode(replica), subject, false)).rejects.toMatchObject({
@@ -101,7 +105,7 @@ describe("inspectStored", () => {
       });
     }
     replica.overrides.configuration = undefined;
-    await expect(inspectStored(memoryNode(replica), { ...nobody, key: "a" }, false)).rejects.toMatchObject({
+    await expect(inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, false)).rejects.toMatchObject({
       reason: "NOT_READY",
     });
   });

@@ -4,8 +4,8 @@ import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { instanceRegister, machinePrefix } from "../base/instance-register.ts";
 import { parseTag } from "../transitions/tag.ts";
-import { wireMembers, knownMembership } from "./header.ts";
-import { invalid } from "../base/error.ts";
+import { toWireMembers, requireMembership } from "./header.ts";
+import { invalidArgument } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
@@ -35,49 +35,50 @@ export async function inspectStored(
   subject: Subject,
   withValue: boolean,
 ): Promise<Inspected> {
-  const name = registerNamed(subject);
+  const name = registerNameOf(subject);
   const replica = node.replica();
   const { registers } = await replica.inspect({ prefix: name, after: undefined, entriesMax: 1 });
   const { store, process = "", stage } = replica.status();
-  const { members, joining, joint } = knownMembership(node);
+  const { members, joining, joint } = requireMembership(node);
   const [first] = registers;
   return {
     storeId: store,
     stage: stage.kind,
     process,
-    members: wireMembers(node, members),
-    joining: wireMembers(node, joining),
+    members: toWireMembers(node, members),
+    joining: toWireMembers(node, joining),
     joint,
     // If the register does not exist, the query may return another one with this prefix.
-    register: first?.key === name ? registerShown(seenBy(node.caller, first), subject.machine !== "", withValue) : null,
+    register:
+      first?.key === name ? toWireRegister(redactFor(node.caller, first), subject.machine !== "", withValue) : null,
   };
 }
 
 /** Hides the names of registers that the caller may not read, and the ids of leases that it could revoke. */
-function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
+function redactFor(caller: Caller, register: StoredRegister): StoredRegister {
   if (caller.rights?.isAdministrator === true) return register;
-  const { hold, note, tag, ...others } = register;
+  const { hold: lock, note: commitRecord, tag, ...others } = register;
   const mayRead = (other: string): boolean => caller.rights?.allows("read", other) === true;
   // A machine's tag holds its alarms, and a key's own TTL lease cannot be revoked.
-  const isOpen = register.key.startsWith(machinePrefix) || tag?.startsWith("~") === true;
+  const isTagVisible = register.key.startsWith(machinePrefix) || tag?.startsWith("~") === true;
   return {
     ...others,
-    ...(tag !== undefined && isOpen && { tag }),
-    ...(hold !== undefined && mayRead(hold.home) && { hold }),
-    ...(note?.keys.every(mayRead) === true && { note }),
+    ...(tag !== undefined && isTagVisible && { tag }),
+    ...(lock !== undefined && mayRead(lock.home) && { hold: lock }),
+    ...(commitRecord?.keys.every(mayRead) === true && { note: commitRecord }),
   };
 }
 
-function registerNamed({ key, machine, id }: Subject): string {
+function registerNameOf({ key, machine, id }: Subject): string {
   if (machine === "" && id === "") return registerOfKey(key);
-  if (key !== "") throw invalid("key", "specify either a key or a state machine, not both");
+  if (key !== "") throw invalidArgument("key", "specify either a key or a state machine, not both");
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
   return instanceRegister(machine, id);
 }
 
-function registerShown(register: StoredRegister, isMachine: boolean, withValue: boolean): WireRegister {
-  const { promised, accepted, bytes, content, payload, tag, hold, note } = register;
+function toWireRegister(register: StoredRegister, isMachine: boolean, withValue: boolean): WireRegister {
+  const { promised, accepted, bytes, content, payload, tag, hold: lock, note: commitRecord } = register;
   const { alarms = {}, outbox = [], effects = [] } = parseTag(isMachine ? tag : undefined);
   return {
     kind: content.kind,
@@ -88,8 +89,8 @@ function registerShown(register: StoredRegister, isMachine: boolean, withValue: 
     ...(content.kind === "deleted" && { collection: content.collection }),
     ...(withValue && payload && { value: Buffer.from(payload) }),
     ...(!isMachine && tag !== undefined && { lease: tag }),
-    ...(hold && { heldBy: hold.transaction, home: hold.home }),
-    ...(note && { decided: note.transaction, unfinished: [...note.keys] }),
+    ...(lock && { heldBy: lock.transaction, home: lock.home }),
+    ...(commitRecord && { decided: commitRecord.transaction, unfinished: [...commitRecord.keys] }),
     ...(outbox.length > 0 && { messages: outbox.length, stateless: payload?.length === 0 }),
     ...(effects.length > 0 && { effects: effects.length }),
     alarms: Object.entries(alarms).map(([name, { at, transition, input = "" }]) => {

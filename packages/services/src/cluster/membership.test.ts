@@ -1,52 +1,63 @@
 import { type Configuration, enterJoint } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { changeMembers, requestOf } from "./membership.ts";
+import { changeMembers, buildReconfigureRequest } from "./membership.ts";
 import {
   MemoryReplica,
   memoryNode,
   memberNamed,
-  stableOf,
+  stableConfigurationOf,
   stubReconfigure,
 } from "../testing/memory-node.test-support.ts";
 import { membershipOf } from "./header.ts";
 
 const plain = { expectedEpoch: undefined, dryRun: false };
 const deadline = 5_000;
-const three = membershipOf(stableOf(["n1", "n2", "n3"], 5));
+const three = membershipOf(stableConfigurationOf(["n1", "n2", "n3"], 5));
 
-function namesIn({ target }: ReturnType<typeof requestOf>): readonly string[] {
+function targetNames({ target }: ReturnType<typeof buildReconfigureRequest>): readonly string[] {
   return target.map(({ node }) => node);
 }
 
 describe("building a reconfiguration request", () => {
   it("adds the new member to the current set and requires the current epoch", () => {
-    const request = requestOf({ kind: "add", name: "n4", peerUrl: "HTTP://n4.example:1/" }, plain, three);
-    expect(namesIn(request)).toEqual(["n1", "n2", "n3", "n4"]);
+    const request = buildReconfigureRequest({ kind: "add", name: "n4", peerUrl: "HTTP://n4.example:1/" }, plain, three);
+    expect(targetNames(request)).toEqual(["n1", "n2", "n3", "n4"]);
     expect(request?.target.at(-1)?.address).toBe("http://n4.example:1");
     expect(request).toMatchObject({ replace: [], expectedEpoch: 5, dryRun: false });
   });
 
   it("removes the named member from the current set", () => {
-    expect(namesIn(requestOf({ kind: "remove", name: "n2" }, plain, three))).toEqual(["n1", "n3"]);
+    expect(targetNames(buildReconfigureRequest({ kind: "remove", name: "n2" }, plain, three))).toEqual(["n1", "n3"]);
   });
 
   it("requires a new store for a replacement with the same name and URL", () => {
     const { address } = memberNamed("n2");
-    const request = requestOf({ kind: "replace", oldName: "n2", newName: "n2", peerUrl: address }, plain, three);
-    expect(namesIn(request)).toEqual(["n1", "n2", "n3"]);
+    const request = buildReconfigureRequest(
+      { kind: "replace", oldName: "n2", newName: "n2", peerUrl: address },
+      plain,
+      three,
+    );
+    expect(targetNames(request)).toEqual(["n1", "n2", "n3"]);
     expect(request.replace).toEqual(["n2"]);
   });
 
   it("puts a replacement with another name at the position of the old member", () => {
-    const request = requestOf({ kind: "replace", oldName: "n2", newName: "n4", peerUrl: "http://n4:1" }, plain, three);
-    expect(namesIn(request)).toEqual(["n1", "n4", "n3"]);
+    const request = buildReconfigureRequest(
+      { kind: "replace", oldName: "n2", newName: "n4", peerUrl: "http://n4:1" },
+      plain,
+      three,
+    );
+    expect(targetNames(request)).toEqual(["n1", "n4", "n3"]);
   });
 
   it("requires no epoch for an explicit member list unless the caller gives one", () => {
     const set = { kind: "set", members: [{ name: "n9", peerUrl: "http://n9:1" }] } as const;
-    expect(requestOf(set, plain, three).expectedEpoch).toBeUndefined();
-    expect(requestOf(set, { expectedEpoch: 4, dryRun: true }, three)).toMatchObject({ expectedEpoch: 4, dryRun: true });
+    expect(buildReconfigureRequest(set, plain, three).expectedEpoch).toBeUndefined();
+    expect(buildReconfigureRequest(set, { expectedEpoch: 4, dryRun: true }, three)).toMatchObject({
+      expectedEpoch: 4,
+      dryRun: true,
+    });
   });
 
   it.each([
@@ -62,20 +73,22 @@ describe("building a reconfiguration request", () => {
     [{ kind: "set", members: [] }, "INVALID_ARGUMENT"],
     [{ kind: "set", members: [{ name: "n1", peerUrl: "" }] }, "INVALID_ARGUMENT"],
   ] as const)("rejects %o with %s", (change, reason) => {
-    expect(() => requestOf(change, plain, three)).toThrow(expect.objectContaining({ reason, outcome: "not-applied" }));
+    expect(() => buildReconfigureRequest(change, plain, three)).toThrow(
+      expect.objectContaining({ reason, outcome: "not-applied" }),
+    );
   });
 
   it("rejects the removal of the last member", () => {
-    const one = membershipOf(stableOf(["n1"]));
-    expect(() => requestOf({ kind: "remove", name: "n1" }, plain, one)).toThrow(
+    const one = membershipOf(stableConfigurationOf(["n1"]));
+    expect(() => buildReconfigureRequest({ kind: "remove", name: "n1" }, plain, one)).toThrow(
       expect.objectContaining({ reason: "LAST_MEMBER" }),
     );
   });
 
   it("skips validation during a joint configuration, so that the replica reports the running change", () => {
-    const joint = enterJoint(stableOf(["n1", "n2"], 5), [memberNamed("n1")], "c2" as Configuration["id"]);
+    const joint = enterJoint(stableConfigurationOf(["n1", "n2"], 5), [memberNamed("n1")], "c2" as Configuration["id"]);
     expect(() =>
-      requestOf({ kind: "add", name: "n1", peerUrl: "http://x:1" }, plain, membershipOf(joint)),
+      buildReconfigureRequest({ kind: "add", name: "n1", peerUrl: "http://x:1" }, plain, membershipOf(joint)),
     ).not.toThrow();
   });
 });
@@ -88,8 +101,8 @@ describe("a membership change through a node that belongs to no cluster", () => 
       { kind: "remove", name: "n1" },
       { kind: "add", name: "n2", peerUrl: "http://n2:1" },
     ] as const) {
-      const refused = changeMembers(memoryNode(replica), change, plain, () => {}, deadline);
-      await expect(refused).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
+      const rejected = changeMembers(memoryNode(replica), change, plain, () => {}, deadline);
+      await expect(rejected).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
     }
   });
 });
@@ -97,13 +110,13 @@ describe("a membership change through a node that belongs to no cluster", () => 
 describe("a membership change through a node with a stale configuration", () => {
   it("is retried with a request built from the newer configuration", async () => {
     const replica = new MemoryReplica();
-    replica.overrides.configuration = stableOf(["n1"], 1);
+    replica.overrides.configuration = stableConfigurationOf(["n1"], 1);
     const reconfigure = stubReconfigure(replica);
-    let refusals = 0;
+    let attempts = 0;
     replica.reconfigure = async (request, onProgress, at) => {
       expect(at).toBe(deadline);
-      if (refusals++ > 0) return reconfigure(request, onProgress, at);
-      replica.overrides.configuration = stableOf(["n1", "n2"], 3);
+      if (attempts++ > 0) return reconfigure(request, onProgress, at);
+      replica.overrides.configuration = stableConfigurationOf(["n1", "n2"], 3);
       throw new OperationError("EPOCH_MISMATCH", "not-applied", "the configuration in force has epoch 3, not 1");
     };
     const change = { kind: "add", name: "n3", peerUrl: "http://n3:1" } as const;

@@ -1,9 +1,9 @@
 import type { ConfigurationEntry, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
 import { UrlError, parsePeerUrl } from "../base/url.ts";
-import { ServiceError, invalid } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Membership, knownMembership, membershipOf } from "./header.ts";
+import { type Membership, requireMembership, membershipOf } from "./header.ts";
 import type { BaseContext } from "../base/context.ts";
 
 /** A node that a request names. An empty or undefined role selects the default. */
@@ -54,12 +54,12 @@ export async function changeMembers(
 ): Promise<ConfigurationEntry> {
   const replica = node.replica();
   for (let attempt = 1; ; attempt++) {
-    const request = requestOf(change, options, knownMembership(node));
+    const request = buildReconfigureRequest(change, options, requireMembership(node));
     try {
       return await replica.reconfigure(request, onProgress, deadline);
     } catch (error) {
       if (!isEpochMismatch(error)) throw error;
-      if (attempt >= attemptsMax || options.expectedEpoch !== undefined) throw withEpoch(error, replica);
+      if (attempt >= attemptsMax || options.expectedEpoch !== undefined) throw addCurrentEpoch(error, replica);
       node.log.info({ attempt }, "the membership changed concurrently; retrying with the new configuration");
     }
   }
@@ -76,73 +76,77 @@ export function runningChange(
 }
 
 /** Validates a change and computes its target members. Pure. */
-export function requestOf(change: MembershipChange, options: ChangeOptions, current: Membership): ReconfigureRequest {
+export function buildReconfigureRequest(
+  change: MembershipChange,
+  options: ChangeOptions,
+  current: Membership,
+): ReconfigureRequest {
   const { dryRun, allowDegraded } = options;
   // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
   // During a change the replica rejects the request with its target and progress, which is the most useful error.
-  const { target, replace } = current.joint ? unchanged(current) : targetOf(change, current.members);
+  const { target, replace } = current.joint ? keepMembers(current) : computeTargetMembers(change, current.members);
   const request = { target, replace, expectedEpoch, dryRun, allowDegraded };
   return change.kind === "upgrade" ? { ...request, upgrade: true } : request;
 }
 
-interface Goal {
+interface TargetMembers {
   readonly target: readonly Target[];
   readonly replace: readonly NodeId[];
 }
 
-function unchanged({ members }: Membership): Goal {
+function keepMembers({ members }: Membership): TargetMembers {
   return { target: members, replace: [] };
 }
 
-function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
+function computeTargetMembers(change: MembershipChange, members: readonly Member[]): TargetMembers {
   switch (change.kind) {
     case "add":
-      return { target: [...members, newcomer(change, members)], replace: [] };
+      return { target: [...members, validateNewMember(change, members)], replace: [] };
     case "remove": {
-      const leaving = memberNamed(change.name, members);
+      const leaving = requireMember(change.name, members);
       if (members.length === 1) {
         throw new ServiceError("LAST_MEMBER", `cannot remove ${change.name}: it is the last member of the cluster`);
       }
       return { target: members.filter((member) => member !== leaving), replace: [] };
     }
     case "replace": {
-      const leaving = memberNamed(change.oldName, members);
+      const leaving = requireMember(change.oldName, members);
       const others = members.filter((member) => member !== leaving);
       const role = change.role || (leaving.role === "witness" ? "witness" : undefined);
-      const successor = newcomer({ name: change.newName, peerUrl: change.peerUrl, role }, others);
+      const successor = validateNewMember({ name: change.newName, peerUrl: change.peerUrl, role }, others);
       return { target: members.map((member) => (member === leaving ? successor : member)), replace: [successor.node] };
     }
     case "set":
-      return { target: wholeSet(change.members), replace: [] };
+      return { target: parseMemberList(change.members), replace: [] };
     case "missing":
-      throw invalid("change", "one of `add`, `replace` and `set` is required");
+      throw invalidArgument("change", "one of `add`, `replace` and `set` is required");
     case "upgrade":
       return { target: members, replace: [] };
   }
 }
 
-function newcomer(requested: RequestedMember, others: readonly Member[]): Target {
+function validateNewMember(requested: RequestedMember, others: readonly Member[]): Target {
   const { name } = requested;
-  const target = targetFrom(requested);
-  const namesake = others.find(({ node }) => node === target.node);
-  if (namesake !== undefined) {
-    throw new ServiceError("MEMBER_EXISTS", `${name} is already a member, at ${namesake.address}`, {
+  const target = parseMember(requested);
+  const sameName = others.find(({ node }) => node === target.node);
+  if (sameName !== undefined) {
+    throw new ServiceError("MEMBER_EXISTS", `${name} is already a member, at ${sameName.address}`, {
       member: name,
-      peerUrl: namesake.address,
+      peerUrl: sameName.address,
     });
   }
-  const neighbour = others.find(({ address }) => address === target.address);
-  if (neighbour !== undefined) {
-    throw new ServiceError("MEMBER_EXISTS", `${target.address} is already the address of member ${neighbour.node}`, {
-      member: neighbour.node,
+  const sameAddress = others.find(({ address }) => address === target.address);
+  if (sameAddress !== undefined) {
+    throw new ServiceError("MEMBER_EXISTS", `${target.address} is already the address of member ${sameAddress.node}`, {
+      member: sameAddress.node,
       peerUrl: target.address,
     });
   }
   return target;
 }
 
-function memberNamed(name: string, members: readonly Member[]): Member {
+function requireMember(name: string, members: readonly Member[]): Member {
   checkText("name", name, nameBytesMax);
   const found = members.find(({ node }) => node === name);
   if (found !== undefined) return found;
@@ -150,28 +154,28 @@ function memberNamed(name: string, members: readonly Member[]): Member {
   throw new ServiceError("MEMBER_NOT_FOUND", `member ${JSON.stringify(name)} does not exist`, { members: names });
 }
 
-function wholeSet(entries: readonly RequestedMember[]): readonly Target[] {
-  if (entries.length === 0) throw invalid("members", "`members` must not be empty");
+function parseMemberList(entries: readonly RequestedMember[]): readonly Target[] {
+  if (entries.length === 0) throw invalidArgument("members", "`members` must not be empty");
   if (entries.length > membersMax) {
-    throw invalid("members", `a cluster can have at most ${membersMax} members, got ${entries.length}`);
+    throw invalidArgument("members", `a cluster can have at most ${membersMax} members, got ${entries.length}`);
   }
-  return entries.map(targetFrom);
+  return entries.map(parseMember);
 }
 
-function targetFrom({ name, peerUrl, role = "" }: RequestedMember): Target {
-  const target = { node: nodeName(name), address: peerAddress(peerUrl) };
+function parseMember({ name, peerUrl, role = "" }: RequestedMember): Target {
+  const target = { node: parseNodeName(name), address: parsePeerAddress(peerUrl) };
   if (role === "") return target;
   // A list from MemberList may name a suspended voter, which the change restores.
   if (role === "voter" || role === "suspended") return { ...target, role: "voter" };
   if (role === "witness") return { ...target, role };
   const hint = role === "standby" ? "; a standby registers itself when it starts" : "";
-  throw invalid("role", `the role of ${name} must be "voter" or "witness", got ${JSON.stringify(role)}${hint}`);
+  throw invalidArgument("role", `the role of ${name} must be "voter" or "witness", got ${JSON.stringify(role)}${hint}`);
 }
 
-function nodeName(name: string): NodeId {
+function parseNodeName(name: string): NodeId {
   checkText("name", name, nameBytesMax);
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name)) {
-    throw invalid(
+    throw invalidArgument(
       "name",
       `node name must be letters, digits, dots, dashes or underscores and start with a letter or digit, got ${JSON.stringify(name)}`,
     );
@@ -179,12 +183,12 @@ function nodeName(name: string): NodeId {
   return name as NodeId;
 }
 
-function peerAddress(text: string): string {
+function parsePeerAddress(text: string): string {
   try {
     return parsePeerUrl(text);
   } catch (error) {
     if (!(error instanceof UrlError)) throw error;
-    throw invalid("peer_url", error.message);
+    throw invalidArgument("peer_url", error.message);
   }
 }
 
@@ -192,7 +196,7 @@ function isEpochMismatch(error: unknown): error is OperationError {
   return error instanceof OperationError && error.reason === "EPOCH_MISMATCH";
 }
 
-function withEpoch({ reason, message, metadata, outcome }: OperationError, replica: Replica): ServiceError {
+function addCurrentEpoch({ reason, message, metadata, outcome }: OperationError, replica: Replica): ServiceError {
   const { epoch } = membershipOf(replica.status().configuration);
   return new ServiceError(reason, message, { ...metadata, epoch: String(epoch) }, outcome);
 }

@@ -19,7 +19,7 @@ export interface RegistersRequest {
 /**
  * A register in the local store, which may differ from the value that the cluster has chosen. Ballots are formatted.
  */
-export interface RegisterShown {
+export interface RegisterInfo {
   readonly key: string;
   readonly kind: "value" | "deleted" | "promise";
   readonly promised: string;
@@ -33,9 +33,9 @@ export interface RegisterShown {
   readonly collection: "unseen" | "waiting" | "trying" | null;
 }
 
-export interface RegistersShown {
+export interface RegistersPage {
   readonly storeId: string;
-  readonly registers: readonly RegisterShown[];
+  readonly registers: readonly RegisterInfo[];
   /** The value of `after` for the next page; null on the last page. */
   readonly next: string | null;
 }
@@ -44,18 +44,18 @@ export interface RegistersShown {
 export async function listRegisters(
   node: BaseContext,
   { prefix, after, limit }: RegistersRequest,
-): Promise<RegistersShown> {
+): Promise<RegistersPage> {
   if (!Number.isSafeInteger(limit) || limit < 1 || limit > registersMax) {
-    const facts = { field: "limit", limit: String(registersMax) };
-    throw new ServiceError("INVALID_ARGUMENT", `limit must be between 1 and ${registersMax}, got ${limit}`, facts);
+    const metadata = { field: "limit", limit: String(registersMax) };
+    throw new ServiceError("INVALID_ARGUMENT", `limit must be between 1 and ${registersMax}, got ${limit}`, metadata);
   }
   const replica = node.replica();
   const { registers, last } = await replica.inspect({ prefix, after, entriesMax: limit });
   const next = last ? null : (registers.at(-1)?.key ?? null);
-  return { storeId: replica.status().store, registers: registers.map(shown), next };
+  return { storeId: replica.status().store, registers: registers.map(toRegisterInfo), next };
 }
 
-function shown({ key, promised, accepted, bytes, content }: StoredRegister): RegisterShown {
+function toRegisterInfo({ key, promised, accepted, bytes, content }: StoredRegister): RegisterInfo {
   return {
     key,
     kind: content.kind,

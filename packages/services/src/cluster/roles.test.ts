@@ -5,10 +5,10 @@ import type { StreamOperation } from "../api/operation.ts";
 import { Cluster, listMembers } from "../api/operations/cluster.ts";
 import { rankOf } from "../leases/lease.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
-import { checkReady, checkWhole, statusOf } from "./status.ts";
+import { checkReady, checkFullyHealthy, buildNodeStatus } from "./status.ts";
 
 const deadlineOf = ({ clock }: RequestContext): number => clock.now() + 5_000;
-const listOf = (node: RequestContext) => listMembers.run(node, undefined, undefined as never);
+const listMembersAt = (node: RequestContext) => listMembers.run(node, undefined, undefined as never);
 
 /** Calls a membership RPC, and resolves with the phases that it streamed. */
 async function call(node: RequestContext, rpc: keyof typeof Cluster, request: object): Promise<readonly string[]> {
@@ -18,7 +18,7 @@ async function call(node: RequestContext, rpc: keyof typeof Cluster, request: ob
   return phases;
 }
 
-async function withWitness(): Promise<VirtualCluster> {
+async function startClusterWithWitness(): Promise<VirtualCluster> {
   const cluster = await VirtualCluster.of(["a", "b"]);
   await cluster.start("w");
   const target = ["a", "b", "w"].map(
@@ -31,49 +31,49 @@ async function withWitness(): Promise<VirtualCluster> {
 /** Isolates b, and resolves when a has failed over. */
 async function suspendB(cluster: VirtualCluster): Promise<void> {
   for (const other of ["a", "w"]) cluster.network.cut("b", other);
-  await cluster.until(() => statusOf(cluster.node("a")).degraded);
+  await cluster.until(() => buildNodeStatus(cluster.node("a")).degraded);
 }
 
 describe("a cluster with a witness", () => {
   it("ranks only voters for lease expiry and alarms", async () => {
-    const cluster = await withWitness();
+    const cluster = await startClusterWithWitness();
     const registers = Array.from({ length: 32 }, (_, index) => `time/lease/${index}`);
     const ranksOf = (name: string) => new Set(registers.map((register) => rankOf(cluster.node(name), register)));
     expect(["a", "b", "w"].map(ranksOf)).toEqual([new Set([0, 1]), new Set([0, 1]), new Set([undefined])]);
     await suspendB(cluster);
     expect(ranksOf("a")).toEqual(new Set([0]));
     cluster.network.heal();
-    await cluster.until(() => statusOf(cluster.node("b")).role === "suspended");
+    await cluster.until(() => buildNodeStatus(cluster.node("b")).role === "suspended");
     expect(ranksOf("b")).toEqual(new Set([undefined]));
   });
 
   it("is ready but not healthy while a voter is suspended", async () => {
-    const cluster = await withWitness();
+    const cluster = await startClusterWithWitness();
     const a = cluster.node("a");
-    expect(statusOf(a)).toMatchObject({ role: "voter", members: 3, failuresTolerated: 1, degraded: false });
-    expect(statusOf(cluster.node("w"))).toMatchObject({ role: "witness", failuresTolerated: 1 });
+    expect(buildNodeStatus(a)).toMatchObject({ role: "voter", members: 3, failuresTolerated: 1, degraded: false });
+    expect(buildNodeStatus(cluster.node("w"))).toMatchObject({ role: "witness", failuresTolerated: 1 });
     await suspendB(cluster);
-    expect(await listOf(a)).toMatchObject({
+    expect(await listMembersAt(a)).toMatchObject({
       members: [{ role: "voter" }, { role: "suspended" }, { role: "witness" }],
       failuresTolerated: 0,
     });
     await checkReady(a, deadlineOf(a));
-    await expect(checkWhole(a, deadlineOf(a))).rejects.toThrow("degraded: b is suspended");
+    await expect(checkFullyHealthy(a, deadlineOf(a))).rejects.toThrow("degraded: b is suspended");
     cluster.network.heal();
     await cluster.until(() =>
-      checkWhole(a, deadlineOf(a)).then(
+      checkFullyHealthy(a, deadlineOf(a)).then(
         () => true,
         () => false,
       ),
     );
-    expect(statusOf(a)).toMatchObject({ failuresTolerated: 1, degraded: false });
+    expect(buildNodeStatus(a)).toMatchObject({ failuresTolerated: 1, degraded: false });
   });
 
   it("reports that it tolerates no failure while the witness is down", async () => {
-    const cluster = await withWitness();
+    const cluster = await startClusterWithWitness();
     await cluster.stop("w");
-    await cluster.until(() => statusOf(cluster.node("a")).failuresTolerated === 0);
-    expect(statusOf(cluster.node("a")).degraded).toBe(false);
+    await cluster.until(() => buildNodeStatus(cluster.node("a")).failuresTolerated === 0);
+    expect(buildNodeStatus(cluster.node("a")).degraded).toBe(false);
   });
 });
 
@@ -99,11 +99,11 @@ describe("a membership request with a role or zone", () => {
     ["MemberChange", { set: { members: [member("a"), member("w", { role: "voter" })] } }, "needs a new store"],
     ["MemberChange", {}, "one of `add`, `replace` and `set` is required"],
   ] as const)("%s %j is rejected before anything changes", async (rpc, request, message) => {
-    const a = (await withWitness()).node("a");
-    const { epoch } = statusOf(a);
-    const refusal = { reason: "INVALID_ARGUMENT", message: expect.stringContaining(message) };
-    await expect(call(a, rpc, request)).rejects.toMatchObject(refusal);
-    expect(statusOf(a).epoch).toBe(epoch);
+    const a = (await startClusterWithWitness()).node("a");
+    const { epoch } = buildNodeStatus(a);
+    const rejection = { reason: "INVALID_ARGUMENT", message: expect.stringContaining(message) };
+    await expect(call(a, rpc, request)).rejects.toMatchObject(rejection);
+    expect(buildNodeStatus(a).epoch).toBe(epoch);
   });
 
   it("is rejected if it adds a witness below format level 4", async () => {
@@ -119,18 +119,18 @@ describe("a standby", () => {
     });
     const [a, b] = [cluster.node("a"), cluster.node("b")];
     await cluster.until(() => b.role.current === "voter");
-    const { epoch, storeId } = statusOf(a);
+    const { epoch, storeId } = buildNodeStatus(a);
     await a.directory.register({ name: "a", url: "a", store: storeId, zone: "z1" }, deadlineOf(a));
     await a.directory.register({ name: "s", url: "http://s:1", store: "store-s", zone: "z2" }, deadlineOf(a));
     const stale = { name: "s", options: { expectedEpoch: epoch + 1 } };
     await expect(call(b, "MemberRemove", stale)).rejects.toMatchObject({ reason: "EPOCH_MISMATCH" });
     expect(await call(b, "MemberRemove", { name: "s", options: { dryRun: true } })).toEqual(["DONE"]);
-    expect(await listOf(b)).toMatchObject({
+    expect(await listMembersAt(b)).toMatchObject({
       members: [{ name: "a", zone: "z1" }, { name: "b" }, { name: "c" }],
       standbys: [{ name: "s", role: "standby", zone: "z2" }],
     });
     expect(await call(b, "MemberRemove", { name: "s" })).toEqual(["DONE"]);
-    expect(await listOf(b)).toMatchObject({ epoch, standbys: [] });
+    expect(await listMembersAt(b)).toMatchObject({ epoch, standbys: [] });
     await expect(call(b, "MemberRemove", { name: "s" })).rejects.toMatchObject({ reason: "MEMBER_NOT_FOUND" });
   });
 });

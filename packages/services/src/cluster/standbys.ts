@@ -6,7 +6,7 @@ import { type WireMember, membershipOf } from "./header.ts";
 import type { ChangeOptions, MembershipChange } from "./membership.ts";
 
 /** Returns the registered standbys in this node's copy of the directory. */
-export function wireStandbys(directory: Pick<Directory, "standbys">): readonly WireMember[] {
+export function listWireStandbys(directory: Pick<Directory, "standbys">): readonly WireMember[] {
   return directory.standbys().map(({ name, store, url, zone, neverPromote }) => ({
     name,
     storeId: store,

@@ -50,7 +50,7 @@ export interface NodeStatus {
   readonly alarms: number;
   readonly collection: CollectionStatus;
   /** The replica lag of each member according to this node; empty during a joint configuration. */
-  readonly standings: readonly StandingShown[];
+  readonly standings: readonly ReplicationLagInfo[];
   readonly insecure: boolean;
   readonly machines: readonly string[];
   /** Null if the node is neither a member nor a registered standby. */
@@ -67,7 +67,7 @@ export interface NodeStatus {
  * The replica lag of a member. `whole`: it has everything that a majority has. `catching up`: it may lack data and is
  * copying it. `unheard`: it did not respond to the last request, so the other fields are out of date.
  */
-export interface StandingShown {
+export interface ReplicationLagInfo {
   readonly name: string;
   readonly storeId: string;
   readonly state: "whole" | "catching up" | "unheard";
@@ -77,12 +77,19 @@ export interface StandingShown {
   readonly comparedMs: number | null;
 }
 
-function standingOf({ node, store, isBehind, missing, comparedMs, answers }: MemberReplicationLag): StandingShown {
+function toReplicationLagInfo({
+  node,
+  store,
+  isBehind,
+  missing,
+  comparedMs,
+  answers,
+}: MemberReplicationLag): ReplicationLagInfo {
   const state = !answers ? "unheard" : isBehind ? "catching up" : "whole";
   return { name: node, storeId: store, state, missing, comparedMs: comparedMs ?? null };
 }
 
-export function statusOf(node: StatusContext): NodeStatus {
+export function buildNodeStatus(node: StatusContext): NodeStatus {
   const replica = node.replica();
   const status = replica.status();
   const { configuration } = status;
@@ -107,7 +114,7 @@ export function statusOf(node: StatusContext): NodeStatus {
     held: status.held ?? 0,
     alarms: node.alarms.size,
     collection: status.collection,
-    standings: status.standings.map(standingOf),
+    standings: status.standings.map(toReplicationLagInfo),
     insecure: node.insecure,
     machines: [...node.machines.keys()],
     role: node.role?.current === "standby" ? "standby" : (status.role ?? null),
@@ -141,7 +148,7 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
     if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
     throw new ServiceError(
       "NO_QUORUM",
-      `${node.name} cannot reach a quorum of ${namesIn(configuration)}: the read timed out`,
+      `${node.name} cannot reach a quorum of ${formatVoterNames(configuration)}: the read timed out`,
     );
   }
 }
@@ -150,7 +157,7 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
  * Like {@link checkReady}, and also requires that this node has caught up, that no voter is suspended, and that the
  * cluster tolerates a failure despite any full disks. Only then is it safe to stop the next node (R29, R31).
  */
-export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
+export async function checkFullyHealthy(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);
   const status = node.replica().status();
   const { standings, store } = status;
@@ -175,7 +182,7 @@ export async function checkWhole(node: HealthContext, deadline: number): Promise
   throw new ServiceError("NOT_READY", `${node.name} is serving, but still catching up with the other members${known}`);
 }
 
-function namesIn(configuration: Configuration): string {
+function formatVoterNames(configuration: Configuration): string {
   return votersOf(configuration)
     .map(({ node }) => node)
     .join(", ");

@@ -60,7 +60,7 @@ export function decodeDirectory(payload: Uint8Array | undefined, cluster: string
 }
 
 /** Whether a store is a member, and not merely being added. */
-export function isCommitted(configuration: Configuration, store: string): boolean {
+export function isCommittedMember(configuration: Configuration, store: string): boolean {
   const members = configuration.kind === "stable" ? configuration.members : configuration.old;
   return members.some((member) => member.store === store);
 }
@@ -82,7 +82,7 @@ export function conflictingMembers(node: Registration, configuration: Configurat
 }
 
 /** The entry that has the store or token of a node, but another name or URL. The node has moved, or is a copy. */
-export function originalOf(entries: Entries, node: Registration): DirectoryEntry | undefined {
+export function findEntryWithSameIdentity(entries: Entries, node: Registration): DirectoryEntry | undefined {
   return entries.find(
     ({ kind, name, url, store, tokenHash }) =>
       kind !== "absent" &&
@@ -92,8 +92,12 @@ export function originalOf(entries: Entries, node: Registration): DirectoryEntry
 }
 
 /** Returns the nodes that prevent a registration if they still respond at their URLs. */
-export function claimsAgainst(entries: Entries, node: Registration, configuration: Configuration): readonly Claim[] {
-  if (isCommitted(configuration, node.store)) return [];
+export function conflictingClaims(
+  entries: Entries,
+  node: Registration,
+  configuration: Configuration,
+): readonly Claim[] {
+  if (isCommittedMember(configuration, node.store)) return [];
   return [
     ...conflictingMembers(node, configuration).map(({ store, address }) => ({ store, url: address })),
     ...entries.filter(
@@ -116,11 +120,11 @@ export function withRegistration(
   { isMember = false, ...node }: Registration,
   configuration: Configuration,
   isAlive: (entry: DirectoryEntry) => boolean,
-  answered: ReadonlyMap<string, boolean> = new Map(),
+  responded: ReadonlyMap<string, boolean> = new Map(),
   retention: Retention = { keepsToken: false, nowMs: 0 },
 ): Entries {
   const others = entries.filter(({ store }) => store !== node.store);
-  if (isCommitted(configuration, node.store)) {
+  if (isCommittedMember(configuration, node.store)) {
     const invitations = entries.filter(({ store, kind }) => store === node.store && kind === "absent");
     const isNeeded = node.zone !== undefined || node.tokenHash !== undefined;
     return [
@@ -132,19 +136,19 @@ export function withRegistration(
   // A member that has not learned of its removal would otherwise regain its rights, and overwrite its invitation (G8).
   if (isMember) throw new ServiceError("STORE_MISMATCH", `store ${node.store} of ${node.name} is no longer a member`);
   const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
-  const member = conflictingMembers(node, configuration).find(({ store }) => answered.get(store) !== false);
-  if (member !== undefined) throw taken("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
+  const member = conflictingMembers(node, configuration).find(({ store }) => responded.get(store) !== false);
+  if (member !== undefined) throw conflictError("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
   const isOwn = ({ tokenHash }: DirectoryEntry): boolean => tokenHash !== undefined && tokenHash === node.tokenHash;
   const standbys = others.filter((entry) => entry.kind === "standby" && !isOwn(entry));
   const rival = standbys.find(
-    (entry) => answered.get(entry.store) === true || (collides(entry.name, entry.url) && isAlive(entry)),
+    (entry) => responded.get(entry.store) === true || (collides(entry.name, entry.url) && isAlive(entry)),
   );
-  if (rival !== undefined) throw taken("NAME_EXISTS", node, `standby ${rival.name}`, rival.url);
+  if (rival !== undefined) throw conflictError("NAME_EXISTS", node, `standby ${rival.name}`, rival.url);
   const isSuperseded = (entry: DirectoryEntry): boolean =>
-    !isCommitted(configuration, entry.store) && (isOwn(entry) || entry.name === node.name);
+    !isCommittedMember(configuration, entry.store) && (isOwn(entry) || entry.name === node.name);
   // Addresses are reused. The node that had this URL may return at another one, and needs its token then.
   const isDisplaced = ({ url, store }: DirectoryEntry): boolean =>
-    url === node.url && !isCommitted(configuration, store);
+    url === node.url && !isCommittedMember(configuration, store);
   const kept = withoutStandbys(
     others.filter((entry) => !isSuperseded(entry)),
     isDisplaced,
@@ -157,7 +161,12 @@ export function withRegistration(
   return [...kept, { ...node, kind: "standby" }];
 }
 
-function taken(reason: "MEMBER_EXISTS" | "NAME_EXISTS", node: Registration, owner: string, url: string): ServiceError {
+function conflictError(
+  reason: "MEMBER_EXISTS" | "NAME_EXISTS",
+  node: Registration,
+  owner: string,
+  url: string,
+): ServiceError {
   const conflict = `${node.name} at ${node.url} conflicts with ${owner} at ${url}`;
   return new ServiceError(reason, `a standby needs its own name and URL, but ${conflict}; change the name or the URL`);
 }
@@ -171,7 +180,7 @@ export function withoutStandbys(
   isGone: (entry: DirectoryEntry) => boolean,
   { keepsToken, nowMs }: Retention,
 ): Entries {
-  return bounded(
+  return evictOldestAbsent(
     entries.flatMap((entry): Entries => {
       if (entry.kind !== "standby" || !isGone(entry)) return [entry];
       const { name, url, store, tokenHash } = entry;
@@ -194,11 +203,11 @@ export function withInvitation(
 ): Entries {
   const { node: name, address: url, store } = member;
   const others = entries.filter((entry) => entry.store !== store || entry.kind !== "absent");
-  return bounded([...others, { kind: "absent", name, url, store, tokenHash, sinceMs: nowMs }]);
+  return evictOldestAbsent([...others, { kind: "absent", name, url, store, tokenHash, sinceMs: nowMs }]);
 }
 
 /** Updates the entries after membership changes, and drops those that have expired, if the cluster time is known. */
-export function reconciled(entries: Entries, configuration: Configuration, nowMs: number | undefined): Entries {
+export function reconcileEntries(entries: Entries, configuration: Configuration, nowMs: number | undefined): Entries {
   if (configuration.kind === "joint") return entries;
   return entries.flatMap((entry): Entries => {
     const isMember = findMember(configuration, entry.store as Member["store"]) !== undefined;
@@ -210,10 +219,10 @@ export function reconciled(entries: Entries, configuration: Configuration, nowMs
   });
 }
 
-function bounded(entries: Entries): Entries {
+function evictOldestAbsent(entries: Entries): Entries {
   const absent = entries
     .filter(({ kind }) => kind === "absent")
     .toSorted((a, b) => (b.sinceMs ?? 0) - (a.sinceMs ?? 0));
-  const forgotten = new Set(absent.slice(absentMax));
-  return entries.filter((entry) => !forgotten.has(entry));
+  const evicted = new Set(absent.slice(absentMax));
+  return entries.filter((entry) => !evicted.has(entry));
 }

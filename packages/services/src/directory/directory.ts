@@ -8,14 +8,14 @@ import {
   type Entries,
   type Registration,
   type Retention,
-  claimsAgainst,
+  conflictingClaims,
   conflictingMembers,
   decodeDirectory,
   directoryRegister,
   encodeDirectory,
-  isCommitted,
-  originalOf,
-  reconciled,
+  isCommittedMember,
+  findEntryWithSameIdentity,
+  reconcileEntries,
   withInvitation,
   withRegistration,
   withSuspects,
@@ -79,7 +79,7 @@ export class Directory {
   standbys(): Entries {
     const { configuration } = this.#node.replica().status();
     return this.#entries
-      .filter(({ kind, store }) => kind === "standby" && !(configuration && isCommitted(configuration, store)))
+      .filter(({ kind, store }) => kind === "standby" && !(configuration && isCommittedMember(configuration, store)))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   }
 
@@ -150,10 +150,10 @@ export class Directory {
     const isAlive = ({ store }: DirectoryEntry): boolean => (this.#missed.get(store) ?? 0) < missedSweepsAlive;
     const { configuration: known } = this.#node.replica().status();
     await this.#rejectCopy(node, deadline);
-    const answered = await this.#probe(known ? claimsAgainst(this.#entries, node, known) : [], deadline);
+    const responded = await this.#probe(known ? conflictingClaims(this.#entries, node, known) : [], deadline);
     const retention = this.#retention();
     await this.#update(
-      (entries, configuration) => withRegistration(entries, node, configuration, isAlive, answered, retention),
+      (entries, configuration) => withRegistration(entries, node, configuration, isAlive, responded, retention),
       deadline,
     );
     this.heard(node.store);
@@ -162,7 +162,7 @@ export class Directory {
   /** Takes a standby that is stopping off the list. It can register again with its own token. */
   async deregister(store: string, deadline: number): Promise<void> {
     await this.#update(
-      this.#without((entry) => entry.store === store),
+      this.#createRemoval((entry) => entry.store === store),
       deadline,
     );
   }
@@ -174,7 +174,7 @@ export class Directory {
   async remove(name: string, deadline: number): Promise<boolean> {
     return await this.#update(
       (entries, configuration) =>
-        entries.filter((entry) => entry.name !== name || isCommitted(configuration, entry.store)),
+        entries.filter((entry) => entry.name !== name || isCommittedMember(configuration, entry.store)),
       deadline,
     );
   }
@@ -222,7 +222,8 @@ export class Directory {
           const before = decodeDirectory(current?.payload, cluster);
           // The round runs in this node's current epoch, which is at least as new as that of any entry.
           const entries = change(before, replica.status().configuration ?? first);
-          if (textOf(entries) === textOf(before)) return { kind: "keep", output: { entries, isChanged: false } };
+          if (canonicalText(entries) === canonicalText(before))
+            return { kind: "keep", output: { entries, isChanged: false } };
           return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
         } catch (error) {
           if (error instanceof ServiceError) return { kind: "keep", output: error };
@@ -236,7 +237,7 @@ export class Directory {
     return output.isChanged;
   }
 
-  #without(isGone: (entry: DirectoryEntry) => boolean): (entries: Entries) => Entries {
+  #createRemoval(isGone: (entry: DirectoryEntry) => boolean): (entries: Entries) => Entries {
     const retention = this.#retention();
     return (entries) => withoutStandbys(entries, isGone, retention);
   }
@@ -250,14 +251,14 @@ export class Directory {
    * id (R12).
    */
   async #rejectCopy(node: Registration, deadline: number): Promise<void> {
-    const original = originalOf(this.#entries, node);
+    const original = findEntryWithSameIdentity(this.#entries, node);
     if (original === undefined || node.isMember === true) return;
     const until = Math.min(deadline, this.#node.clock.now() + probeMs);
     const probes = [original.url, node.url].map(async (url) => await this.#node.replica().probe?.(url, until));
-    const [there, here] = await Promise.all(probes);
-    if (there?.store !== original.store) return;
+    const [atOldUrl, atNewUrl] = await Promise.all(probes);
+    if (atOldUrl?.store !== original.store) return;
     // A node that only changed its advertised URL may still respond at the old one.
-    if (there.node === node.name && there.process === here?.process) return;
+    if (atOldUrl.node === node.name && atOldUrl.process === atNewUrl?.process) return;
     const cause = `the data directory of ${node.name} at ${node.url} is a copy of that of ${original.name}, which is running at ${original.url}`;
     const message = `${cause}; start this node with an empty data directory and its own name`;
     throw new ServiceError("STORE_MISMATCH", message, { copyOf: original.name });
@@ -281,8 +282,8 @@ export class Directory {
     const conflicts = this.standbys().flatMap((standby) =>
       conflictingMembers(standby, configuration).map(({ store, address }) => ({ standby, store, url: address })),
     );
-    const answered = await this.#probe(conflicts, Number.POSITIVE_INFINITY);
-    return new Set(conflicts.filter(({ store }) => answered.get(store)).map(({ standby }) => standby.store));
+    const responded = await this.#probe(conflicts, Number.POSITIVE_INFINITY);
+    return new Set(conflicts.filter(({ store }) => responded.get(store)).map(({ standby }) => standby.store));
   }
 
   /** The time from which an entry expires. It errs on the late side, so that one slow clock cannot shorten it (R24). */
@@ -314,16 +315,20 @@ export class Directory {
     const isExpired = (entry: DirectoryEntry): boolean =>
       entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
     const conflicting = await this.#conflictingStandbys();
-    const withoutGone = this.#without((entry) => isExpired(entry) || conflicting.has(entry.store));
+    const withoutGone = this.#createRemoval((entry) => isExpired(entry) || conflicting.has(entry.store));
     const nowMs = replica().time?.();
     const change = (entries: Entries, configuration: Configuration): Entries => {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
-      const current = withoutGone(reconciled(entries, configuration, nowMs));
+      const current = withoutGone(reconcileEntries(entries, configuration, nowMs));
       return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
     };
     const { configuration } = replica().status();
-    if (configuration === undefined || textOf(change(this.#entries, configuration)) === textOf(this.#entries)) return;
+    if (
+      configuration === undefined ||
+      canonicalText(change(this.#entries, configuration)) === canonicalText(this.#entries)
+    )
+      return;
     await this.#update(change, clock.now() + requestTimeoutMs);
   }
 }
@@ -342,6 +347,6 @@ const fields = [
 ];
 
 /** Returns a canonical string for comparing directories. */
-function textOf(entries: Entries): string {
+function canonicalText(entries: Entries): string {
   return JSON.stringify(entries.map((entry) => JSON.stringify(entry, fields)).toSorted());
 }

@@ -67,10 +67,10 @@ export class LocalRole {
 
   /** Calls the listener whenever the node starts or stops proxying. */
   onRelayingChange(listener: () => void): void {
-    let relayed = this.relays;
+    let wasProxying = this.relays;
     this.onChange(() => {
-      if (this.relays !== relayed) listener();
-      relayed = this.relays;
+      if (this.relays !== wasProxying) listener();
+      wasProxying = this.relays;
     });
   }
 

@@ -13,7 +13,7 @@ async function register(cluster: VirtualCluster, name: string, url: string, host
   return store;
 }
 
-const listedIn = (cluster: VirtualCluster): string[] =>
+const listedStores = (cluster: VirtualCluster): string[] =>
   cluster
     .node("n1")
     .directory.standbys()
@@ -48,10 +48,10 @@ describe("a standby with the name or URL of a member", () => {
     await cluster.stop("n3");
     const store = await register(cluster, "n3", "s", "s");
     await cluster.sleep(2 * sweepMs);
-    expect(listedIn(cluster)).toEqual([store]);
+    expect(listedStores(cluster)).toEqual([store]);
     await cluster.start("n3");
     await cluster.sleep(2 * sweepMs);
-    expect(listedIn(cluster)).toEqual([]);
+    expect(listedStores(cluster)).toEqual([]);
   });
 });
 
@@ -59,13 +59,13 @@ it("if two standbys claim the same name and URL, the one that responds at that U
   const cluster = await VirtualCluster.of(["n1"]);
   const first = await register(cluster, "s", "s");
   await expect(register(cluster, "s", "s", "clone")).rejects.toMatchObject({ reason: "NAME_EXISTS" });
-  expect(listedIn(cluster)).toEqual([first]);
+  expect(listedStores(cluster)).toEqual([first]);
   await cluster.stop("s");
   Object.assign(cluster.host("s"), { disk: cluster.host("empty").disk });
   await cluster.start("s");
   const { store } = cluster.node("s").replica().status();
   await cluster.node("n1").directory.register({ name: "s", url: "s", store }, Infinity);
-  expect(listedIn(cluster)).toEqual([store]);
+  expect(listedStores(cluster)).toEqual([store]);
 });
 
 it("rejects a copy of a running standby, and accepts it once the original has stopped", async () => {
@@ -94,21 +94,21 @@ it("lets a standby change its advertised URL while it still responds at the old 
 });
 
 it.each(["a graceful stop", "a crash"])("accepts the tokens of standbys that swap their URLs after %s", async (end) => {
-  const bed = await StandbyCluster.of(["a"]);
-  await bed.enableAuthentication("a");
+  const testbed = await StandbyCluster.of(["a"]);
+  await testbed.enableAuthentication("a");
   const send = (name: string, host: string, token?: string, stopping = false) => {
     const node = { name, peerUrl: `http://${host}:1`, storeId: name };
-    return bed.call("a", services.Standby.Register, { node, token: name.repeat(16), stopping }, token);
+    return testbed.call("a", services.Standby.Register, { node, token: name.repeat(16), stopping }, token);
   };
-  await send("s", "x", bed.token);
-  await send("t", "y", bed.token);
-  if (end === "a crash") await bed.cluster.sleep(3 * sweepMs);
+  await send("s", "x", testbed.token);
+  await send("t", "y", testbed.token);
+  if (end === "a crash") await testbed.cluster.sleep(3 * sweepMs);
   else await Promise.all([send("s", "x", undefined, true), send("t", "y", undefined, true)]);
   await send("s", "y");
-  expect(bed.listed("a")).toEqual(["s"]);
+  expect(testbed.listedStandbys("a")).toEqual(["s"]);
   await send("t", "x");
   expect(
-    bed
+    testbed
       .node("a")
       .directory.standbys()
       .map(({ url }) => url),

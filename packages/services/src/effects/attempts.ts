@@ -12,7 +12,9 @@ const errorBytesMax = 80;
 /**
  * Returns the effects that wait for a worker, now or after a backoff. Only the first effect of each queue qualifies.
  */
-export function claimable<Effect extends Pick<PendingEffect, "queue" | "claim">>(effects: readonly Effect[]): Effect[] {
+export function claimableEffects<Effect extends Pick<PendingEffect, "queue" | "claim">>(
+  effects: readonly Effect[],
+): Effect[] {
   const busy = new Set<string>();
   return effects.filter(({ queue, claim }) => {
     if (queue === undefined) return claim === undefined;
@@ -37,28 +39,28 @@ export function isSuspect({ attempt, attempts, error }: PendingEffect): boolean 
  * The suffix of a suspect effect's claim. It lets any node see from a poll whether the worker is running such an
  * effect.
  */
-export const suspectMark = "s";
+export const suspectSuffix = "s";
 
 /** The remaining backoff. A first attempt never waits, because `at` may come from a clock that is slightly ahead. */
-export function backoffLeftMs({ attempt, at }: Pick<PendingEffect, "attempt" | "at">, now: number): number {
+export function remainingBackoffMs({ attempt, at }: Pick<PendingEffect, "attempt" | "at">, now: number): number {
   return attempt === 0 ? 0 : Math.max(0, at - now);
 }
 
 /** Starts the next attempt. */
-export function claimed(effect: PendingEffect, claim: string, now: number): PendingEffect {
+export function withClaim(effect: PendingEffect, claim: string, now: number): PendingEffect {
   return { ...effect, attempt: effect.attempt + 1, at: now + effect.timeoutMs, claim };
 }
 
 /** Undoes a claim, so that it does not count as an attempt. */
-export function released(effect: PendingEffect, now: number): PendingEffect {
-  return { ...unclaimed(effect), attempt: effect.attempt - 1, at: now };
+export function withClaimReleased(effect: PendingEffect, now: number): PendingEffect {
+  return { ...withoutClaim(effect), attempt: effect.attempt - 1, at: now };
 }
 
 /** Ends a failed attempt. The next one may start at `at`. */
-export function retried(effect: PendingEffect, message: string, at: number): PendingEffect {
+export function withRetryScheduled(effect: PendingEffect, message: string, at: number): PendingEffect {
   let error = cutText(message, errorBytesMax);
   while (Buffer.byteLength(JSON.stringify(error)) > errorBytesMax + 2) error = cutText(error, error.length - 1);
-  return { ...unclaimed(effect), at, error };
+  return { ...withoutClaim(effect), at, error };
 }
 
 /** Stores a result. Its claim has no worker and is already due, so no worker runs the effect and the voters apply it. */
@@ -66,7 +68,7 @@ export function withResult(effect: PendingEffect, result: StoredResult, now: num
   return { ...effect, at: now, claim: "result", result };
 }
 
-function unclaimed(effect: PendingEffect): PendingEffect {
+function withoutClaim(effect: PendingEffect): PendingEffect {
   const { claim: _claim, ...others } = effect;
   return others;
 }
@@ -77,12 +79,12 @@ export function backoffMs({ attempt, delayMs, maxDelayMs }: PendingEffect, jitte
 }
 
 /** A claim consists of the key of the worker's lease, if it has one, and a random part. */
-export function claimOf(worker: string | undefined, random: string): string {
+export function formatClaim(worker: string | undefined, random: string): string {
   return worker === undefined ? random : `${worker}.${random}`;
 }
 
 /** The key of the worker whose lease a claim depends on. */
-export function workerOf(claim: string | undefined): string | undefined {
+export function workerKeyOf(claim: string | undefined): string | undefined {
   const end = claim?.indexOf(".") ?? -1;
   return end < 0 ? undefined : claim?.slice(0, end);
 }

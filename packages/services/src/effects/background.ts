@@ -1,17 +1,17 @@
-import { agreedTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/agreed-time.ts";
 import { rankOf } from "../leases/lease.ts";
-import { rolloutLeftMs } from "../transitions/internal-call.ts";
+import { remainingRolloutMs } from "../transitions/internal-call.ts";
 import { announce } from "./announcements.ts";
 import type { EffectContext } from "./context.ts";
 import type { EffectTasks } from "./effect-index.ts";
 import { expireAttempts } from "./results.ts";
 
 /** The background work that a node does for its pending effects. */
-export function effectTasks(node: EffectContext): EffectTasks {
+export function createEffectTasks(node: EffectContext): EffectTasks {
   return {
     rankOf: (register) => rankOf(node, register),
-    time: () => agreedTime(node),
-    rolloutLeftMs: (at) => rolloutLeftMs(node, at),
+    time: () => clusterTime(node),
+    rolloutLeftMs: (at) => remainingRolloutMs(node, at),
     expire: (register) => expireAttempts(node, register),
     announce: (offers) => announce(node, offers),
   };

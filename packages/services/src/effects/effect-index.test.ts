@@ -1,11 +1,11 @@
 import { expect, it, vi } from "vitest";
 import { Rights, allRights } from "../auth/rights.ts";
-import { MovedClock } from "../base/manual-clock.test-support.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { realRandom } from "../testing/platform.test-support.ts";
 import { EffectIndex } from "./effect-index.ts";
 
-function indexOf() {
-  const [clock, workCounters] = [new MovedClock(), { effectsPending: 0 }];
+function setUp() {
+  const [clock, workCounters] = [new ManualClock(), { effectsPending: 0 }];
   const index = new EffectIndex({
     clock,
     random: realRandom,
@@ -25,7 +25,7 @@ function indexOf() {
 }
 
 it("a poll does not rescan effects that its worker has no permission to run", () => {
-  const { store, take } = indexOf();
+  const { store, take } = setUp();
   for (let id = 0; id < 1_000; id++) store(`other/${id}`);
   const rights = new Rights([{ right: "write", on: "machine/job/mine/", isPrefix: true }]);
   expect(take(rights, 10)).toEqual([]);
@@ -36,19 +36,19 @@ it("a poll does not rescan effects that its worker has no permission to run", ()
 });
 
 it("a rewritten instance keeps its queue position, and effects written by another node are offered after a delay", async () => {
-  const { clock, store, take } = indexOf();
+  const { clock, store, take } = setUp();
   store("elsewhere", false);
   for (const id of ["1", "2", "1"]) {
     store(id);
-    await clock.move(1);
+    await clock.advance(1);
   }
   expect(take(allRights, 10)).toEqual(["machine/job/1", "machine/job/2"]);
-  await clock.move(300);
+  await clock.advance(300);
   expect(take(allRights, 10)).toEqual(["machine/job/elsewhere"]);
 });
 
 it("the effect index ignores the result of a read if the store has reported a write meanwhile", () => {
-  const { index, store, workCounters } = indexOf();
+  const { index, store, workCounters } = setUp();
   const record = index.observe("machine/job/1");
   store("1");
   record(undefined, false);
@@ -56,12 +56,12 @@ it("the effect index ignores the result of a read if the store has reported a wr
 });
 
 it("the effect index sets no timer after the last effect has finished", async () => {
-  const { clock, index, store } = indexOf();
+  const { clock, index, store } = setUp();
   store("1");
   index.stored("machine/job/1", undefined, true);
-  await clock.move(2_000);
+  await clock.advance(2_000);
   const after = vi.spyOn(clock, "after");
   index.stored("machine/job/2", { tag: '{"version":2}' }, true);
-  await clock.move(10_000);
+  await clock.advance(10_000);
   expect(after).not.toHaveBeenCalled();
 });

@@ -6,7 +6,7 @@ import type { LeaseExpiry } from "../leases/expiry.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
-import { backoffLeftMs, claimable, isSuspect, workerOf } from "./attempts.ts";
+import { remainingBackoffMs, claimableEffects, isSuspect, workerKeyOf } from "./attempts.ts";
 import { workerPrefix } from "./worker-prefix.ts";
 import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
 import { WaitingPolls } from "./waiting-polls.ts";
@@ -52,7 +52,7 @@ interface Entry {
 const yieldMsMin = 30;
 const yieldMsMax = 300;
 /** How long this node may see a claim without its worker's lease before it reads the lease from a quorum. */
-const leaseLookMs = 2_000;
+const leaseCheckMs = 2_000;
 /** The interval of the announcements, and of the check for a time jump. */
 const tickMs = 1_000;
 const jumpMs = 250;
@@ -73,7 +73,7 @@ export class EffectIndex {
   readonly #deadlines: Scheduler;
   #tasks: EffectTasks | undefined;
   /** The offset of the cluster time from the monotonic clock, with which the timers were set. */
-  #aheadMs = 0;
+  #offsetMs = 0;
   #cursor: Iterator<Entry, undefined> = this.#entries.values();
   #cancelTick: (() => void) | undefined;
   #isStopped = false;
@@ -112,8 +112,8 @@ export class EffectIndex {
     const { effects = [] } = parseTag(current?.tag);
     if (effects.length === 0 && !this.#entries.has(register)) return;
     const machine = this.#options.machines.get(instanceOf(register).machine);
-    const summaries = effects.map((effect) => summaryOf(effect, decodeStamp(effect.code, machine).version));
-    this.#set(register, summaries, isOwn);
+    const summaries = effects.map((effect) => summarize(effect, decodeStamp(effect.code, machine).version));
+    this.#updateEntry(register, summaries, isOwn);
   }
 
   /** Must be called when the local store writes a lease. */
@@ -152,9 +152,9 @@ export class EffectIndex {
     return this.#tasks?.time() ?? clock.wall?.() ?? clock.now();
   }
 
-  #set(register: string, effects: readonly Summary[], isOwn: boolean, isRetimed = false): void {
+  #updateEntry(register: string, effects: readonly Summary[], isOwn: boolean, isRetimed = false): void {
     const old = this.#entries.get(register);
-    const offers = this.#offersOf(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
+    const offers = this.#computeOffers(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
     if (effects.length === 0) this.#entries.delete(register);
     else this.#entries.set(register, { effects, offers });
     this.#options.workCounters.effectsPending += effects.length - (old?.effects.length ?? 0);
@@ -167,77 +167,81 @@ export class EffectIndex {
     for (const worker of workersOf(effects)) {
       this.#claimed.set(worker, (this.#claimed.get(worker) ?? new Set<string>()).add(register));
     }
-    const checks = (all: readonly Summary[]): string => deadlinesOf(this.#expiring(register, all));
-    if (isRetimed || checks(effects) !== checks(old?.effects ?? [])) this.#schedule(register, 0);
+    const signatureOf = (all: readonly Summary[]): string =>
+      deadlineSignature(this.#effectsWithDeadline(register, all));
+    if (isRetimed || signatureOf(effects) !== signatureOf(old?.effects ?? [])) this.#schedule(register, 0);
     this.polls.changed(register);
     if (this.#cancelTick !== undefined) return;
-    this.#aheadMs = this.#time() - this.#options.clock.now();
-    this.#tickLater();
+    this.#offsetMs = this.#time() - this.#options.clock.now();
+    this.#scheduleTick();
   }
 
   /**
    * Computes the offers of an instance. An offer keeps its queue position until its effect is claimed. The instance's
    * next effect then queues behind all others.
    */
-  #offersOf(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
+  #computeOffers(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
     const { clock, random } = this.#options;
     const time = this.#time();
     const heads = new Map<string, Summary>();
-    for (const effect of claimable(effects)) {
+    for (const effect of claimableEffects(effects)) {
       // An effect that older workers may not claim must not hide one that they may.
       const group = `${effect.version} ${effect.isSuspect} ${effect.type}`;
       const head = heads.get(group);
-      if (head === undefined || backoffLeftMs(effect, time) < backoffLeftMs(head, time)) heads.set(group, effect);
+      if (head === undefined || remainingBackoffMs(effect, time) < remainingBackoffMs(head, time))
+        heads.set(group, effect);
     }
     return [...heads.values()].map((head) => {
       const same = old.find(({ head: { id, at } }) => id === head.id && at === head.at);
       if (same !== undefined) return same;
       const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
-      const readyMs = clock.now() + backoffLeftMs(head, time) + yieldMs;
+      const readyMs = clock.now() + remainingBackoffMs(head, time) + yieldMs;
       const topic = topicOf(instanceOf(register).machine, head.type, head.isSuspect);
       return { register, topic, type: head.type, version: head.version, bytes: head.bytes, readyMs, head };
     });
   }
 
   /** The effects with a deadline: those that are claimed, and those that newer code than this node's has started. */
-  #expiring(register: string, effects: readonly Summary[]): Summary[] {
+  #effectsWithDeadline(register: string, effects: readonly Summary[]): Summary[] {
     const loaded = this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
     return effects.filter(({ claim, version }) => claim !== undefined || version > loaded);
   }
 
   /** Schedules the check for the instance's next deadline. */
-  #schedule(register: string, leastMs: number): void {
-    const expiring = this.#expiring(register, this.#entries.get(register)?.effects ?? []);
-    if (expiring.length === 0) return this.#deadlines.clear(register);
+  #schedule(register: string, minDelayMs: number): void {
+    const effectsWithDeadline = this.#effectsWithDeadline(register, this.#entries.get(register)?.effects ?? []);
+    if (effectsWithDeadline.length === 0) return this.#deadlines.clear(register);
     const leftMs = ({ claim, at }: Summary): number =>
       claim === undefined ? (this.#tasks?.rolloutLeftMs(at) ?? 0) : at - this.#time();
-    const lacksLease = workersOf(expiring).some((worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker));
-    const inMs = Math.min(...expiring.map(leftMs), lacksLease ? leaseLookMs : Number.POSITIVE_INFINITY);
-    this.#deadlines.set(register, Math.max(leastMs, inMs), Math.min(...expiring.map(({ at }) => at)));
+    const lacksLease = workersOf(effectsWithDeadline).some(
+      (worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker),
+    );
+    const inMs = Math.min(...effectsWithDeadline.map(leftMs), lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY);
+    this.#deadlines.set(register, Math.max(minDelayMs, inMs), Math.min(...effectsWithDeadline.map(({ at }) => at)));
   }
 
-  #tickLater(): void {
+  #scheduleTick(): void {
     const isIdle = this.#entries.size === 0 || this.#isStopped;
     this.#cancelTick = isIdle ? undefined : this.#options.clock.after(tickMs, () => void this.#tick());
   }
 
   async #tick(): Promise<void> {
-    const aheadMs = this.#time() - this.#options.clock.now();
-    if (Math.abs(aheadMs - this.#aheadMs) > jumpMs) {
-      this.#aheadMs = aheadMs;
+    const offsetMs = this.#time() - this.#options.clock.now();
+    if (Math.abs(offsetMs - this.#offsetMs) > jumpMs) {
+      this.#offsetMs = offsetMs;
       for (const [register, { effects }] of this.#entries) {
-        if (effects.some(({ attempt }) => attempt > 0)) this.#set(register, effects, false, true);
+        if (effects.some(({ attempt }) => attempt > 0)) this.#updateEntry(register, effects, false, true);
         else this.#schedule(register, 0);
       }
     }
-    const waiting = this.#nextWaiting();
+    const waiting = this.#nextUnclaimedOffers();
     // The next round repeats an announcement that failed.
     if (waiting.length > 0) await this.#tasks?.announce(waiting).catch(() => {});
-    this.#tickLater();
+    this.#scheduleTick();
   }
 
   /** Returns the next offers that have been ready for at least one tick. Successive calls rotate through the index. */
-  #nextWaiting(): Offer[] {
+  #nextUnclaimedOffers(): Offer[] {
     const readyBy = this.#options.clock.now() - tickMs;
     const waiting: Offer[] = [];
     for (let left = Math.min(scannedMax, this.#entries.size); left > 0 && waiting.length < announcedMax; ) {
@@ -250,20 +254,20 @@ export class EffectIndex {
   }
 }
 
-function summaryOf(effect: PendingEffect, version: number): Summary {
+function summarize(effect: PendingEffect, version: number): Summary {
   const { id, type, attempt, at, queue, claim, input = "" } = effect;
   const bytes = Buffer.byteLength(input);
   return { id, type, attempt, at, queue, claim, version, bytes, isSuspect: isSuspect(effect) } as Summary;
 }
 
 function workersOf(effects: readonly Summary[]): string[] {
-  return effects.flatMap(({ claim }) => workerOf(claim) ?? []);
+  return effects.flatMap(({ claim }) => workerKeyOf(claim) ?? []);
 }
 
 /**
  * Returns a string that changes only if a deadline does, so that an unrelated write does not postpone the scheduled
  * check.
  */
-function deadlinesOf(effects: readonly Summary[]): string {
+function deadlineSignature(effects: readonly Summary[]): string {
   return effects.flatMap(({ claim, at }) => [claim, at]).join();
 }

@@ -30,7 +30,7 @@ type Claimed = ReturnType<typeof services.Effect.Poll.responseDeserialize>["effe
 type Polled = { readonly effects: readonly Claimed[]; readonly cancelled: readonly string[] };
 
 /** The voters a, b and c in virtual time, with the machine `job` and the calls of a worker. */
-export class Jobs {
+export class JobCluster {
   /** The token of the worker's calls. */
   token: string | undefined;
   readonly nodes: StandbyCluster;
@@ -39,8 +39,8 @@ export class Jobs {
     this.nodes = nodes;
   }
 
-  static async start(): Promise<Jobs> {
-    return new Jobs(
+  static async start(): Promise<JobCluster> {
+    return new JobCluster(
       await StandbyCluster.of(["a", "b", "c"], { optionsOf: () => ({ machines: inlineMachines([job]) }) }),
     );
   }
@@ -54,7 +54,12 @@ export class Jobs {
   }
 
   /** Starts or cancels effects of the type `mail`. By default their results are appended to the instance's state. */
-  async begin(id: string, effects: Record<string, Partial<Effect> | null>, via = "a", alarms?: object): Promise<void> {
+  async startEffects(
+    id: string,
+    effects: Record<string, Partial<Effect> | null>,
+    via = "a",
+    alarms?: object,
+  ): Promise<void> {
     const filled = Object.entries(effects).map(([name, effect]) => [
       name,
       effect && { type: "mail", onDone: "note", onError: "note", ...effect },
@@ -79,7 +84,7 @@ export class Jobs {
   }
 
   /** Claims one effect. */
-  async take(via = "a", request: object = {}): Promise<Claimed> {
+  async claimOne(via = "a", request: object = {}): Promise<Claimed> {
     const [effect] = (await this.poll(via, { limit: 1, ...request })).effects;
     if (effect === undefined) throw new Error("the poll returned no effect");
     return effect;

@@ -16,7 +16,7 @@ export interface Output {
 }
 
 /** Reads an output with `parse`, which throws a ServiceError if it cannot be stored. */
-export function outputOf(parse: () => unknown): Output {
+export function parseOutput(parse: () => unknown): Output {
   let value: unknown;
   try {
     value = parse();

@@ -1,21 +1,21 @@
 import type { EffectError } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
-import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
-import { agreedTime } from "../base/agreed-time.ts";
+import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
+import { clusterTime } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
 import { instanceOf } from "../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
-import { rejected } from "../machines/execute.ts";
+import { toTransitionError } from "../machines/execute.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import { consumeWork, effectRemoval, withoutTransition } from "../transitions/consume-work.ts";
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { newerVersion, prepareCall, rolloutLeftMs } from "../transitions/internal-call.ts";
+import { describeVersionMismatch, prepareCall, remainingRolloutMs } from "../transitions/internal-call.ts";
 import { preview } from "../transitions/preview.ts";
 import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
-import type { Ran } from "../transitions/transition-result.ts";
-import { backoffMs, lostMessage, retried, withResult, workerOf } from "./attempts.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
+import { backoffMs, lostMessage, withRetryScheduled, withResult, workerKeyOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import { type Output, invalidOutputCode } from "./output.ts";
 import { readEffects, updateEffects } from "./store.ts";
@@ -35,9 +35,9 @@ const lostCode = "WORKER_LOST";
 class Postponed extends ServiceError {
   readonly retryMs: number;
 
-  constructor(retryMs: number, why: string) {
+  constructor(retryMs: number, detail: string) {
     const reason = retryMs === outdatedRetryMs ? "MACHINE_OUTDATED" : "OVERLOADED";
-    super(reason, `the result of the effect cannot be applied yet: ${why}`);
+    super(reason, `the result of the effect cannot be applied yet: ${detail}`);
     this.retryMs = retryMs;
   }
 }
@@ -65,7 +65,7 @@ export async function completeEffect(
   const isFailure = cause !== undefined && takesOutput;
   const done = { effect: reported, transition: onDone, input: output, isCurrent: hasNoResult };
   const result = isFailure ? { ...done, transition: undefined, cause } : done;
-  const isAccepted = await finishOrStore(node, register, result, deadline);
+  const isAccepted = await applyOrStoreResult(node, register, result, deadline);
   if (isAccepted) node.workCounters.effects[isFailure ? "failed" : "done"]++;
   return isAccepted;
 }
@@ -109,7 +109,7 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
   const delays = await Promise.all(
     running.map(async (effect) => {
       try {
-        await expire(node, register, effect, deadline);
+        await expireAttempt(node, register, effect, deadline);
         return [];
       } catch (thrown) {
         if (thrown instanceof Postponed) return [thrown.retryMs];
@@ -123,22 +123,27 @@ export async function expireAttempts(node: EffectContext, register: string): Pro
 /** An effect that newer code started, and that no worker has claimed for a whole rollout, becomes a failure. */
 async function failIfRolledBack(node: EffectContext, register: string, effect: PendingEffect): Promise<void> {
   const { machine } = instanceOf(register);
-  const message = newerVersion(node, machine, decodeStamp(effect.code, node.machines.get(machine)).version);
-  if (message === undefined || rolloutLeftMs(node, effect.at) > 0) return;
+  const message = describeVersionMismatch(node, machine, decodeStamp(effect.code, node.machines.get(machine)).version);
+  if (message === undefined || remainingRolloutMs(node, effect.at) > 0) return;
   const deadline = node.clock.now() + node.requestTimeoutMs;
   await recordFailure(node, register, { kind: "effect", effect }, { reason: "MACHINE_OUTDATED", message }, deadline);
 }
 
-async function expire(node: EffectContext, register: string, pending: PendingEffect, deadline: number): Promise<void> {
+async function expireAttempt(
+  node: EffectContext,
+  register: string,
+  pending: PendingEffect,
+  deadline: number,
+): Promise<void> {
   const { result, ...effect } = pending;
   if (result === undefined) {
-    const error = await expiryOf(node, effect, deadline);
+    const error = await detectExpiry(node, effect, deadline);
     if (error === undefined) return;
     await endAttempt(node, register, withResultVersion(node, register, effect, undefined), error, deadline);
   } else {
     const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
     const { transition, input } = result;
-    await finish(node, register, { effect, transition, input, isCurrent, mayHaveWaited: true }, deadline);
+    await applyResult(node, register, { effect, transition, input, isCurrent, mayHaveWaited: true }, deadline);
   }
 }
 
@@ -146,15 +151,15 @@ function hasNoResult({ result }: PendingEffect): boolean {
   return result === undefined;
 }
 
-async function expiryOf(
+async function detectExpiry(
   node: EffectContext,
   effect: PendingEffect,
   deadline: number,
 ): Promise<AttemptError | undefined> {
-  if (agreedTime(node) >= effect.at) {
+  if (clusterTime(node) >= effect.at) {
     return { code: timeoutCode, message: `the attempt timed out after ${effect.timeoutMs} ms` };
   }
-  const worker = workerOf(effect.claim);
+  const worker = workerKeyOf(effect.claim);
   if (worker === undefined || (await isWorkerAlive(node, worker, deadline))) return undefined;
   return { code: lostCode, message: lostMessage };
 }
@@ -170,9 +175,9 @@ async function endAttempt(
   const counts = node.workCounters.effects;
   if (!isPermanent && effect.attempt < effect.attempts) {
     // The lease of a lost worker has already delayed the retry.
-    const at = agreedTime(node) + (error.code === lostCode ? 0 : backoffMs(effect, node.random.uint32() / 2 ** 32));
+    const at = clusterTime(node) + (error.code === lostCode ? 0 : backoffMs(effect, node.random.uint32() / 2 ** 32));
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
-      effects.filter(isCurrent).map((each) => retried(each, error.message, at));
+      effects.filter(isCurrent).map((each) => withRetryScheduled(each, error.message, at));
     const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;
     if (isEnded) counts[error.code === timeoutCode || error.code === lostCode ? "timeout" : "retried"]++;
     return isEnded;
@@ -186,7 +191,7 @@ async function endAttempt(
   const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
   // The next check finds an expiry again, so it is not stored. Until then the effect must still accept a late output.
   const isExpiry = code === timeoutCode || code === lostCode;
-  const isEnded = await (isExpiry ? finish : finishOrStore)(
+  const isEnded = await (isExpiry ? applyResult : applyOrStoreResult)(
     node,
     register,
     { ...result, mayHaveWaited: isExpiry },
@@ -213,18 +218,18 @@ interface Result {
  * Applies a worker's result, or stores it in the effect if it must wait. Otherwise the attempt would time out meanwhile,
  * and the handler would run again.
  */
-async function finishOrStore(
+async function applyOrStoreResult(
   node: EffectContext,
   register: string,
   result: Result,
   deadline: number,
 ): Promise<boolean> {
   try {
-    return await finish(node, register, result, deadline);
+    return await applyResult(node, register, result, deadline);
   } catch (error) {
-    const call = callOf(register, result);
+    const call = resultCallOf(register, result);
     if (!(error instanceof Postponed) || call === undefined) throw error;
-    const [stored, now] = [{ transition: call.transition, input: call.input }, agreedTime(node)];
+    const [stored, now] = [{ transition: call.transition, input: call.input }, clusterTime(node)];
     const isPending = (each: PendingEffect): boolean => each.id === result.effect.id && result.isCurrent(each);
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isPending).map((each) => withResult({ ...each, code: call.code }, stored, now));
@@ -245,15 +250,15 @@ async function finishOrStore(
 }
 
 /** Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if it has ended. */
-async function finish(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {
+async function applyResult(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {
   const { effect } = result;
-  const call = callOf(register, result);
+  const call = resultCallOf(register, result);
   const prepared = call && (await prepareCall(node, call, deadline));
   if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
-  const refusal = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
-  const change = prepared?.kind === "ready" ? prepared.change : refusal === undefined ? succeed : refuse;
+  const rejection = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
+  const change = prepared?.kind === "ready" ? prepared.change : rejection === undefined ? succeedChange : rejectChange;
   const remove = effectRemoval(effect.id, result.isCurrent);
-  const output = await afterDueAlarms(node, deadline, async (dueBy) => {
+  const output = await runAfterDueAlarms(node, deadline, async (dueBy) => {
     const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
     const seen = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
     const { output } = seen?.kind === "keep" ? seen : await node.replica().change(register, consume, deadline);
@@ -261,18 +266,18 @@ async function finish(node: EffectContext, register: string, result: Result, dea
     return output;
   });
   if (output.kind !== "rejected") return output.kind !== "ended";
-  const cause = refusal ?? causeOf(node, call as PendingMessage, output);
+  const cause = rejection ?? causeOfRejectedResult(node, call as PendingMessage, output);
   const work = { kind: "effect", effect, ...(call && { result: call }) } as const;
   return await recordFailure(node, register, work, cause, deadline);
 }
 
 /** The change for an effect that has no result transition. */
-const succeed: Change<Ran> = withoutTransition({ kind: "applied", output: "null" });
+const succeedChange: Change<TransitionResult> = withoutTransition({ kind: "applied", output: "null" });
 /** The change for a transition that cannot run. The effect stays pending until its failure is recorded. */
-const refuse: Change<Ran> = withoutTransition({ kind: "rejected", message: "" });
+const rejectChange: Change<TransitionResult> = withoutTransition({ kind: "rejected", message: "" });
 
 /** The result transition, in the form in which a failure stores it for a retry. */
-function callOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
+function resultCallOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
   if (transition === undefined) return undefined;
   const { name, id, meta, at, code, by } = effect;
   const source = { name, id, ...(meta !== undefined && { meta }) };
@@ -281,15 +286,19 @@ function callOf(register: string, { effect, transition, input }: Result): Pendin
 }
 
 /** The cause to record for a rejected result. Throws {@link Postponed} if the transition may succeed later. */
-function causeOf(node: EffectContext, call: PendingMessage, ran: Extract<Ran, { kind: "rejected" }>): FailureCause {
+function causeOfRejectedResult(
+  node: EffectContext,
+  call: PendingMessage,
+  ran: Extract<TransitionResult, { kind: "rejected" }>,
+): FailureCause {
   if ("isOutdated" in ran) throw new Postponed(outdatedRetryMs, ran.message);
   if ("isFull" in ran) {
     // The instance may be full of effects whose results all wait for space.
-    if (agreedTime(node) < call.at + rolloutMsMax) throw new Postponed(fullRetryMs, ran.message);
+    if (clusterTime(node) < call.at + rolloutMsMax) throw new Postponed(fullRetryMs, ran.message);
     return { reason: "OVERLOADED", message: ran.message };
   }
   if ("isFinal" in ran && (ran.isUntried || ran.isLate)) throw new Postponed(untriedRetryMs, ran.message);
   const { machine, id, transition } = call;
-  const { reason, message } = rejected(node, { machine, id, transition }, ran);
+  const { reason, message } = toTransitionError(node, { machine, id, transition }, ran);
   return { reason, message, ...(ran.code !== undefined && { code: ran.code }) };
 }

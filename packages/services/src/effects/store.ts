@@ -1,6 +1,6 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { type PendingEffect, parseTag, retagged } from "../transitions/tag.ts";
-import { instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
+import { type PendingEffect, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { instanceBytes, describeSizeExcess, describeWorkExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
 
 // Linearizable access to the effects of an instance. Each result also corrects the index.
@@ -37,12 +37,12 @@ export async function updateEffects(
     const updated = update(tag.effects ?? []);
     if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };
     const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
-    const write = retagged(current, { ...tag, effects });
+    const write = writeWithTag(current, { ...tag, effects });
     const { valueBytesMax } = node;
     const excess =
       mustFit &&
-      (workExcess({ ...tag, effects }, valueBytesMax) ??
-        sizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax));
+      (describeWorkExcess({ ...tag, effects }, valueBytesMax) ??
+        describeSizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax));
     if (excess) return { kind: "keep", output: { updated: [], tag: current.tag } };
     return { ...write, output: { updated, tag: write.tag } };
   };

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { encoded } from "../leases/content.ts";
+import { encodeContent } from "../leases/content.ts";
 import { checkLeaseLimit } from "../leases/countdown-limit.ts";
 import type { EffectContext } from "./context.ts";
 import { workerPrefix } from "./worker-prefix.ts";
@@ -12,7 +12,7 @@ export interface WorkerLease {
 }
 
 /** A lease is renewed once this fraction of its TTL has passed, so that a busy worker does not write it in every poll. */
-const renewShare = 1 / 10;
+const renewFraction = 1 / 10;
 
 /** The key includes the user, so that a worker cannot renew or release the claims of another user's worker. */
 export function workerKey({ caller }: EffectContext, machine: string, worker: string): string {
@@ -21,12 +21,16 @@ export function workerKey({ caller }: EffectContext, machine: string, worker: st
 }
 
 /** Creates or renews the lease, unless that was done recently. */
-export async function renewWorker(node: EffectContext, { key, ttlMs }: WorkerLease, deadline: number): Promise<void> {
+export async function renewWorkerLease(
+  node: EffectContext,
+  { key, ttlMs }: WorkerLease,
+  deadline: number,
+): Promise<void> {
   const register = workerPrefix + key;
   const seen = node.leaseExpiry.ages.get(register);
   if (seen === undefined) checkLeaseLimit(node);
-  else if (seen.ttlMs === ttlMs && node.clock.now() - seen.atMs < renewShare * ttlMs) return;
-  const payload = encoded({ ttlMs, registers: [] });
+  else if (seen.ttlMs === ttlMs && node.clock.now() - seen.atMs < renewFraction * ttlMs) return;
+  const payload = encodeContent({ ttlMs, registers: [] });
   await node.replica().change(register, () => ({ kind: "write", payload, output: undefined }), deadline);
 }
 

@@ -43,7 +43,7 @@ export interface StoredFailure {
 }
 
 /** The cause for a transition that was rejected, threw or was killed. Its message ends with the details, if any. */
-export function causeOf({ message, code, details, isMistake }: Rejection): FailureCause {
+export function causeOfRejection({ message, code, details, isMistake }: Rejection): FailureCause {
   const text = details === undefined ? message : `${message} ${JSON.stringify(details)}`;
   return { reason: isMistake === true ? "TRANSITION_FAILED" : "REJECTED_BY_TRANSITION", message: text, code };
 }
@@ -55,7 +55,7 @@ export const rejectedAlarmTtlMs: number = 24 * 60 * 60_000;
  * Whether the failure expires. An alarm whose transition called `reject` did what its author intended, so it is listed
  * for a while and needs no action.
  */
-export function expires({ work, cause, hadError }: StoredFailure): boolean {
+export function isExpiring({ work, cause, hadError }: StoredFailure): boolean {
   const isDeliberate = cause.reason === "REJECTED_BY_TRANSITION" && cause.code !== undefined;
   return work.kind === "alarm" && isDeliberate && hadError !== true;
 }

@@ -11,7 +11,7 @@ export const failurePrefix = "failure/";
 export const failureIdBytesMax = 1_700;
 
 /** The parts of the name of a failure's register. */
-export interface FailurePlace {
+export interface FailureLocation {
   readonly machine: string;
   readonly id: string;
   readonly kind: WorkKind;
@@ -27,7 +27,7 @@ export function failureRegister(instance: string, kind: WorkKind, slot: string):
 }
 
 /** Parses the name of a failure's register; undefined if it is malformed. */
-export function placeOf(register: string): FailurePlace | undefined {
+export function parseFailureRegister(register: string): FailureLocation | undefined {
   const [, machine, id, name] = /^failure\/([^/]+)\/(.+)\/([a-z]+)-[0-9a-z]{1,32}$/s.exec(register) ?? [];
   const kind = workKinds.find((each) => each === name);
   if (machine === undefined || id === undefined || kind === undefined) return undefined;
@@ -40,8 +40,8 @@ export function failureIdOf(register: string, nonce: string): string {
 }
 
 /** The inverse of {@link failureIdOf}; undefined if the id is malformed. */
-export function parseFailureId(failureId: string): (FailurePlace & { readonly nonce: string }) | undefined {
+export function parseFailureId(failureId: string): (FailureLocation & { readonly nonce: string }) | undefined {
   const dot = failureId.lastIndexOf(".");
-  const [place, nonce] = [placeOf(failurePrefix + failureId.slice(0, dot)), failureId.slice(dot + 1)];
-  return place === undefined || dot < 0 || !/^[0-9a-z]{1,16}$/.test(nonce) ? undefined : { ...place, nonce };
+  const [location, nonce] = [parseFailureRegister(failurePrefix + failureId.slice(0, dot)), failureId.slice(dot + 1)];
+  return location === undefined || dot < 0 || !/^[0-9a-z]{1,16}$/.test(nonce) ? undefined : { ...location, nonce };
 }

@@ -2,8 +2,8 @@ import type { Current } from "@quorate/replica";
 import type { WorkKind } from "../base/work-counters.ts";
 import { ttlTag } from "../kv/ttl.ts";
 import type { LeaseExpiry } from "../leases/expiry.ts";
-import { decodeFailure, expires, rejectedAlarmTtlMs } from "./content.ts";
-import { placeOf } from "./failure-id.ts";
+import { decodeFailure, isExpiring, rejectedAlarmTtlMs } from "./content.ts";
+import { parseFailureRegister } from "./failure-id.ts";
 
 /** Counts the failures in the local store, which may lag behind the cluster, and starts the TTL of those that expire. */
 export class FailureIndex {
@@ -25,17 +25,17 @@ export class FailureIndex {
 
   /** Must be called when the local store writes the register of a failure. */
   stored(register: string, current: Current | undefined): void {
-    const place = placeOf(register);
-    if (place?.kind === "alarm") this.#countDown(register, current);
-    if (place === undefined || this.#registers.has(register) === (current !== undefined)) return;
+    const location = parseFailureRegister(register);
+    if (location?.kind === "alarm") this.#updateExpiry(register, current);
+    if (location === undefined || this.#registers.has(register) === (current !== undefined)) return;
     const change = current === undefined ? -1 : 1;
     if (current === undefined) this.#registers.delete(register);
     else this.#registers.add(register);
-    this.counts[place.kind] += change;
-    if (place.kind !== "alarm") return;
-    const count = this.alarmsOf(place.instance) + change;
-    if (count === 0) this.#alarms.delete(place.instance);
-    else this.#alarms.set(place.instance, count);
+    this.counts[location.kind] += change;
+    if (location.kind !== "alarm") return;
+    const count = this.alarmsOf(location.instance) + change;
+    if (count === 0) this.#alarms.delete(location.instance);
+    else this.#alarms.set(location.instance, count);
   }
 
   /** Whether the local store has this failure. */
@@ -49,8 +49,8 @@ export class FailureIndex {
   }
 
   /** A failure expires like a key with a TTL: by the nodes' running time, and only if it is unchanged (R24). */
-  #countDown(register: string, current: Current | undefined): void {
-    if (current !== undefined && expires(decodeFailure(current.payload))) {
+  #updateExpiry(register: string, current: Current | undefined): void {
+    if (current !== undefined && isExpiring(decodeFailure(current.payload))) {
       this.#expiring.add(register);
       const { payload, revision, version } = current;
       this.#expiry.stored(register, { payload, revision, version, tag: ttlTag(rejectedAlarmTtlMs) });

@@ -2,7 +2,7 @@ import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import { z } from "zod";
 import type { RequestContext } from "../assembly/services.ts";
 import { execute, readState } from "../machines/execute.ts";
-import { pendingWork } from "../machines/pending-work.ts";
+import { readPendingWork } from "../machines/pending-work.ts";
 import { type FailureQuery, listFailures } from "./list.ts";
 import { discardFailure, retryFailure } from "./resolve.ts";
 
@@ -31,10 +31,10 @@ export const job: AnyMachine = defineMachine({
 });
 
 /** An alarm that is already due. */
-export const due = (transition: string, input?: unknown, at = 1): object => ({ at, transition, input });
+export const dueAlarm = (transition: string, input?: unknown, at = 1): object => ({ at, transition, input });
 
 /** The calls that the tests make on one node. */
-export function callsOn(node: RequestContext) {
+export function createTestClient(node: RequestContext) {
   const soon = (): number => node.clock.now() + 20_000;
   const page = (query: Partial<FailureQuery> = {}) =>
     listFailures(node, { machine: "", id: "", kind: "", after: "", limit: 0, ...query }, soon());
@@ -44,7 +44,7 @@ export function callsOn(node: RequestContext) {
     run: (transition: string, input?: unknown, id = "a") =>
       execute(node, { machine: "job", id, transition, input }, soon()),
     state: async (id = "a") => (await readState(node, "job", id, soon())).state,
-    pending: (id = "a") => pendingWork(node, "job", id, soon()),
+    pending: (id = "a") => readPendingWork(node, "job", id, soon()),
     list: async (query: Partial<FailureQuery> = {}) => (await page(query)).entries,
     firstId: async () => (await page()).entries[0]?.failureId ?? "",
     retry: (failureId: string) => retryFailure(node, failureId, soon()),

@@ -1,18 +1,18 @@
 import { describe, expect, it, vi } from "vitest";
 import { fireAlarm } from "../alarms/fire.ts";
-import { noCredentials, storedToken } from "../auth/caller.ts";
+import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { withCaller } from "../auth/context.ts";
 import type { Grant } from "../auth/rights.ts";
 import { updateUsers } from "../auth/update-users.ts";
 import { deleteState } from "../machines/delete-state.ts";
-import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
-import { callsOn, due, job } from "./failures.test-support.ts";
+import { MemoryReplica, memoryNode, stableConfigurationOf } from "../testing/memory-node.test-support.ts";
+import { createTestClient, dueAlarm, job } from "./failures.test-support.ts";
 import { recordFailedMessages, recordFailure } from "./record.ts";
 
 const register = "machine/job/a";
 const cause = { reason: "EFFECT_FAILED", message: "no" };
-const to = (id: string, input = "hello") => ({ machine: "job", id, transition: "note", input });
+const messageTo = (id: string, input = "hello") => ({ machine: "job", id, transition: "note", input });
 const mail = { mail: { type: "email", input: "ann", onDone: "gated" } };
 
 function firstOf<Item>([item]: readonly Item[]): Item {
@@ -24,7 +24,7 @@ function firstOf<Item>([item]: readonly Item[]): Item {
 function setUp(valueBytesMax = 1024 * 1024) {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([["job", job]]), valueBytesMax });
-  const calls = callsOn(node);
+  const calls = createTestClient(node);
   const fire = async (id = "a") => fireAlarm(node, `machine/job/${id}`, firstOf((await calls.pending(id)).alarms));
   return {
     replica,
@@ -32,7 +32,7 @@ function setUp(valueBytesMax = 1024 * 1024) {
     ...calls,
     fire,
     failAlarm: async (id = "a") => {
-      await calls.run("do", { alarms: { wake: due("gated", "woke") } }, id);
+      await calls.run("do", { alarms: { wake: dueAlarm("gated", "woke") } }, id);
       await fire(id);
     },
     failMessage: async (id = "a") => {
@@ -42,7 +42,14 @@ function setUp(valueBytesMax = 1024 * 1024) {
     failEffect: async (input?: string) => {
       const effect = firstOf((await calls.pending()).effects);
       const source = { name: effect.name, id: effect.id };
-      const result = input && { ...to("a", input), transition: "gated", key: "k", at: 0, code: "", effect: source };
+      const result = input && {
+        ...messageTo("a", input),
+        transition: "gated",
+        key: "k",
+        at: 0,
+        code: "",
+        effect: source,
+      };
       await recordFailure(node, register, { kind: "effect", effect, result: result || undefined }, cause, calls.soon());
       return effect;
     },
@@ -53,7 +60,7 @@ describe("R35: a failed alarm", () => {
   it("is recorded as one failure even if several nodes fire it", async () => {
     const { node, run, pending, list } = setUp();
     const log = vi.spyOn(node.failureLog, "error");
-    await run("do", { alarms: { wake: due("gated", 1), later: due("note", 2, 4e12) } });
+    await run("do", { alarms: { wake: dueAlarm("gated", 1), later: dueAlarm("note", 2, 4e12) } });
     const alarm = firstOf((await pending()).alarms);
     await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, alarm)));
     expect(await list()).toMatchObject([
@@ -73,7 +80,7 @@ describe("R35: a failed alarm", () => {
 
   it("stays set until its failure is stored", async () => {
     const { replica, run, fire, pending, list } = setUp();
-    await run("do", { alarms: { wake: due("gated", 1) } });
+    await run("do", { alarms: { wake: dueAlarm("gated", 1) } });
     vi.spyOn(replica, "transact").mockRejectedValueOnce(new Error("crashed"));
     await expect(fire()).rejects.toThrow("crashed");
     expect((await pending()).alarms).toHaveLength(1);
@@ -83,7 +90,9 @@ describe("R35: a failed alarm", () => {
 
   it("does not run again after a later alarm", async () => {
     const { replica, run, fire, state, list } = setUp();
-    await run("do", { alarms: { x: due("note", "x", 1), y: due("gated", "y", 2), z: due("note", "open", 3) } });
+    await run("do", {
+      alarms: { x: dueAlarm("note", "x", 1), y: dueAlarm("gated", "y", 2), z: dueAlarm("note", "open", 3) },
+    });
     vi.spyOn(replica, "transact").mockRejectedValueOnce(new Error("crashed"));
     await expect(fire()).rejects.toThrow("crashed");
     await fire();
@@ -93,8 +102,8 @@ describe("R35: a failed alarm", () => {
 
   it("does not block later alarms or transitions, and has its error message truncated", async () => {
     const { run, state, list } = setUp();
-    const alarms = { w: due("note", "w", 1), x: due("crash", undefined, 2), y: due("gated", "y", 3) };
-    await run("do", { alarms: { ...alarms, z: due("note", "z", 4) } });
+    const alarms = { w: dueAlarm("note", "w", 1), x: dueAlarm("crash", undefined, 2), y: dueAlarm("gated", "y", 3) };
+    await run("do", { alarms: { ...alarms, z: dueAlarm("note", "z", 4) } });
     await run("note", "next");
     expect(await state()).toEqual(["w", "z", "next"]);
     const lengths = (await list()).map((failure) => failure.cause.message.length);
@@ -112,7 +121,7 @@ describe("R35: a failed alarm", () => {
 
   it("is stored in one transaction with a state of the maximum size, and can be retried", async () => {
     const { replica, run, fire, firstId, retry } = setUp();
-    await run("do", { state: ["x".repeat(1024 * 1024 - 4)], alarms: { wake: due("crash") } });
+    await run("do", { state: ["x".repeat(1024 * 1024 - 4)], alarms: { wake: dueAlarm("crash") } });
     const transact = vi.spyOn(replica, "transact");
     await fire();
     expect(transact.mock.settledResults).toMatchObject([{ type: "fulfilled" }]);
@@ -121,7 +130,7 @@ describe("R35: a failed alarm", () => {
 
   it("is dropped below format level 4, which older nodes could not store", async () => {
     const { replica, failAlarm, pending, list } = setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await failAlarm();
     expect([(await pending()).alarms, await list()]).toEqual([[], []]);
   });
@@ -130,18 +139,18 @@ describe("R35: a failed alarm", () => {
 describe("an alarm", () => {
   it("can delete its instance without dropping undelivered messages", async () => {
     const { replica, run, fire, pending, soon } = setUp();
-    await run("do", { alarms: { end: due("do", { delete: true }), never: due("note", 1, 2) } });
+    await run("do", { alarms: { end: dueAlarm("do", { delete: true }), never: dueAlarm("note", 1, 2) } });
     await fire();
     expect(await replica.read(register, soon())).toBeUndefined();
-    await run("do", { alarms: { end: due("do", { delete: true, send: [to("b")] }) } });
+    await run("do", { alarms: { end: dueAlarm("do", { delete: true, send: [messageTo("b")] }) } });
     await fire();
     expect(await pending()).toMatchObject({ alarms: [], messages: [{ id: "b" }] });
   });
 
   it("waits while the outbox is full, without blocking the instance", async () => {
     const { run, fire, failMessage, state, pending, list } = setUp();
-    const send = Array.from({ length: 1_000 }, () => to("b"));
-    await run("do", { send, alarms: { more: due("do", { send: [to("c")] }) } });
+    const send = Array.from({ length: 1_000 }, () => messageTo("b"));
+    await run("do", { send, alarms: { more: dueAlarm("do", { send: [messageTo("c")] }) } });
     expect(await fire()).toBe(1_000);
     await run("note", "next");
     expect([await state(), await list()]).toEqual([["next"], []]);
@@ -154,7 +163,7 @@ describe("an alarm", () => {
 describe("R35: retrying a failure", () => {
   it("takes effect once among concurrent retries and discards", async () => {
     const { run, failMessage, firstId, retry, discard, pending, list } = setUp();
-    await run("do", { send: [to("b")] });
+    await run("do", { send: [messageTo("b")] });
     await failMessage();
     const failureId = await firstId();
     const results = await Promise.all([retry(failureId), retry(failureId), retry(failureId)]);
@@ -181,7 +190,7 @@ describe("R35: retrying a failure", () => {
 
   it("is not undone by a late report of the same failure", async () => {
     const { node, run, failEffect, firstId, retry, pending, soon, list } = setUp();
-    await run("do", { effects: mail, send: [to("b")] });
+    await run("do", { effects: mail, send: [messageTo("b")] });
     const message = firstOf((await pending()).messages);
     const report = () => recordFailure(node, register, { kind: "message", message }, cause, soon());
     expect([await report(), await report(), await retry(await firstId()), await report()]).toEqual([
@@ -227,7 +236,7 @@ describe("R35: retrying a failure", () => {
 
   it("resends the message of a deleted instance, but does not revive its alarms and effects", async () => {
     const { node, run, failAlarm, failEffect, failMessage, retry, list, pending, soon } = setUp();
-    await run("do", { state: ["old"], effects: mail, send: [to("b")] });
+    await run("do", { state: ["old"], effects: mail, send: [messageTo("b")] });
     await Promise.all([failAlarm(), failEffect(), failMessage()]);
     await deleteState(node, "job", "a", undefined, soon());
     const [alarm, effect, message] = (await list()).map(({ failureId }) => failureId) as [string, string, string];
@@ -239,10 +248,10 @@ describe("R35: retrying a failure", () => {
 
   it("fails and keeps the failure if the name is in use again or the outbox is full", async () => {
     const { run, failAlarm, failEffect, failMessage, retry, list } = setUp();
-    await run("do", { effects: mail, send: [to("b")] });
+    await run("do", { effects: mail, send: [messageTo("b")] });
     await Promise.all([failAlarm(), failEffect(), failMessage()]);
-    const send = Array.from({ length: 1_000 }, () => to("b"));
-    await run("do", { effects: mail, alarms: { wake: due("note", 1, 4e12) }, send });
+    const send = Array.from({ length: 1_000 }, () => messageTo("b"));
+    await run("do", { effects: mail, alarms: { wake: dueAlarm("note", 1, 4e12) }, send });
     const failures = await list();
     const reasons = failures.map(({ failureId }) => retry(failureId).catch(({ reason }: { reason: string }) => reason));
     expect(await Promise.all(reasons)).toEqual(["NAME_EXISTS", "NAME_EXISTS", "OVERLOADED"]);
@@ -261,7 +270,7 @@ describe("listing failures", () => {
   it("filters by instance and kind, paginates, and orders messages by time of failure", async () => {
     const { run, failAlarm, failMessage, page, list } = setUp();
     for (const id of ["a", "a/alarm", "a.b\n", "é".repeat(512)]) await failAlarm(id);
-    await run("do", { send: Array.from({ length: 40 }, (_, index) => to(String(index))) });
+    await run("do", { send: Array.from({ length: 40 }, (_, index) => messageTo(String(index))) });
     for (let index = 0; index < 40; index++) await failMessage();
     const receivers = (await list({ kind: "message" })).map(({ work }) => work.kind === "message" && work.message.id);
     expect(receivers).toEqual(Array.from({ length: 40 }, (_, index) => String(index)));
@@ -277,7 +286,7 @@ describe("listing failures", () => {
     const { node, run, pending, list, soon } = setUp();
     const ids = Array.from({ length: 150 }, (_, index) => String(index));
     // Only some of the failures fit into a transaction beside this state.
-    await run("do", { state: ["x".repeat(950_000)], send: ids.map((id) => to(id)) });
+    await run("do", { state: ["x".repeat(950_000)], send: ids.map((id) => messageTo(id)) });
     const long = { ...cause, message: "x".repeat(1_000) };
     for (let { messages } = await pending(); messages.length > 0; { messages } = await pending()) {
       const batches = [7, 140].map((length) => messages.slice(0, length).map((each) => [each, long] as const));
@@ -292,7 +301,7 @@ describe("listing failures", () => {
   it("includes failures of a machine that is no longer loaded, and rejects an unknown machine name", async () => {
     const { node, failAlarm } = setUp();
     await failAlarm();
-    const { list } = callsOn({ ...node, machines: new Map() });
+    const { list } = createTestClient({ ...node, machines: new Map() });
     expect(await list({ machine: "job" })).toHaveLength(1);
     expect(await list({ machine: "job", kind: "effect" })).toEqual([]);
     await expect(list({ machine: "jbo" })).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
@@ -323,20 +332,24 @@ describe("R35: failures with authentication", () => {
     const root: Grant = { right: "admin", on: "", isPrefix: true };
     for (const [user, grants] of Object.entries({ root: [root], ...users })) {
       await change({ kind: "addUser", user, id: `id of ${user}` });
-      await change({ kind: "addToken", user, token: storedToken(user, 0) });
+      await change({ kind: "addToken", user, token: toStoredToken(user, 0) });
       await change({ kind: "addRole", role: user });
       for (const each of grants) await change({ kind: "grant", role: user, grant: each });
       await change({ kind: "giveRole", user, role: user });
     }
     await change({ kind: "enable" });
     const as = (user: string) =>
-      callsOn(withCaller(node, node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` })));
+      createTestClient(withCaller(node, node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` })));
     return { ...context, change, as };
   }
 
   it("retried work has the permissions of the user who retries it", async () => {
     const { as, failEffect, failMessage, fire, pending } = await withUsers({ ann: [grant("execute", "a")] });
-    await as("root").run("do", { effects: mail, send: [to("a"), to("secret")], alarms: { wake: due("gated", 1) } });
+    await as("root").run("do", {
+      effects: mail,
+      send: [messageTo("a"), messageTo("secret")],
+      alarms: { wake: dueAlarm("gated", 1) },
+    });
     await fire();
     await failEffect();
     for (const _ of [1, 2]) await failMessage();
@@ -349,7 +362,7 @@ describe("R35: failures with authentication", () => {
 
   it("the alarm of a deleted user fails, and another user can retry it", async () => {
     const { as, change, fire, state } = await withUsers({ ann: [grant("execute", "a")] });
-    await as("ann").run("do", { alarms: { wake: due("note", "woke") } });
+    await as("ann").run("do", { alarms: { wake: dueAlarm("note", "woke") } });
     await change({ kind: "deleteUser", user: "ann", id: "id of ann" });
     await fire();
     expect(await as("root").list()).toMatchObject([{ cause: { reason: "PERMISSION_DENIED" } }]);

@@ -7,20 +7,20 @@ import { deleteState } from "../machines/delete-state.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { stepOf } from "../transitions/job.ts";
-import { callsOn, due, job } from "./failures.test-support.ts";
+import { createTestClient, dueAlarm, job } from "./failures.test-support.ts";
 
 /** The longest version makes the metadata as large as it can be. */
 const machines = inlineMachines([{ ...job, version: Number.MAX_SAFE_INTEGER, migrate: (state) => state }]);
 
 /** Results with one item of work, whose transition rejects until its instance has the note "open". */
 const work = {
-  alarm: (input: string) => ({ alarms: { wake: due("gated", input) } }),
+  alarm: (input: string) => ({ alarms: { wake: dueAlarm("gated", input) } }),
   message: (input: string) => ({ send: [{ machine: "job", id: "b", transition: "gated", input, version: 1 }] }),
   effect: (input: string) => ({ effects: { run: { type: "t", input, retry: { attempts: 2, delayMs: 0 } } } }),
 };
 
 /** Returns the largest size up to `limit` for which `fits` is true. It must be true for 0. */
-function largest(limit: number, fits: (size: number) => boolean): number {
+function findLargestSize(limit: number, fits: (size: number) => boolean): number {
   let [low, high] = [0, limit + 1];
   while (high - low > 1) {
     const middle = (low + high) >> 1;
@@ -36,7 +36,7 @@ describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (value
     async (kind) => {
       const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines, valueBytesMax }) });
       const node = withCaller(cluster.node("n1"), system);
-      const { run, list, firstId, discard, soon, pending } = callsOn(node);
+      const { run, list, firstId, discard, soon, pending } = createTestClient(node);
       const resultOf = (input: number, state: number) => ({
         ...work[kind]("x".repeat(input)),
         state: ["x".repeat(state)],
@@ -45,16 +45,16 @@ describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (value
         const step = stepOf("do", JSON.stringify(result), { now: node.clock.wall?.() ?? 0, seed: 2 ** 32 - 1 });
         return machines.get("job")?.change("a", step, node)(undefined).kind === "write";
       };
-      const input = largest(256 * 1024, (size) => fits(resultOf(size, 0)));
+      const input = findLargestSize(256 * 1024, (size) => fits(resultOf(size, 0)));
       await run(
         "do",
         resultOf(
           input,
-          largest(valueBytesMax - 4, (size) => fits(resultOf(input, size))),
+          findLargestSize(valueBytesMax - 4, (size) => fits(resultOf(input, size))),
         ),
       );
 
-      const failed = async (): Promise<void> => {
+      const waitForFailure = async (): Promise<void> => {
         for (let attempt = 0; kind === "effect" && attempt < 2; attempt++) {
           const request = {
             machine: "job",
@@ -70,10 +70,13 @@ describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (value
         await cluster.until(async () => (await list()).length === 1);
         expect(await pending()).toEqual({ alarms: [], messages: [], effects: [] });
       };
-      await failed();
-      const other = callsOn({ ...node, caller: Object.create(system, { actor: { value: "a user with a long id" } }) });
+      await waitForFailure();
+      const other = createTestClient({
+        ...node,
+        caller: Object.create(system, { actor: { value: "a user with a long id" } }),
+      });
       expect(await other.retry(await firstId())).toBe(true);
-      await failed();
+      await waitForFailure();
       expect(await discard(await firstId())).toBe(true);
       expect(await deleteState(node, "job", "a", undefined, soon())).toBe(1);
     },
@@ -82,8 +85,8 @@ describe.each([1_024, 2 * 1024 * 1024])("with a value limit of %i bytes", (value
 
 it("R24: the failure of a rejected alarm does not expire early when the wall clock jumps by 40 days", async () => {
   const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines }) });
-  const { run, list } = callsOn(cluster.node("n1"));
-  await run("do", { alarms: { rejected: due("gated", 1), thrown: due("crash") } });
+  const { run, list } = createTestClient(cluster.node("n1"));
+  await run("do", { alarms: { rejected: dueAlarm("gated", 1), thrown: dueAlarm("crash") } });
   await cluster.until(() => cluster.node("n1").failureIndex.counts.alarm === 2);
   cluster.host("n1").wallErrorMs = 40 * 24 * 60 * 60_000;
   await cluster.sleep(8_000);

@@ -1,14 +1,20 @@
 import { compareKeys, keyAfter, withPrefix } from "@quorate/replica";
 import type { Rights } from "../auth/rights.ts";
 import { keyBytesMax } from "../base/context.ts";
-import { ServiceError, invalid } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { instancePrefix, machinePrefix } from "../base/instance-register.ts";
 import { workKinds } from "../base/work-counters.ts";
-import { checkText, shown } from "../kv/kv.ts";
+import { checkText, quoteForMessage } from "../kv/kv.ts";
 import type { Page } from "../kv/list.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { type StoredFailure, decodeFailure } from "./content.ts";
-import { type FailurePlace, failureIdBytesMax, failureIdOf, failurePrefix, placeOf } from "./failure-id.ts";
+import {
+  type FailureLocation,
+  failureIdBytesMax,
+  failureIdOf,
+  failurePrefix,
+  parseFailureRegister,
+} from "./failure-id.ts";
 
 const defaultEntries = 1_000;
 const entriesMax = 10_000;
@@ -26,7 +32,7 @@ export interface FailureQuery {
 }
 
 /** A failure with its id and its instance. */
-export interface ListedFailure extends StoredFailure, Pick<FailurePlace, "machine" | "id"> {
+export interface ListedFailure extends StoredFailure, Pick<FailureLocation, "machine" | "id"> {
   readonly failureId: string;
 }
 
@@ -44,7 +50,7 @@ export async function listFailures(
   if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing failures requires valid credentials");
   await node.answering.take(pageBytesMax, deadline);
   try {
-    const page = await scan(node, rights, query, deadline);
+    const page = await scanFailures(node, rights, query, deadline);
     // A misspelt name must not look like a machine without failures.
     if (page.entries.length === 0 && query.machine !== "" && !node.machines.has(query.machine)) {
       await checkHasFailures(node, query, deadline);
@@ -64,7 +70,7 @@ async function checkHasFailures(
   const any = { ...withPrefix(`${failurePrefix}${machine}/`), entriesMax: 1, bytesMax: pageBytesMax, keysOnly: true };
   const { entries, next } = await replica().list(any, deadline);
   if (entries.length > 0 || next !== undefined) return;
-  const message = `state machine ${shown(machine)} is not loaded on this node and has no failures`;
+  const message = `state machine ${quoteForMessage(machine)} is not loaded on this node and has no failures`;
   throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...machines.keys()].join(",") });
 }
 
@@ -72,15 +78,15 @@ async function checkHasFailures(
  * Reads one page of failures. Only readable failures determine the content and the end of a page, so neither reveals
  * other instances.
  */
-async function scan(
+async function scanFailures(
   { clock, replica }: MachineContext,
   rights: Rights,
   query: FailureQuery,
   deadline: number,
 ): Promise<Page<ListedFailure>> {
   const limit = query.limit || defaultEntries;
-  const restAtMs = (clock.now() + deadline) / 2;
-  const ranges = prefixesOf(rights, query).map(withPrefix);
+  const softDeadline = (clock.now() + deadline) / 2;
+  const ranges = prefixesToScan(rights, query).map(withPrefix);
   const entries: ListedFailure[] = [];
   let position = query.after === "" ? failurePrefix : keyAfter(failurePrefix + query.after);
   let [bytes, next] = [0, undefined as string | undefined];
@@ -91,24 +97,29 @@ async function scan(
     const limits = { entriesMax: Math.max(readEntriesMin, limit + 1 - entries.length), bytesMax: pageBytesMax };
     const found = await replica().list({ from, end: ranges.at(-1)?.end, ...limits }, deadline);
     for (const { key, current } of found.entries) {
-      const place = placeOf(key);
-      if (place === undefined || !rights.allows("read", place.instance)) continue;
-      if ((query.id === "" || place.id === query.id) && (query.kind === "" || place.kind === query.kind)) {
+      const location = parseFailureRegister(key);
+      if (location === undefined || !rights.allows("read", location.instance)) continue;
+      if ((query.id === "" || location.id === query.id) && (query.kind === "" || location.kind === query.kind)) {
         bytes += 3 * key.length + current.payload.length;
         if (entries.length >= limit || (entries.length > 0 && bytes > pageBytesMax)) return { entries, next };
         const failure = decodeFailure(current.payload);
-        entries.push({ ...failure, machine: place.machine, id: place.id, failureId: failureIdOf(key, failure.nonce) });
+        entries.push({
+          ...failure,
+          machine: location.machine,
+          id: location.id,
+          failureId: failureIdOf(key, failure.nonce),
+        });
       }
       next = key.slice(failurePrefix.length);
     }
     if (found.next === undefined) return { entries, next: undefined };
-    if (next !== undefined && clock.now() > restAtMs) return { entries, next };
+    if (next !== undefined && clock.now() > softDeadline) return { entries, next };
     position = keyAfter(found.next);
   }
 }
 
 /** Sorted, disjoint prefixes that cover the wanted failures. They may cover others too, because an id can contain "/". */
-function prefixesOf(rights: Rights, { machine, id, kind }: FailureQuery): readonly string[] {
+function prefixesToScan(rights: Rights, { machine, id, kind }: FailureQuery): readonly string[] {
   if (id !== "") return [`${failurePrefix}${machine}/${id}/${kind}`];
   const prefixes = rights
     .within("read", machine === "" ? machinePrefix : instancePrefix(machine))
@@ -122,15 +133,16 @@ function prefixesOf(rights: Rights, { machine, id, kind }: FailureQuery): readon
 }
 
 function checkQuery({ machine, id, kind, after, limit }: FailureQuery): void {
-  if (id !== "" && machine === "") throw invalid("id", "id requires machine");
+  if (id !== "" && machine === "") throw invalidArgument("id", "id requires machine");
   if (machine !== "") checkText("machine", machine, 512);
-  if (machine.includes("/")) throw invalid("machine", `machine must not contain "/", got ${shown(machine)}`);
+  if (machine.includes("/"))
+    throw invalidArgument("machine", `machine must not contain "/", got ${quoteForMessage(machine)}`);
   if (id !== "") checkText("id", id, keyBytesMax);
   if (after !== "") checkText("after", after, failureIdBytesMax);
   if (kind !== "" && !workKinds.some((each) => each === kind)) {
-    throw invalid("kind", `kind must be alarm, message or effect, got ${shown(kind)}`);
+    throw invalidArgument("kind", `kind must be alarm, message or effect, got ${quoteForMessage(kind)}`);
   }
   if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
-    throw invalid("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
+    throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
   }
 }

@@ -1,19 +1,19 @@
 import { createHash } from "node:crypto";
 import { cutText } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
-import { agreedTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/agreed-time.ts";
 import { readRegister } from "../kv/kv.ts";
 import { type Removal, alarmRemoval, effectRemoval, messageRemoval } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type PendingMessage, parseTag, retagged } from "../transitions/tag.ts";
-import { workExcess } from "../transitions/work-limits.ts";
+import { type PendingMessage, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { describeWorkExcess } from "../transitions/work-limits.ts";
 import {
   type FailedWork,
   type FailureCause,
   type StoredFailure,
   decodeFailure,
   encodeFailure,
-  expires,
+  isExpiring,
   failureBytesMax,
 } from "./content.ts";
 import { failureIdOf, failureRegister, parseFailureId } from "./failure-id.ts";
@@ -40,8 +40,8 @@ export async function recordFailure(
     work.kind === "alarm"
       ? alarmSlot(node, register, work.alarm.name)
       : orderedSlot(node, await readRegister(node, register, deadline), 0);
-  const failures = new Map([[failureRegister(register, work.kind, slot), failureOf(node, work, cause)]]);
-  return await move(node, register, removalOf(work), failures, deadline);
+  const failures = new Map([[failureRegister(register, work.kind, slot), createFailure(node, work, cause)]]);
+  return await moveToFailures(node, register, removalOf(work), failures, deadline);
 }
 
 /**
@@ -63,11 +63,11 @@ export async function recordFailedMessages(
   const failures = new Map(
     batch.map(([message, cause], index) => [
       failureRegister(register, "message", orderedSlot(node, instance, index)),
-      failureOf(node, { kind: "message", message }, cause),
+      createFailure(node, { kind: "message", message }, cause),
     ]),
   );
   try {
-    return await move(node, register, messageRemoval(batch.map(([message]) => message)), failures, deadline);
+    return await moveToFailures(node, register, messageRemoval(batch.map(([message]) => message)), failures, deadline);
   } catch (error) {
     if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") throw error;
     return await recordFailedMessages(node, register, messages.slice(0, batch.length >> 1), deadline);
@@ -75,7 +75,7 @@ export async function recordFailedMessages(
 }
 
 /** Removes work and stores its failures, by register, in one transaction. Resolves with whether the work was pending. */
-async function move(
+async function moveToFailures(
   node: MachineContext,
   register: string,
   remove: Removal,
@@ -86,8 +86,10 @@ async function move(
     const current = contents.get(register);
     const remaining = remove(parseTag(current?.tag));
     if (current === undefined || remaining === undefined) return { writes: new Map(), output: [] };
-    const { payload, tag } = retagged(current, remaining);
-    const stored = [...failures].map(([target, failure]) => [target, merged(contents.get(target), failure)] as const);
+    const { payload, tag } = writeWithTag(current, remaining);
+    const stored = [...failures].map(
+      ([target, failure]) => [target, mergeWithEarlier(contents.get(target), failure)] as const,
+    );
     return {
       writes: new Map([[register, payload], ...stored.map(([target, each]) => [target, encodeFailure(each)] as const)]),
       tags: new Map(tag === undefined ? [] : [[register, tag]]),
@@ -97,29 +99,31 @@ async function move(
     };
   };
   const stored = await node.replica().transact([register, ...failures.keys()], transform, deadline);
-  for (const [target, failure] of stored) report(node, failureIdOf(target, failure.nonce), failure);
+  for (const [target, failure] of stored) reportFailure(node, failureIdOf(target, failure.nonce), failure);
   return stored.length > 0;
 }
 
-function failureOf(node: MachineContext, work: FailedWork, { reason, message, code }: FailureCause): StoredFailure {
+function createFailure(node: MachineContext, work: FailedWork, { reason, message, code }: FailureCause): StoredFailure {
   const cause = {
     reason,
     message: cutText(message, messageLengthMax).toWellFormed(),
     ...(code !== undefined && { code: cutText(code, codeLengthMax).toWellFormed() }),
   };
-  return { work: retryable(node, work), cause, at: agreedTime(node), nonce: randomText(node), count: 1 };
+  return { work: withoutOversizedResult(node, work), cause, at: clusterTime(node), nonce: randomText(node), count: 1 };
 }
 
 /** Drops a result that no outbox could hold. A retry then runs the effect again, which its handler must tolerate anyway. */
-function retryable({ valueBytesMax }: MachineContext, work: FailedWork): FailedWork {
+function withoutOversizedResult({ valueBytesMax }: MachineContext, work: FailedWork): FailedWork {
   if (work.kind !== "effect" || work.result === undefined) return work;
-  return workExcess({ outbox: [work.result] }, valueBytesMax) === undefined ? work : { ...work, result: undefined };
+  return describeWorkExcess({ outbox: [work.result] }, valueBytesMax) === undefined
+    ? work
+    : { ...work, result: undefined };
 }
 
-function report({ workCounters, failureLog }: MachineContext, failureId: string, failure: StoredFailure): void {
+function reportFailure({ workCounters, failureLog }: MachineContext, failureId: string, failure: StoredFailure): void {
   const { work, cause } = failure;
   workCounters.failures[work.kind]++;
-  if (expires(failure)) return;
+  if (isExpiring(failure)) return;
   const { machine, id } = parseFailureId(failureId) ?? {};
   // The cause may differ for every instance, so it is not part of the text by which the log is rate-limited.
   failureLog.error(
@@ -129,10 +133,10 @@ function report({ workCounters, failureLog }: MachineContext, failureId: string,
 }
 
 /** A failure that replaces an earlier one in its slot keeps the id, so that an operator can act on a recurring one. */
-function merged(earlier: Current | undefined, failure: StoredFailure): StoredFailure {
+function mergeWithEarlier(earlier: Current | undefined, failure: StoredFailure): StoredFailure {
   if (earlier === undefined) return failure;
   const before = decodeFailure(earlier.payload);
-  return { ...failure, nonce: before.nonce, count: before.count + 1, ...(!expires(before) && { hadError: true }) };
+  return { ...failure, nonce: before.nonce, count: before.count + 1, ...(!isExpiring(before) && { hadError: true }) };
 }
 
 function removalOf(work: FailedWork): Removal {

@@ -19,14 +19,14 @@ export function withCanonicalInputs(txn: Txn<TxnStep>): Txn<TxnStep> | undefined
 
 function canonicalJson(text: string): string {
   try {
-    return JSON.stringify(parseJson("input", text), (_, value: unknown) => sorted(value));
+    return JSON.stringify(parseJson("input", text), (_, value: unknown) => withSortedKeys(value));
   } catch {
     // The request will be rejected, and the rejection is recorded for exactly this text.
     return text;
   }
 }
 
-function sorted(value: unknown): unknown {
+function withSortedKeys(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }

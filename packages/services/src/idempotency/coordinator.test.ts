@@ -2,7 +2,7 @@ import { defineMachine } from "@quorate/machine";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import { expect, it, vi } from "vitest";
 import { z } from "zod";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { runTxn } from "../writes/write.ts";
 
 const counter = defineMachine({
@@ -15,7 +15,7 @@ const counter = defineMachine({
 
 /** Forwards a request with an idempotency key, and retries it with the keys of its input in another order. */
 async function retryReordered(firstLevel: number): Promise<unknown> {
-  const { clock, nodes } = await routedCluster({ machines: [counter], firstLevel });
+  const { clock, nodes } = await startRoutedCluster({ machines: [counter], firstLevel });
   const [, sender] = nodes;
   vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
   const send = (inputJson: string) => {

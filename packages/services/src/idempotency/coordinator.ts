@@ -1,15 +1,15 @@
 import { levelOf } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
-import { RelayedCaller } from "../auth/relayed-caller.ts";
+import { ForwardedCaller } from "../auth/relayed-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { contentionWindowMs } from "../base/contention-window.ts";
 import { ServiceError, wireStatus } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
-import { type Plan, type TxnContext, planOf, registersOf } from "../txn/plan.ts";
-import { type RelayHeader, decodeRequest, encodeResult, relayStatus } from "../txn/relay-messages.ts";
-import { type Slot, inSlot } from "../txn/relay-session.ts";
-import { type Answer, type Recorder, runLocally } from "../txn/txn.ts";
-import { isFinal, recordsLevel, withRecorder } from "./record.ts";
+import { type Plan, type TxnContext, planTransaction, registersOf } from "../txn/plan.ts";
+import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/relay-messages.ts";
+import { type Slot, recordInSlot } from "../txn/relay-session.ts";
+import { type TxnResult, type Recorder, runLocally } from "../txn/txn.ts";
+import { isFinalError, recordsLevel, withRecorder } from "./record.ts";
 
 /** A larger result is not sent. It belongs to a transaction that wrote nothing, which the sender can repeat. */
 const resultBytesMax = 256 * 1024;
@@ -21,37 +21,37 @@ const unavailable: ReadonlySet<string> = new Set(["DRAINING", "NOT_READY", "NOT_
  * Runs a transaction that another node forwarded, and returns the encoded response. Rejects if the outcome is unknown;
  * the sender then resolves it through its session.
  */
-export async function coordinate(
+export async function runForwardedTxn(
   services: Omit<TxnContext, "caller">,
   request: Uint8Array,
   origin: string,
   deadline: number,
 ): Promise<Uint8Array> {
   const { txn, ...header } = decodeRequest(request);
-  const node = withCaller(services, new RelayedCaller(header.actor));
+  const node = withCaller(services, new ForwardedCaller(header.actor));
   const hasSameCode = header.machines.every(([name, code]) => node.machines.get(name)?.fingerprint === code);
   // The sender has validated the request. If this node's limits differ, it declines, so that the sender's limits apply.
-  const plan = hasSameCode ? await planOf(node, txn, deadline).catch(() => undefined) : undefined;
-  if (plan === undefined) return Uint8Array.of(relayStatus.declined);
+  const plan = hasSameCode ? await planTransaction(node, txn, deadline).catch(() => undefined) : undefined;
+  if (plan === undefined) return Uint8Array.of(forwardingStatus.declined);
   const windowMs = contentionWindowMs(node.replica().relay);
   const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now(), windowMs);
-  const done = node.router.busyNodes.ran(origin, node.clock.now()) ? relayStatus.done : relayStatus.doneAlone;
-  const result = await resultOf(node, plan, header, deadline);
+  const done = node.router.busyNodes.ran(origin, node.clock.now()) ? forwardingStatus.done : forwardingStatus.doneAlone;
+  const result = await runAndEncode(node, plan, header, deadline);
   if (typeof result === "number") return Uint8Array.of(result);
-  if (result.length > resultBytesMax) return Uint8Array.of(relayStatus.declined);
-  return Buffer.concat([Uint8Array.of(isShared ? relayStatus.doneShared : done), result]);
+  if (result.length > resultBytesMax) return Uint8Array.of(forwardingStatus.declined);
+  return Buffer.concat([Uint8Array.of(isShared ? forwardingStatus.doneShared : done), result]);
 }
 
 /** Runs the plan. Returns the encoded result, or a status that makes the sender run the transaction itself. */
-async function resultOf(
+async function runAndEncode(
   node: TxnContext,
   plan: Plan,
-  { slot, record }: RelayHeader,
+  { slot, record }: ForwardingHeader,
   deadline: number,
 ): Promise<Buffer | number> {
   // A transaction is forwarded only once.
   const routed = { ...plan, shouldYield: () => false };
-  const run = (inner?: Recorder) => runLocally(node, routed, slot && recorderFor(slot, inner), deadline);
+  const run = (inner?: Recorder) => runLocally(node, routed, slot && createSessionRecorder(slot, inner), deadline);
   // Nodes forward transactions only from `recordsLevel` on, so that level applies even if this node has not adopted it
   // yet.
   const { configuration } = node.replica().status();
@@ -60,29 +60,30 @@ async function resultOf(
   try {
     return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));
   } catch (error) {
-    if (isFinal(error) && error.outcome === "not-applied") {
+    if (isFinalError(error) && error.outcome === "not-applied") {
       const { reason, message, outcome, metadata } = error;
       return encodeResult({ kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata });
     }
     const isKnown = error instanceof ServiceError || error instanceof OperationError;
     if (!isKnown || error.outcome !== "not-applied") throw error;
-    return unavailable.has(error.reason) ? relayStatus.unavailable : relayStatus.declined;
+    return unavailable.has(error.reason) ? forwardingStatus.unavailable : forwardingStatus.declined;
   }
 }
 
 /** Stores the result in the sender's session, and in the idempotency record if the request has a key. */
-function recorderFor(slot: Slot, inner: Recorder | undefined): Recorder {
+function createSessionRecorder(slot: Slot, inner: Recorder | undefined): Recorder {
   return {
     registers: [...(inner?.registers ?? []), slot.register],
     recordsOnlyWrites: inner === undefined,
-    around: (transform) => inSlot(slot, inner?.around(transform) ?? transform, encodedAnswer, declined),
+    around: (transform) =>
+      recordInSlot(slot, inner?.around(transform) ?? transform, encodeIfSuccessful, resultNotStorableError),
   };
 }
 
-function encodedAnswer(output: Answer | (() => ServiceError)): Buffer | undefined {
+function encodeIfSuccessful(output: TxnResult | (() => ServiceError)): Buffer | undefined {
   return typeof output === "function" ? undefined : encodeResult(output);
 }
 
-function declined(): ServiceError {
+function resultNotStorableError(): ServiceError {
   return new ServiceError("OVERLOADED", "the result of a relayed transaction cannot be stored in its session");
 }

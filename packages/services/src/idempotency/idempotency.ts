@@ -3,22 +3,22 @@ import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import { system } from "../auth/caller.ts";
-import { invalid } from "../base/error.ts";
-import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
+import { invalidArgument } from "../base/error.ts";
+import { type Condition, checkText, quoteForMessage, describeKey, conditionFailedError } from "../kv/kv.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { visibleContent } from "../transitions/tag.ts";
-import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
+import { type Operation, type Plan, planTransaction, type TxnContext } from "../txn/plan.ts";
 import type { RecordName } from "../txn/relay-messages.ts";
-import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
+import { type TxnResult, type Recorder, unwrapResult, runPlan } from "../txn/txn.ts";
 import { withCanonicalInputs } from "./canonical.ts";
-import { isFinal, recordNameOf, recordedError, withRecorder } from "./record.ts";
+import { isFinalError, recordNameOf, recordedError, withRecorder } from "./record.ts";
 
 const keyBytesMax = 255;
 
 /** Members and the programs that embed them share one scope of keys. No user has this id. */
 const nodeScope = "~node";
 
-type AnswerTo<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind extends "expiringPut" ? "put" : Kind }>;
+type ResultOfStep<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind extends "expiringPut" ? "put" : Kind }>;
 
 /**
  * Runs a transaction at most once for its idempotency key, on whichever nodes its retries arrive: the result is recorded
@@ -29,12 +29,12 @@ export async function transactOnce(
   idempotencyKey: string,
   txn: Txn<TxnStep>,
   deadline: number,
-): Promise<Answer> {
+): Promise<TxnResult> {
   if (txn.preview) {
-    throw invalid("preview", "a transaction preview (dry run) cannot have an idempotency key");
+    throw invalidArgument("preview", "a transaction preview (dry run) cannot have an idempotency key");
   }
-  const record = recordFor(node, idempotencyKey, txn);
-  return await runOnce(node, record, planOf(node, txn, deadline), deadline);
+  const record = idempotencyRecordName(node, idempotencyKey, txn);
+  return await runOnce(node, record, planTransaction(node, txn, deadline), deadline);
 }
 
 /** A precondition, and the text that identifies it in a retry. */
@@ -43,7 +43,7 @@ export interface Precondition extends Condition {
 }
 
 /** Runs one write as a transaction. With an idempotency key, a precondition that failed once fails for every retry. */
-export async function runStep<Step extends TxnStep>(
+export async function runAsTransaction<Step extends TxnStep>(
   node: TxnContext,
   step: Step,
   {
@@ -51,33 +51,42 @@ export async function runStep<Step extends TxnStep>(
     precondition,
   }: { readonly idempotencyKey?: string | undefined; readonly precondition?: Precondition | undefined },
   deadline: number,
-): Promise<AnswerTo<Step["kind"]>> {
+): Promise<ResultOfStep<Step["kind"]>> {
   const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-  const record = idempotencyKey === undefined ? undefined : recordFor(node, idempotencyKey, txn, precondition?.text);
-  const planning = planOf(node, txn, deadline).then((plan) => (precondition ? conditional(plan, precondition) : plan));
+  const record =
+    idempotencyKey === undefined ? undefined : idempotencyRecordName(node, idempotencyKey, txn, precondition?.text);
+  const planning = planTransaction(node, txn, deadline).then((plan) =>
+    precondition ? withPrecondition(plan, precondition) : plan,
+  );
   const { succeeded, results } = await (record === undefined
     ? runPlan(node, await planning, undefined, deadline)
     : runOnce(node, record, planning, deadline));
-  if (succeeded || precondition === undefined) return results[0] as AnswerTo<Step["kind"]>;
-  const failure = conditionFailed(nameOf(step), precondition, (results[0] as AnswerTo<"get">).revision || undefined);
+  if (succeeded || precondition === undefined) return results[0] as ResultOfStep<Step["kind"]>;
+  const failure = conditionFailedError(
+    describeTarget(step),
+    precondition,
+    (results[0] as ResultOfStep<"get">).revision || undefined,
+  );
   throw record === undefined ? failure : recordedError(failure);
 }
 
-function nameOf(step: TxnStep): string {
-  return "key" in step ? nameOfKey(step.key) : `${step.machine} ${shown(step.id)}`;
+function describeTarget(step: TxnStep): string {
+  return "key" in step ? describeKey(step.key) : `${step.machine} ${quoteForMessage(step.id)}`;
 }
 
 /**
  * Expresses the precondition as a comparison, because a failed comparison, unlike a rejection, can be recorded at every
  * format level. The failure branch returns the revision that it found.
  */
-function conditional({ success }: Plan, condition: Condition): Plan {
+function withPrecondition({ success }: Plan, condition: Condition): Plan {
   const [{ register }] = success as readonly [Operation];
   const revisionOf = (current: Current | undefined) => visibleContent(register, current)?.revision;
   const revisionOnly: Operation = {
     register,
     mayChange: false,
-    make: (current) => ({ answer: { kind: "get", value: undefined, revision: revisionOf(current) ?? "", version: 0 } }),
+    evaluate: (current) => ({
+      answer: { kind: "get", value: undefined, revision: revisionOf(current) ?? "", version: 0 },
+    }),
   };
   return {
     compare: [{ register, holds: (current) => condition.holds(revisionOf(current)) }],
@@ -86,8 +95,8 @@ function conditional({ success }: Plan, condition: Condition): Plan {
   };
 }
 
-function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<Answer> {
-  const once = (run: (recorder: Recorder) => Promise<Answer>): Promise<Answer> => {
+function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<TxnResult> {
+  const once = (run: (recorder: Recorder) => Promise<TxnResult>): Promise<TxnResult> => {
     const { configuration } = node.replica().status();
     const level = configuration === undefined ? 1 : levelOf(configuration);
     return withRecorder(record, { level, checkLimit: () => checkCountdownLimit(node) }, run);
@@ -102,26 +111,34 @@ function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, 
  * Validation depends on the node's limits and machines, so another node may accept a request that this one rejects.
  * Such a rejection therefore goes through the recorder too.
  */
-async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, deadline: number): Promise<Answer> {
-  if (!isFinal(error)) throw error;
+async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, deadline: number): Promise<TxnResult> {
+  if (!isFinalError(error)) throw error;
   const rejecting = recorder.around(() => Promise.reject(error));
-  return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
+  return unwrapResult(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function recordFor(node: TxnContext, idempotencyKey: string, txn: Txn<TxnStep>, modifier?: string): RecordName {
+function idempotencyRecordName(
+  node: TxnContext,
+  idempotencyKey: string,
+  txn: Txn<TxnStep>,
+  modifier?: string,
+): RecordName {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { caller, access } = node;
   const isIdentified = caller === system || !caller.isAnonymous;
   const user = access.userIndex.users.isEnabled && isIdentified ? (caller.actor ?? nodeScope) : undefined;
   const rewritten = withCanonicalInputs(txn);
-  const [content, canonical] = [contentOf(txn, modifier), rewritten && contentOf(rewritten, modifier)];
+  const [content, canonical] = [
+    serializeForDigest(txn, modifier),
+    rewritten && serializeForDigest(rewritten, modifier),
+  ];
   return recordNameOf({ idempotencyKey, content, canonical, user });
 }
 
 /**
  * Serializes a transaction for its digest. Without a `modifier` these are the bytes whose digest release 0.2.0 records.
  */
-function contentOf(txn: Txn<TxnStep>, modifier?: string): Buffer {
+function serializeForDigest(txn: Txn<TxnStep>, modifier?: string): Buffer {
   // `retry` differs between the attempts of one request.
   const bytes = services.KV.Txn.requestSerialize(txnRequestOf({ ...txn, retry: undefined }));
   return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);

@@ -4,24 +4,24 @@ import { expect, it } from "vitest";
 import type { Operation } from "../api/operation.ts";
 import { KV } from "../api/operations/kv.ts";
 import { operationFor } from "../api/operations/session.ts";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 
 const { TxnOnce, Write } = services.KV;
 const value = Buffer.from("v");
 
-function decoded(operation: SessionOperation): unknown {
+function roundTrip(operation: SessionOperation): unknown {
   const writer = new WireWriter();
   writeRequest(writer, 1, 5_000, operation);
   return readRequests(writer.finish()).at(0)?.operation;
 }
 
 it("R16: a unary call returns the result that the same request recorded in a session", async () => {
-  const { clock, nodes } = await routedCluster();
+  const { clock, nodes } = await startRoutedCluster();
   const run = (operation: unknown, input: unknown) => {
     const call = { name: "test", deadline: clock.now() + 5_000, isClosed: () => false };
     return clock.run(Promise.resolve((operation as Operation<unknown, unknown>).run(nodes[0], input, call)));
   };
-  const inSession = (operation: SessionOperation) => run(operationFor(operation), decoded(operation));
+  const inSession = (operation: SessionOperation) => run(operationFor(operation), roundTrip(operation));
 
   const steps = [{ put: { key: "a", value: "" } }, { put: { key: "b", value: "v", ttlMs: 60_000 } }];
   const document = {

@@ -2,18 +2,18 @@ import { createHash } from "node:crypto";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
-import { ServiceError, type ErrorReason, invalid } from "../base/error.ts";
-import type { Refusal } from "../txn/plan.ts";
+import { ServiceError, type ErrorReason, invalidArgument } from "../base/error.ts";
+import type { DeferredError } from "../txn/plan.ts";
 import type { RecordName } from "../txn/relay-messages.ts";
-import type { Answer, Recorder } from "../txn/txn.ts";
-import { type Lease, amended, encoded, leaseIn, leasePrefix } from "../leases/content.ts";
+import type { TxnResult, Recorder } from "../txn/txn.ts";
+import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix } from "../leases/content.ts";
 
 // Where and how the result of a request is stored under its idempotency key. Pure.
 
 /** A record is a lease that is never renewed, so it expires after this TTL. */
 const recordTtlMs = 10 * 60_000;
 
-const answerBytesMax = 64 * 1024;
+const responseBytesMax = 64 * 1024;
 
 /** The first format level at which every member can read a recorded rejection and finds the records of each user. */
 export const recordsLevel = 4;
@@ -94,14 +94,14 @@ export async function withRecorder<Output>(
   run: (recorder: Recorder) => Promise<Output>,
 ): Promise<Output> {
   try {
-    return await run(recorderAt(name, options, false));
+    return await run(createRecorder(name, options, false));
   } catch (error) {
     if (!(error instanceof KeyCollision)) throw error;
-    return await run(recorderAt(name, options, true));
+    return await run(createRecorder(name, options, true));
   }
 }
 
-function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasCollided: boolean): Recorder {
+function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, hasCollided: boolean): Recorder {
   const { key, user } = name;
   const request = (level >= canonicalLevel ? name.canonical : undefined) ?? name.request;
   // No lease id that a user can choose starts with "~".
@@ -113,73 +113,78 @@ function recorderAt(name: RecordName, { level, checkLimit }: RecordOptions, hasC
     return user === undefined || (record.user ?? user) === user;
   }
 
-  function mayHaveOwn(first: Stored | Marker | undefined): boolean {
+  function mayHavePerUserRecord(first: Stored | Marker | undefined): boolean {
     if (first === undefined || user === undefined) return false;
     return !isRecord(first) || first.successor !== undefined || !isVisible(first);
   }
 
-  function recording(contents: Contents, result: Result): ReadonlyMap<string, Uint8Array> {
+  function recordWrites(contents: Contents, result: Result): ReadonlyMap<string, Uint8Array> {
     const record: Stored = { ttlMs: recordTtlMs, registers: [], request, ...result, user };
     const taken = contents.get(shared);
-    const first = storedIn(taken);
+    const first = decodeRecord(taken);
     if (taken === undefined || own === undefined || !isRecord(first)) {
       // A record that replaces the marker must itself indicate that per-user records may exist.
-      return new Map([[shared, encoded(first === undefined ? record : { ...record, successor: marker })]]);
+      return new Map([[shared, encodeContent(first === undefined ? record : { ...record, successor: marker })]]);
     }
-    const writes = new Map([[own, encoded(record)]]);
+    const writes = new Map([[own, encodeContent(record)]]);
     // A 0.2.0 node would apply a retry again once the shared record has expired, so that record is renewed.
     if (level < recordsLevel) writes.set(shared, taken.payload);
     // The record is not renewed, because one user must not extend the retention of another user's record.
-    else if (first.successor === undefined) writes.set(shared, amended(taken, { ...first, successor: marker }));
+    else if (first.successor === undefined)
+      writes.set(shared, encodeWithoutRenewal(taken, { ...first, successor: marker }));
     return writes;
   }
 
-  async function resolve(
+  async function replayOrRun(
     contents: Contents,
-    transform: Transform<Answer | Refusal>,
-  ): Promise<Resolution<Answer | Refusal>> {
-    const first = storedIn(contents.get(shared));
-    if (!hasCollided && mayHaveOwn(first)) throw new KeyCollision();
-    const records = own === undefined ? [first] : [storedIn(contents.get(own)), first];
+    transform: Transform<TxnResult | DeferredError>,
+  ): Promise<Resolution<TxnResult | DeferredError>> {
+    const first = decodeRecord(contents.get(shared));
+    if (!hasCollided && mayHavePerUserRecord(first)) throw new KeyCollision();
+    const records = own === undefined ? [first] : [decodeRecord(contents.get(own)), first];
     const known = records.filter(isRecord).find(isVisible);
     if (known !== undefined) return { writes: new Map(), output: replay(known, name) };
     try {
       checkLimit();
       const { writes, tags, output } = await transform(contents);
       if (typeof output === "function") throw output();
-      return { writes: new Map([...writes, ...recording(contents, { answer: serialized(output) })]), tags, output };
+      return {
+        writes: new Map([...writes, ...recordWrites(contents, { answer: serializeResult(output) })]),
+        tags,
+        output,
+      };
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error;
       if (!finalReasons.has(error.reason) || level < recordsLevel) return { writes: new Map(), output: () => error };
       // Without the record, a delayed copy of this request could be applied after its sender received `not-applied`.
       const rejection = { reason: error.reason, message: error.message, metadata: error.metadata };
-      return { writes: recording(contents, { rejection }), output: refusalOf(rejection) };
+      return { writes: recordWrites(contents, { rejection }), output: toRecordedRejection(rejection) };
     }
   }
 
   return {
     registers: own === undefined ? [shared] : [shared, own],
     record: name,
-    around: (transform) => (contents) => resolve(contents, transform),
+    around: (transform) => (contents) => replayOrRun(contents, transform),
   };
 }
 
 /** Whether an error is the result of its request, as opposed to a failure of one attempt. */
-export function isFinal(error: unknown): error is ServiceError {
+export function isFinalError(error: unknown): error is ServiceError {
   return error instanceof ServiceError && finalReasons.has(error.reason);
 }
 
-function storedIn(current: Current | undefined): Stored | Marker | undefined {
-  return current && leaseIn(current);
+function decodeRecord(current: Current | undefined): Stored | Marker | undefined {
+  return current && parseLease(current);
 }
 
 function isRecord(stored: Stored | Marker | undefined): stored is Stored {
   return stored !== undefined && "request" in stored;
 }
 
-function replay(record: Stored, { request, canonical }: RecordName): Answer | Refusal {
-  if (record.request !== request && record.request !== canonical) return keyReused;
-  if ("rejection" in record) return refusalOf(record.rejection);
+function replay(record: Stored, { request, canonical }: RecordName): TxnResult | DeferredError {
+  if (record.request !== request && record.request !== canonical) return keyReusedError;
+  if ("rejection" in record) return toRecordedRejection(record.rejection);
   return txnAnswerOf(services.KV.Txn.responseDeserialize(Buffer.from(record.answer, "base64")));
 }
 
@@ -191,20 +196,20 @@ export function recordedError({ reason, message, metadata }: Rejection): Service
   return new ServiceError(reason, message, { ...metadata, recorded: "true" });
 }
 
-function refusalOf(rejection: Rejection): Refusal {
+function toRecordedRejection(rejection: Rejection): DeferredError {
   return () => recordedError(rejection);
 }
 
-function keyReused(): ServiceError {
+function keyReusedError(): ServiceError {
   const detail = "the idempotency key was already used for a different request; use a new key for each request";
-  return invalid("idempotency_key", detail);
+  return invalidArgument("idempotency_key", detail);
 }
 
-function serialized(answer: Answer): string {
+function serializeResult(answer: TxnResult): string {
   const bytes = services.KV.Txn.responseSerialize(txnResponseOf(answer));
-  if (bytes.length <= answerBytesMax) return bytes.toString("base64");
-  const detail = `the response to a request with an idempotency key must be at most ${answerBytesMax} bytes, got ${bytes.length}`;
-  throw new ServiceError("VALUE_TOO_LARGE", detail, { limit: String(answerBytesMax), actual: String(bytes.length) });
+  if (bytes.length <= responseBytesMax) return bytes.toString("base64");
+  const detail = `the response to a request with an idempotency key must be at most ${responseBytesMax} bytes, got ${bytes.length}`;
+  throw new ServiceError("VALUE_TOO_LARGE", detail, { limit: String(responseBytesMax), actual: String(bytes.length) });
 }
 
 function digestOf(text: string | Uint8Array): string {

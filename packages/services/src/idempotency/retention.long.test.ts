@@ -1,12 +1,12 @@
 import { streamOf } from "@quorate/simulator/services";
 import { expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
-import { noCredentials, storedToken } from "../auth/caller.ts";
+import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { withCaller } from "../auth/context.ts";
 import { updateUsers } from "../auth/update-users.ts";
 import { leasePrefix } from "../leases/content.ts";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put } from "../writes/write.ts";
 import { recordNameOf } from "./record.ts";
 
@@ -18,10 +18,10 @@ const seed = Number(process.env["SEED"] ?? 1);
 
 /** Three nodes with authentication. `write` resolves with the version that the request's first application produced. */
 async function setUp() {
-  const { clock, nodes } = await routedCluster();
+  const { clock, nodes } = await startRoutedCluster();
   const changes = users.flatMap((user): UsersChange[] => [
     { kind: "addUser", user, id: `id of ${user}` },
-    { kind: "addToken", user, token: storedToken(user, 0) },
+    { kind: "addToken", user, token: toStoredToken(user, 0) },
     { kind: "giveRole", user, role: "admin" },
   ]);
   for (const change of [...changes, { kind: "enable" } as const]) {

@@ -4,7 +4,7 @@ import { cutText } from "@quorate/protos/codecs";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { changeWithTtl, commandWithTtl } from "./ttl.ts";
-import { ServiceError, invalid } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 
 /** The dependencies of reads and writes of keys. */
@@ -17,7 +17,7 @@ export interface KvContext extends BaseContext {
 }
 
 /** The result of a successful write. */
-export interface Written {
+export interface WriteResult {
   readonly revision: string;
   readonly version: number;
   readonly created: boolean;
@@ -59,12 +59,12 @@ export async function putKey(
   value: Uint8Array,
   deadline: number,
   ttlMs?: number,
-): Promise<Written> {
-  const checked = checkedValue(node, value);
+): Promise<WriteResult> {
+  const checked = validateAndCopyValue(node, value);
   const change = changeWithTtl(putChange(checked), ttlMs);
   const command = commandWithTtl(putCommand(checked), ttlMs);
   const applied = await node.replica().change(registerOfKey(key), change, deadline, command);
-  return written(applied, applied.output.created);
+  return toWriteResult(applied, applied.output.created);
 }
 
 /** Like {@link putKey}, if the condition holds. Only a compare-and-set can be forwarded to another node. */
@@ -75,20 +75,20 @@ export async function putKeyIf(
   value: Uint8Array,
   deadline: number,
   ttlMs?: number,
-): Promise<Written> {
-  const [checked, register] = [checkedValue(node, value), registerOfKey(key)];
+): Promise<WriteResult> {
+  const [checked, register] = [validateAndCopyValue(node, value), registerOfKey(key)];
   if ("holds" in condition) {
-    const change = provided(condition, changeWithTtl(putChange(checked), ttlMs));
+    const change = withCondition(condition, changeWithTtl(putChange(checked), ttlMs));
     const applied = await node.replica().change(register, change, deadline);
-    if ("found" in applied.output) throw conditionFailed(nameOfKey(key), condition, applied.output.found);
-    return written(applied, applied.output.created);
+    if ("found" in applied.output) throw conditionFailedError(describeKey(key), condition, applied.output.found);
+    return toWriteResult(applied, applied.output.created);
   }
   const change = changeWithTtl(compareAndSetChange(condition, checked), ttlMs);
   const command = commandWithTtl(compareAndSetCommand(condition, checked), ttlMs);
   const applied = await node.replica().change(register, change, deadline, command);
-  if (applied.output.kind === "set") return written(applied, applied.output.created);
+  if (applied.output.kind === "set") return toWriteResult(applied, applied.output.created);
   const refusal = applied.output.kind === "key-exists" ? "KEY_EXISTS" : "REVISION_MISMATCH";
-  throw conditionFailed(nameOfKey(key), { refusal }, applied.output.current);
+  throw conditionFailedError(describeKey(key), { refusal }, applied.output.current);
 }
 
 /** The condition of a delete: a revision, a general condition, or none. */
@@ -101,23 +101,23 @@ export async function deleteKey(
   expected: DeleteCondition,
   deadline: number,
 ): Promise<0 | 1> {
-  const [register, name] = [registerOfKey(key), nameOfKey(key)];
+  const [register, name] = [registerOfKey(key), describeKey(key)];
   if (typeof expected !== "object") {
     const command = deleteCommand(expected);
     const { output } = await node.replica().change(register, deleteChange(expected), deadline, command);
     if (output.kind === "revision-mismatch")
-      throw conditionFailed(name, { refusal: "REVISION_MISMATCH" }, output.current);
+      throw conditionFailedError(name, { refusal: "REVISION_MISMATCH" }, output.current);
     return output.count;
   }
-  const { output } = await node.replica().change(register, provided(expected, deleteChange()), deadline);
-  if ("found" in output) throw conditionFailed(name, expected, output.found);
+  const { output } = await node.replica().change(register, withCondition(expected, deleteChange()), deadline);
+  if ("found" in output) throw conditionFailedError(name, expected, output.found);
   return output.kind === "deleted" ? output.count : 0;
 }
 
 /**
  * Wraps a change so that it applies only if the condition holds. Otherwise the output is the revision that was found.
  */
-function provided<Output>(
+function withCondition<Output>(
   condition: Condition,
   change: Change<Output>,
 ): Change<Output | { readonly found: string | undefined }> {
@@ -132,37 +132,37 @@ export function registerOfKey(key: string): string {
 }
 
 /** Throws INVALID_ARGUMENT unless the text is 1 to `bytesMax` bytes of UTF-8. */
-export function checkText(what: string, text: string, bytesMax: number): void {
-  if (text === "") throw invalid(what, `${what} must not be empty`);
-  if (!text.isWellFormed()) throw invalid(what, `${what} must be valid Unicode, got a lone surrogate`);
+export function checkText(field: string, text: string, bytesMax: number): void {
+  if (text === "") throw invalidArgument(field, `${field} must not be empty`);
+  if (!text.isWellFormed()) throw invalidArgument(field, `${field} must be valid Unicode, got a lone surrogate`);
   const bytes = Buffer.byteLength(text);
   if (bytes > bytesMax) {
-    const facts = { field: what, limit: String(bytesMax), actual: String(bytes) };
-    throw new ServiceError("INVALID_ARGUMENT", `${what} must be at most ${bytesMax} bytes, got ${bytes}`, facts);
+    const metadata = { field, limit: String(bytesMax), actual: String(bytes) };
+    throw new ServiceError("INVALID_ARGUMENT", `${field} must be at most ${bytesMax} bytes, got ${bytes}`, metadata);
   }
 }
 
 /** Validates a value and copies it for storage. Throws VALUE_TOO_LARGE. */
-export function checkedValue(node: KvContext, value: Uint8Array): Uint8Array {
+export function validateAndCopyValue(node: KvContext, value: Uint8Array): Uint8Array {
   checkSize("value", value.length, node.valueBytesMax);
   // Values arrive as views of a received frame. Without a copy, one value would keep the whole frame in memory.
   return copyShortLived(value);
 }
 
 /** Throws VALUE_TOO_LARGE above the limit. */
-export function checkSize(what: string, bytes: number, bytesMax: number): void {
+export function checkSize(field: string, bytes: number, bytesMax: number): void {
   if (bytes <= bytesMax) return;
-  const facts = { limit: String(bytesMax), actual: String(bytes) };
-  throw new ServiceError("VALUE_TOO_LARGE", `${what} must be at most ${bytesMax} bytes, got ${bytes}`, facts);
+  const metadata = { limit: String(bytesMax), actual: String(bytes) };
+  throw new ServiceError("VALUE_TOO_LARGE", `${field} must be at most ${bytesMax} bytes, got ${bytes}`, metadata);
 }
 
-function written({ revision, version }: Applied<unknown>, created: boolean): Written {
+function toWriteResult({ revision, version }: Applied<unknown>, created: boolean): WriteResult {
   if (revision === undefined) throw new Error("internal error: the result of a successful write has no revision");
   return { revision, version, created };
 }
 
 /** The error of a write whose condition did not hold. `current` is the revision that it found, if any. */
-export function conditionFailed(
+export function conditionFailedError(
   name: string,
   { refusal, never = "" }: Pick<Condition, "refusal" | "never">,
   current: string | undefined,
@@ -173,11 +173,11 @@ export function conditionFailed(
 }
 
 /** Names a key in a message. */
-export function nameOfKey(key: string): string {
-  return `key ${shown(key)}`;
+export function describeKey(key: string): string {
+  return `key ${quoteForMessage(key)}`;
 }
 
 /** Quotes and truncates user input for a message. */
-export function shown(text: string): string {
+export function quoteForMessage(text: string): string {
   return JSON.stringify(text.length <= 64 ? text : `${cutText(text, 63)}…`);
 }

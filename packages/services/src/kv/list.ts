@@ -10,7 +10,7 @@ import {
   withPrefix,
 } from "@quorate/replica";
 import { type RangePart, listReadable } from "../auth/readable-ranges.ts";
-import { invalid } from "../base/error.ts";
+import { invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
@@ -46,12 +46,12 @@ export function listKeys(
   query: PageQuery & { readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Page<ListedKey>> {
-  return listPage(node, { ...query, room: keyPrefix }, deadline, (entries) =>
-    entries.map((entry) => keyEntry(entry, query.keysOnly)),
+  return listPage(node, { ...query, namespace: keyPrefix }, deadline, (entries) =>
+    entries.map((entry) => toListedKey(entry, query.keysOnly)),
   );
 }
 
-export function keyEntry({ key, current }: ListedEntry, keysOnly: boolean): ListedKey {
+export function toListedKey({ key, current }: ListedEntry, keysOnly: boolean): ListedKey {
   const { payload, revision, version } = current;
   return { key: key.slice(keyPrefix.length), value: keysOnly ? noBytes : payload, revision, version };
 }
@@ -64,92 +64,102 @@ export async function readKeys(
 ): Promise<Page<ListedKey>> {
   const { prefix, after, limit, reverse, mark } = others;
   if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "") {
-    throw invalid("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse` or `mark`");
+    throw invalidArgument("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse` or `mark`");
   }
   for (const key of keys) checkText("key", key, keyBytesMax);
   const wanted = [...new Set(keys)];
   if (wanted.length > keysMax)
-    throw invalid("keys", `at most ${keysMax} keys can be read at once, got ${wanted.length}`);
-  return await answering(node, deadline, async () => {
+    throw invalidArgument("keys", `at most ${keysMax} keys can be read at once, got ${wanted.length}`);
+  return await withPageMemory(node, deadline, async () => {
     const registers = wanted.map((key) => `${keyPrefix}${key}`);
     const entries = await node.replica().readTogether(registers, pageBytesMax, deadline);
-    return { entries: entries.map((entry) => keyEntry(entry, keysOnly)), next: undefined };
+    return { entries: entries.map((entry) => toListedKey(entry, keysOnly)), next: undefined };
   });
 }
 
 /** Lists one page of the registers that start with `namespace`, limited to those that the caller may read. */
 export async function listPage<Entry>(
   node: KvContext & AuthContext,
-  query: PageQuery & { readonly room: string; readonly keysOnly: boolean },
+  query: PageQuery & { readonly namespace: string; readonly keysOnly: boolean },
   deadline: number,
-  shownAs: (entries: readonly ListedEntry[]) => readonly Entry[] | Promise<readonly Entry[]>,
+  convert: (entries: readonly ListedEntry[]) => readonly Entry[] | Promise<readonly Entry[]>,
 ): Promise<Page<Entry>> {
-  checkPart(query);
+  checkPageQuery(query);
   const { caller, clock } = node;
   const limit = query.limit || defaultEntries;
-  return await answering(node, deadline, async () => {
-    const listed = (part: RangePart): Promise<Listing & Partial<SnapshotPart>> =>
+  return await withPageMemory(node, deadline, async () => {
+    const readPart = (part: RangePart): Promise<Listing & Partial<SnapshotPart>> =>
       listPart(node, { ...query, limit, ...part }, deadline);
     const limits = { limit, bytesMax: pageBytesMax, restAtMs: (clock.now() + deadline) / 2 };
     const found: Listing & Partial<SnapshotPart> = await listReadable(
       caller,
       { ...query, ...limits },
       () => clock.now(),
-      listed,
+      readPart,
     );
-    return { entries: await shownAs(found.entries), next: found.next?.slice(query.room.length), mark: found.mark };
+    return { entries: await convert(found.entries), next: found.next?.slice(query.namespace.length), mark: found.mark };
   });
 }
 
 async function listPart(
   node: KvContext,
-  query: PageQuery & RangePart & { readonly room: string; readonly keysOnly: boolean },
+  query: PageQuery & RangePart & { readonly namespace: string; readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Listing & Partial<SnapshotPart>> {
-  const { room, prefix, limit, keysOnly, reverse, snapshot } = query;
+  const { namespace, prefix, limit, keysOnly, reverse, snapshot } = query;
   const limits = { entriesMax: limit, bytesMax: pageBytesMax, keysOnly, reverse };
   const replica = node.replica();
   if (!snapshot) return await replica.list({ ...rangeOf(query), ...limits }, deadline);
-  return await replica.snapshot({ ...withPrefix(room + prefix), ...limits, before: partBefore(query) }, deadline);
+  return await replica.snapshot(
+    { ...withPrefix(namespace + prefix), ...limits, before: snapshotCursorOf(query) },
+    deadline,
+  );
 }
 
-function checkPart({ prefix, after, limit, snapshot, mark }: PageQuery): void {
+function checkPageQuery({ prefix, after, limit, snapshot, mark }: PageQuery): void {
   if (prefix !== "") checkText("prefix", prefix, keyBytesMax);
   if (after !== "") checkText("after", after, keyBytesMax);
   if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
-    throw invalid("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
+    throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
   }
-  if (mark !== "" && !snapshot) throw invalid("mark", "`mark` is valid only when `snapshot` is true");
+  if (mark !== "" && !snapshot) throw invalidArgument("mark", "`mark` is valid only when `snapshot` is true");
   if (snapshot && (mark === "") !== (after === "")) {
-    throw invalid(
+    throw invalidArgument(
       "after",
       "to continue a snapshot list, pass both `after` and `mark` from the previous page; to start one, pass neither",
     );
   }
   if (mark !== "" && !after.startsWith(prefix))
-    throw invalid("after", "`after` must start with the prefix: all pages of a snapshot must use the same prefix");
+    throw invalidArgument(
+      "after",
+      "`after` must start with the prefix: all pages of a snapshot must use the same prefix",
+    );
 }
 
-function partBefore({ room, after, mark }: PageQuery & { readonly room: string }): SnapshotQuery["before"] {
-  return mark === "" ? undefined : { next: room + after, mark };
+function snapshotCursorOf({
+  namespace,
+  after,
+  mark,
+}: PageQuery & { readonly namespace: string }): SnapshotQuery["before"] {
+  return mark === "" ? undefined : { next: namespace + after, mark };
 }
 
 function rangeOf({
-  room,
+  namespace,
   prefix,
   after,
   reverse,
-  range = withPrefix(room + prefix),
-}: PageQuery & RangePart & { readonly room: string }): KeyRange {
+  range = withPrefix(namespace + prefix),
+}: PageQuery & RangePart & { readonly namespace: string }): KeyRange {
   const { from, end } = range;
   if (after === "") return { from, end };
   // A position outside the prefix is clamped to it.
-  if (!reverse) return { from: highest(from, keyAfter(room + after)), end };
-  return { from, end: end === undefined || compareKeys(room + after, end) < 0 ? room + after : end };
+  if (!reverse) return { from: maxKey(from, keyAfter(namespace + after)), end };
+  return { from, end: end === undefined || compareKeys(namespace + after, end) < 0 ? namespace + after : end };
 }
 
 /** Reserves memory for one page while it is read. */
-async function answering<Result>(node: KvContext, deadline: number, run: () => Promise<Result>): Promise<Result> {
+async function withPageMemory<Result>(node: KvContext, deadline: number, run: () => Promise<Result>): Promise<Result> {
   await node.answering.take(pageBytesMax, deadline);
   try {
     return await run();
@@ -158,6 +168,6 @@ async function answering<Result>(node: KvContext, deadline: number, run: () => P
   }
 }
 
-function highest(one: string, other: string): string {
+function maxKey(one: string, other: string): string {
   return compareKeys(one, other) > 0 ? one : other;
 }

@@ -17,7 +17,7 @@ export function ttlTag(ttlMs: number): string {
 }
 
 /** The TTL in a tag; undefined for any other tag, such as a lease id. */
-export function ttlIn(tag: string | undefined): number | undefined {
+export function parseTtlTag(tag: string | undefined): number | undefined {
   return tag?.startsWith(tagPrefix) === true ? Number(tag.slice(tagPrefix.length)) : undefined;
 }
 

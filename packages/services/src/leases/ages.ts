@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import type { Clock } from "@quorate/replica";
 
 /** The last renewal of a lease or write of a key with a TTL, and when this node first saw it. The time may precede the start of the process. */
-export interface Seen {
+export interface ObservedRenewal {
   readonly renewal: string;
   readonly ttlMs: number;
   readonly atMs: number;
@@ -33,7 +33,7 @@ const entryBytes = 340;
  */
 export class LeaseAges {
   readonly #clock: Clock;
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, ObservedRenewal>();
   #log: AgeLog | undefined;
   #unsaved = new Set<string>();
   /**
@@ -65,16 +65,16 @@ export class LeaseAges {
   resume(saved: string | readonly string[], log: AgeLog): void {
     if (this.#log !== undefined || this.#isStopped) return;
     const lines = typeof saved === "string" ? saved.split("\n") : saved;
-    const lastMs = decoded(lines.findLast((line) => decoded(line) !== undefined) ?? "")?.[0] ?? 0;
+    const lastMs = parseLine(lines.findLast((line) => parseLine(line) !== undefined) ?? "")?.[0] ?? 0;
     const nowMs = this.#clock.now();
     for (const line of lines) {
-      for (const [register, renewal, atMs, ttlMs] of decoded(line)?.[1] ?? []) {
+      for (const [register, renewal, atMs, ttlMs] of parseLine(line)?.[1] ?? []) {
         if (renewal === undefined || atMs === undefined || ttlMs === undefined) this.forget(register);
         else this.#set(register, { renewal, ttlMs, atMs: nowMs - (lastMs - atMs) });
       }
     }
     this.#log = log;
-    this.#saveLater(log);
+    this.#scheduleSave(log);
   }
 
   stop(): void {
@@ -82,16 +82,16 @@ export class LeaseAges {
     this.#cancel();
   }
 
-  get(register: string): Seen | undefined {
+  get(register: string): ObservedRenewal | undefined {
     return this.#seen.get(register);
   }
 
-  entries(): Iterable<readonly [register: string, seen: Seen]> {
+  entries(): Iterable<readonly [register: string, seen: ObservedRenewal]> {
     return this.#seen;
   }
 
   /** Records a renewal. One that was seen before keeps its time. */
-  see(register: string, renewal: string, ttlMs: number): Seen {
+  see(register: string, renewal: string, ttlMs: number): ObservedRenewal {
     const known = this.#seen.get(register);
     const seen = { renewal, ttlMs, atMs: known?.renewal === renewal ? known.atMs : this.#clock.now() };
     this.#set(register, seen);
@@ -105,14 +105,14 @@ export class LeaseAges {
     if (this.#log !== undefined) this.#unsaved.add(register);
   }
 
-  #set(register: string, seen: Seen): void {
+  #set(register: string, seen: ObservedRenewal): void {
     const { size } = this.#seen;
     if (this.#seen.set(register, seen).size > size) this.#bytes += entryBytes + register.length;
   }
 
-  #saveLater(log: AgeLog): void {
+  #scheduleSave(log: AgeLog): void {
     if (this.#isStopped) return;
-    this.#cancel = this.#clock.after(saveMs, () => void this.#save(log).then(() => this.#saveLater(log)));
+    this.#cancel = this.#clock.after(saveMs, () => void this.#save(log).then(() => this.#scheduleSave(log)));
   }
 
   async #save(log: AgeLog): Promise<void> {
@@ -152,7 +152,7 @@ export class LeaseAges {
 }
 
 /** Parses a line of the log. Returns undefined for a corrupt line, because a wrong time could end a lease early. */
-function decoded(line: string): readonly [nowMs: number, entries: readonly Entry[]] | undefined {
+function parseLine(line: string): readonly [nowMs: number, entries: readonly Entry[]] | undefined {
   const json = line.slice(line.indexOf(" ") + 1);
   return line.startsWith(`${crc32(json)} [`) ? (JSON.parse(json) as readonly [number, readonly Entry[]]) : undefined;
 }

@@ -4,10 +4,10 @@ import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
-import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
+import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix, withRegister } from "./content.ts";
 import { checkCountdownLimit } from "./countdown-limit.ts";
-import { batchOf } from "./ending.ts";
-import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
+import { selectKeyBatch } from "./ending.ts";
+import { filterAttached, checkTtl, leaseNotFoundError, ttlLeasePrefix, registerOfLease } from "./lease.ts";
 import { type LeaseContext, checkAttach } from "./permissions.ts";
 import { registerBytesMax } from "./register-limit.ts";
 
@@ -33,7 +33,7 @@ export interface StoredExpiry {
 }
 
 /** Validates the expiry of a key, and chooses its stored form by the format level. */
-export function storedExpiry(node: LeaseContext, key: string, expiry: Expiry): StoredExpiry {
+export function resolveExpiry(node: LeaseContext, key: string, expiry: Expiry): StoredExpiry {
   const ttlMs = ttlForTag(node, key, expiry);
   if (ttlMs !== undefined) return { tag: ttlTag(ttlMs) };
   const lease = leaseFor(key, expiry);
@@ -84,10 +84,10 @@ export class LeaseChanges {
   attach(node: LeaseContext, { id, ttlMs }: LeaseTarget, register: string): ServiceError | "full" | undefined {
     if (ttlMs !== undefined) return void this.#changed.set(id, { lease: { ttlMs, registers: [register] } });
     const current = this.#contents.get(leasePrefix + id);
-    if (current === undefined) return noSuchLease(id);
+    if (current === undefined) return leaseNotFoundError(id);
     const changed = this.#changed.get(id);
-    const before = changed?.lease ?? leaseIn(current);
-    if (before.isEnding === true) return noSuchLease(id);
+    const before = changed?.lease ?? parseLease(current);
+    if (before.isEnding === true) return leaseNotFoundError(id);
     try {
       checkAttach(node, "put", id, before, register);
     } catch (error) {
@@ -97,7 +97,7 @@ export class LeaseChanges {
     const lease = withRegister(before, register);
     if (lease === before) return undefined;
     const bytes = (changed?.bytes ?? current.payload.length) + listedBytes(register);
-    if (!fits(node, lease.registers.length, bytes)) return "full";
+    if (!fitsInLease(node, lease.registers.length, bytes)) return "full";
     this.#changed.set(id, { lease, bytes, amends: current });
     return undefined;
   }
@@ -105,7 +105,7 @@ export class LeaseChanges {
   /** Adds the changed leases to `writes`. A put restarts the key's own TTL, but never that of a shared lease. */
   addTo(writes: Map<string, Uint8Array | undefined>): void {
     for (const [id, { lease, amends }] of this.#changed) {
-      writes.set(leasePrefix + id, amends === undefined ? encoded(lease) : amended(amends, lease));
+      writes.set(leasePrefix + id, amends === undefined ? encodeContent(lease) : encodeWithoutRenewal(amends, lease));
     }
   }
 }
@@ -115,12 +115,12 @@ function listedBytes(register: string): number {
   return Buffer.byteLength(JSON.stringify(register)) + 1;
 }
 
-function fits(node: LeaseContext, keys: number, bytes: number): boolean {
+function fitsInLease(node: LeaseContext, keys: number, bytes: number): boolean {
   const needed = bytes + spareBytes;
   return keys <= registersMax && (needed <= node.valueBytesMax || needed <= registerBytesMax(node));
 }
 
-export function leaseFull(node: LeaseContext, id: string): ServiceError {
+export function leaseFullError(node: LeaseContext, id: string): ServiceError {
   const limits = `${registersMax} keys, whose names total ${registerBytesMax(node)} bytes as JSON`;
   const detail = `lease ${id} can have at most ${limits}; use another lease`;
   return new ServiceError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
@@ -140,22 +140,22 @@ export async function pruneLease(
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;
   const wantedBytes = wanted.reduce((sum, each) => sum + listedBytes(each), 0);
-  const hasRoom = (payload: Uint8Array): boolean =>
-    fits(node, leaseIn({ payload }).registers.length + wanted.length, payload.length + wantedBytes);
-  if (hasRoom(current.payload)) return;
-  const { registers } = leaseIn(current);
-  const attached = new Set(await attachedAmong(node, id, registers, deadline));
+  const hasSpace = (payload: Uint8Array): boolean =>
+    fitsInLease(node, parseLease({ payload }).registers.length + wanted.length, payload.length + wantedBytes);
+  if (hasSpace(current.payload)) return;
+  const { registers } = parseLease(current);
+  const attached = new Set(await filterAttached(node, id, registers, deadline));
   /** Outputs whether no further keys need to be dropped. */
   const prune = (contents: Contents): Resolution<boolean> => {
     const stored = contents.get(register);
-    if (stored === undefined || leaseIn(stored).isEnding === true) return { writes: new Map(), output: true };
-    const lease = leaseIn(stored);
-    const left = lease.registers.filter((each) => !contents.has(each) || contents.get(each)?.tag === id);
-    const payload = amended(stored, { ...lease, registers: left });
-    return { writes: new Map([[register, payload]]), output: hasRoom(payload) };
+    if (stored === undefined || parseLease(stored).isEnding === true) return { writes: new Map(), output: true };
+    const lease = parseLease(stored);
+    const remaining = lease.registers.filter((each) => !contents.has(each) || contents.get(each)?.tag === id);
+    const payload = encodeWithoutRenewal(stored, { ...lease, registers: remaining });
+    return { writes: new Map([[register, payload]]), output: hasSpace(payload) };
   };
   for (let others = registers.filter((each) => !attached.has(each)); others.length > 0; ) {
-    const batch = await batchOf(node, others, () => deadline);
+    const batch = await selectKeyBatch(node, others, () => deadline);
     if (await node.replica().transact([register, ...batch.registers], prune, deadline)) return;
     others = others.slice(batch.registers.length);
   }

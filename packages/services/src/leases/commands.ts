@@ -8,10 +8,10 @@ import {
   withEncodedOutput,
 } from "../base/commands.ts";
 import type { Pages } from "./queue-pages.ts";
-import { type LockStep, type LockStepped, lockChange } from "./queue.ts";
+import { type LockStep, type LockStepResult, lockChange } from "./queue.ts";
 
 /** {@link lockChange} as a command that can be forwarded. */
-export function lockCommand(step: LockStep, pages?: Pages): Command<LockStepped> {
+export function lockCommand(step: LockStep, pages?: Pages): Command<LockStepResult> {
   const encode = (): Uint8Array =>
     step[0] === "leave" && pages === undefined
       ? encodeCommand(commandKind.lock, encodeJson(step))

@@ -36,7 +36,7 @@ export interface Lease {
 }
 
 /** An entry in the wait queue of a lock. It is valid as long as its lease exists. */
-export interface Place {
+export interface QueueEntry {
   readonly lease: string;
   /** Distinguishes callers that share a lease. */
   readonly by: string;
@@ -57,7 +57,7 @@ export interface Lock {
   /** The last fencing token issued. */
   readonly fence: number;
   /** The wait queue in arrival order, except for the entries in `pages`. The first entry holds the lock. */
-  readonly places: readonly Place[];
+  readonly places: readonly QueueEntry[];
   /** Set while a new lock has not read the token floor yet. The random id distinguishes it from earlier locks of its name. */
   readonly creation?: string | undefined;
   /** The parts of a long queue that are stored in registers of their own. Format level 4. */
@@ -81,15 +81,15 @@ export interface PageIndex {
 
 const noLock: Lock = { fence: 0, places: [] };
 
-export function encoded(content: Lease | Lock): Uint8Array {
+export function encodeContent(content: Lease | Lock): Uint8Array {
   return Buffer.from(JSON.stringify(content));
 }
 
-export function leaseIn({ payload }: Pick<Current, "payload">): Lease {
+export function parseLease({ payload }: Pick<Current, "payload">): Lease {
   return JSON.parse(Buffer.from(payload).toString()) as Lease;
 }
 
-export function lockIn(current: Pick<Current, "payload"> | undefined): Lock {
+export function parseLock(current: Pick<Current, "payload"> | undefined): Lock {
   return current === undefined ? noLock : (JSON.parse(Buffer.from(current.payload).toString()) as Lock);
 }
 
@@ -100,17 +100,20 @@ export function withRegister(lease: Lease, register: string): Lease {
 }
 
 /** Identifies the grant or keep-alive from which the TTL counts, by the revision that it produced (R24). */
-export function renewalOf(current: Current, { renewal }: Lease = leaseIn(current)): string {
+export function renewalOf(current: Current, { renewal }: Lease = parseLease(current)): string {
   // A keep-alive copies the field but raises the version, also on a node that does not know the field.
   return renewal?.version === current.version ? renewal.revision : current.revision;
 }
 
 /** The payload that replaces `current` with `lease` without renewing it. */
-export function amended(current: Current, lease: Lease): Uint8Array {
-  return encoded({ ...lease, renewal: { revision: renewalOf(current), version: current.version + 1 } });
+export function encodeWithoutRenewal(current: Current, lease: Lease): Uint8Array {
+  return encodeContent({ ...lease, renewal: { revision: renewalOf(current), version: current.version + 1 } });
 }
 
 /** Whether a queue entry was created with this lease, and not with an expired one of the same id. */
-export function isOfGrant(place: Pick<Place, "grant">, { grant, strict }: Pick<Lease, "grant" | "strict">): boolean {
-  return place.grant === undefined ? strict !== true : place.grant === grant;
+export function belongsToGrant(
+  entry: Pick<QueueEntry, "grant">,
+  { grant, strict }: Pick<Lease, "grant" | "strict">,
+): boolean {
+  return entry.grant === undefined ? strict !== true : entry.grant === grant;
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it, vi } from "vitest";
 import { getKey } from "../kv/kv.ts";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { type Put, put } from "../writes/write.ts";
 import { grantLease } from "./lease.ts";
 
 const ttlMs = 60_000;
 const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
 
-async function start(options: Parameters<typeof routedCluster>[0] = {}) {
-  const { clock, nodes } = await routedCluster(options);
+async function start(options: Parameters<typeof startRoutedCluster>[0] = {}) {
+  const { clock, nodes } = await startRoutedCluster(options);
   const [, node] = nodes;
   const deadline = () => clock.now() + 5_000;
   return {

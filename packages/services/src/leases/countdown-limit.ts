@@ -10,15 +10,15 @@ const leaseFactor = 1.25;
 
 /** Throws OVERLOADED if the node has no memory for another TTL or idempotency record. */
 export function checkCountdownLimit(node: Counting): void {
-  check(node, node.ttlBytesMax);
+  checkMemoryLimit(node, node.ttlBytesMax);
 }
 
 /** Throws OVERLOADED if the node has no memory for another lease. */
 export function checkLeaseLimit(node: Counting): void {
-  check(node, Math.floor(leaseFactor * node.ttlBytesMax));
+  checkMemoryLimit(node, Math.floor(leaseFactor * node.ttlBytesMax));
 }
 
-function check({ name, leaseExpiry }: Counting, bytesMax: number): void {
+function checkMemoryLimit({ name, leaseExpiry }: Counting, bytesMax: number): void {
   if (leaseExpiry.ages.bytes < bytesMax) return;
   const limit = `TTLs, leases and idempotency records may use at most ${bytesMax} bytes of memory on ${name}`;
   const next = "wait until some expire, or give the nodes more memory";

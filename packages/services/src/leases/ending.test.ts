@@ -2,9 +2,9 @@ import { withPrefix } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { VirtualCluster, type VirtualClusterOptions } from "../testing/virtual-cluster.test-support.ts";
-import { encoded, leasePrefix } from "./content.ts";
-import { grantLease, renewLease, revokeLease, showLease } from "./lease.ts";
-import { acquireLock, holderOf } from "./lock.ts";
+import { encodeContent, leasePrefix } from "./content.ts";
+import { grantLease, renewLease, revokeLease, readLeaseStatus } from "./lease.ts";
+import { acquireLock, readHolder } from "./lock.ts";
 import { putWithLease } from "./put.ts";
 
 const mebibyte = 1024 * 1024;
@@ -28,12 +28,12 @@ async function start({ keys, keyBytes, valueBytes }: Shape, options?: VirtualClu
   await acquireLock(node, { name: "job", lease: "l", by: "", value: "" }, node.clock.now());
   const query = { ...withPrefix("kv/"), entriesMax: 1, bytesMax: mebibyte, keysOnly: true };
   const hasKeys = async () => (await node.replica().list(query, soon(node))).entries.length > 0;
-  const isLocked = async () => (await holderOf(node, { name: "job", otherThan: undefined }, 0)).fence > 0;
+  const isLocked = async () => (await readHolder(node, { name: "job", otherThan: undefined }, 0)).fence > 0;
   return { cluster, node, put, hasKeys, isLocked };
 }
 
 /** Collects the sizes of the groups in which a watch reports deletions. */
-async function deletionGroups(node: RequestContext): Promise<number[]> {
+async function watchDeletionGroups(node: RequestContext): Promise<number[]> {
   const watch = node.replica().watch({ ...withPrefix("kv/"), keysOnly: true });
   while ((await watch.next())?.at(-1)?.kind !== "synced");
   const groups: number[] = [];
@@ -59,7 +59,7 @@ describe("a lease at its size limits (R24)", () => {
     async ({ how, level, limit, ...shape }) => {
       const options = { level, optionsOf: () => ({ valueBytesMax: limit }) };
       const { cluster, node, hasKeys, isLocked } = await start(shape, options);
-      const groups = await deletionGroups(node);
+      const groups = await watchDeletionGroups(node);
       if (how === "revoked") expect(await revokeLease(node, "l", soon(node))).toBe(true);
       else await cluster.sleep(7_000);
       await cluster.until(async () => !(await isLocked()));
@@ -82,7 +82,7 @@ describe("a lease at its size limits (R24)", () => {
     const options = { optionsOf: () => ({ valueBytesMax: 2 * mebibyte }) };
     const { node, put } = await start({ keys: 0, keyBytes: 0, valueBytes: 100_000 }, options);
     const registers = Array.from({ length: 980 }, (_, index) => `kv/old${index}`.padEnd(1_027, "k"));
-    const payload = encoded({ ttlMs: 8_000, registers });
+    const payload = encodeContent({ ttlMs: 8_000, registers });
     await node.replica().change(register, () => ({ kind: "write", payload, output: 0 }), soon(node));
     const written = await Promise.all(Array.from({ length: 11 }, (_, index) => put(`new${index}`)));
     expect(written.filter(({ created }) => created)).toHaveLength(11);
@@ -91,7 +91,7 @@ describe("a lease at its size limits (R24)", () => {
 
 describe("a lease with more than 16 MiB of values (R24)", () => {
   /** Starts a revocation, which fails after it has deleted the first keys. */
-  async function interrupted() {
+  async function startInterruptedRevocation() {
     const started = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
     const { node } = started;
     const replica = node.replica();
@@ -104,12 +104,12 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
   }
 
   it("keeps its lock until its last key is gone, and accepts no renewal meanwhile", async () => {
-    const { cluster, node, put, hasKeys, isLocked } = await interrupted();
+    const { cluster, node, put, hasKeys, isLocked } = await startInterruptedRevocation();
     expect([await hasKeys(), await isLocked()]).toEqual([true, true]);
     const ended = { reason: "LEASE_NOT_FOUND" };
     await expect(renewLease(node, "l", soon(node))).rejects.toMatchObject(ended);
     await expect(put("late")).rejects.toMatchObject(ended);
-    await expect(showLease(node, "l", soon(node))).rejects.toMatchObject(ended);
+    await expect(readLeaseStatus(node, "l", soon(node))).rejects.toMatchObject(ended);
     const granting = grantLease(node, { id: "l", ttlMs: 8_000 }, soon(node));
     await expect(granting).rejects.toMatchObject({ reason: "OVERLOADED" });
     // The cluster completes the revocation before the TTL is over.
@@ -120,7 +120,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
 
   it("is deleted in one transaction below format level 5", async () => {
     const { cluster, node } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte }, { level: 4 });
-    const groups = await deletionGroups(node);
+    const groups = await watchDeletionGroups(node);
     expect(await revokeLease(node, "l", soon(node))).toBe(true);
     await cluster.until(() => groups.length > 0);
     expect(groups).toEqual([17]);

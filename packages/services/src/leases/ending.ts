@@ -1,9 +1,9 @@
 import { levelOf } from "@quorate/membership";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import { type Lease, encoded, leaseIn, leasePrefix } from "./content.ts";
+import { type Lease, encodeContent, parseLease, leasePrefix } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
-import { readEach } from "./read-each.ts";
+import { readInBatches } from "./read-each.ts";
 
 // Deletes a lease together with its keys (R24).
 
@@ -39,7 +39,7 @@ interface Batch {
 }
 
 /** Ends a lease if it meets the condition, or has begun to end. Without a deadline, each step gets the request timeout. */
-export async function endIf(
+export async function endLeaseIf(
   node: LeaseContext,
   register: string,
   holds: Condition,
@@ -48,18 +48,18 @@ export async function endIf(
   const stepDeadline = (): number => deadline ?? node.clock.now() + node.requestTimeoutMs;
   /** The lease of which this call has deleted some keys. Another node may finish it, and its id may be granted again. */
   let begun: Lease | undefined;
-  const isSame = (current: Current): boolean => begun === undefined || leaseIn(current).grant === begun.grant;
-  const isDue: Condition = (current) => isSame(current) && holds(current);
+  const isSameGrant = (current: Current): boolean => begun === undefined || parseLease(current).grant === begun.grant;
+  const isDue: Condition = (current) => isSameGrant(current) && holds(current);
   try {
     for (let batch: Batch = { registers: [], isPartial: false }; ; ) {
       const { registers, isPartial } = batch;
-      const end = (contents: Contents): Resolution<Step> => stepOf(register, isDue, isPartial, contents);
+      const end = (contents: Contents): Resolution<Step> => resolveDeletionStep(register, isDue, isPartial, contents);
       const step: Step = await node.replica().transact([register, ...registers], end, stepDeadline());
       if (step.kind !== "more") {
-        return begun === undefined || (step.kind === "renewed" && isSame(step.current)) ? step : { kind: "ended" };
+        return begun === undefined || (step.kind === "renewed" && isSameGrant(step.current)) ? step : { kind: "ended" };
       }
       if (isPartial) begun = step.lease;
-      batch = await batchOf(node, step.lease.registers, stepDeadline, stepBytesMax(node, step.lease));
+      batch = await selectKeyBatch(node, step.lease.registers, stepDeadline, stepBytesMax(node, step.lease));
     }
   } catch (error) {
     if (begun === undefined || !(error instanceof OperationError)) throw error;
@@ -80,7 +80,7 @@ function stepBytesMax(node: LeaseContext, { isEnding }: Lease): number {
  * Selects the keys for the next transaction: all of them if their values total at most `bytesMax`, and otherwise the
  * first ones that make a small transaction. The sizes are hints, and do not affect what is deleted.
  */
-export async function batchOf(
+export async function selectKeyBatch(
   node: LeaseContext,
   registers: readonly string[],
   deadline: () => number,
@@ -92,7 +92,7 @@ export async function batchOf(
     bytes: replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0,
   });
   let [total, inPart] = [0, 0];
-  for await (const { bytes } of readEach(registers, sizeOf)) {
+  for await (const { bytes } of readInBatches(registers, sizeOf)) {
     total += Math.min(bytes, valueBytesMax);
     if (total > bytesMax) return { registers: registers.slice(0, inPart), isPartial: true };
     if (total <= partBytesMax) inPart++;
@@ -100,23 +100,28 @@ export async function batchOf(
   return { registers, isPartial: false };
 }
 
-function stepOf(register: string, holds: Condition, isPartial: boolean, contents: Contents): Resolution<Step> {
+function resolveDeletionStep(
+  register: string,
+  holds: Condition,
+  isPartial: boolean,
+  contents: Contents,
+): Resolution<Step> {
   const writes = new Map<string, Uint8Array | undefined>();
   const current = contents.get(register);
   if (current === undefined) return { writes, output: { kind: "gone" } };
-  const lease = leaseIn(current);
+  const lease = parseLease(current);
   if (!holds(current) && lease.isEnding !== true) return { writes, output: { kind: "renewed", current } };
-  const left = lease.registers.filter((each) => !contents.has(each));
-  if (left.length > 0 && !isPartial) return { writes, output: { kind: "more", lease } };
+  const remaining = lease.registers.filter((each) => !contents.has(each));
+  if (remaining.length > 0 && !isPartial) return { writes, output: { kind: "more", lease } };
   const id = register.slice(leasePrefix.length);
   for (const each of lease.registers) {
     // A key that was overwritten without the lease no longer belongs to it.
     if (contents.get(each)?.tag === id) writes.set(each, undefined);
   }
-  if (left.length === 0) {
-    writes.set(register, lease.successor && encoded(lease.successor));
+  if (remaining.length === 0) {
+    writes.set(register, lease.successor && encodeContent(lease.successor));
     return { writes, freesSpace: true, output: { kind: "ended" } };
   }
-  const rest: Lease = { ...lease, registers: left, isEnding: true };
-  return { writes: writes.set(register, encoded(rest)), freesSpace: true, output: { kind: "more", lease: rest } };
+  const rest: Lease = { ...lease, registers: remaining, isEnding: true };
+  return { writes: writes.set(register, encodeContent(rest)), freesSpace: true, output: { kind: "more", lease: rest } };
 }

@@ -8,7 +8,7 @@ import type { LeaseContext } from "./permissions.ts";
 const shards = 256;
 
 /** Returns this node's rank for the expiry of a register. A lease keeps the rank that release 0.2.0 gives it. */
-export function expiryRanking(node: LeaseContext): (register: string) => number | undefined {
+export function createExpiryRanker(node: LeaseContext): (register: string) => number | undefined {
   const ranks = new Map<number, number | undefined>();
   let rankedIn: Configuration | undefined;
   return (register) => {

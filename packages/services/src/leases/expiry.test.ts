@@ -1,19 +1,19 @@
 import type { Current } from "@quorate/replica";
 import { expect, it } from "vitest";
 import { ttlTag } from "../kv/ttl.ts";
-import { encoded, leasePrefix } from "./content.ts";
+import { encodeContent, leasePrefix } from "./content.ts";
 import { LeaseExpiry } from "./expiry.ts";
-import { MovedClock } from "../base/manual-clock.test-support.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
 
 const register = `${leasePrefix}a`;
 const lease = (revision: string, ttlMs = 3_000): Current => ({
-  payload: encoded({ ttlMs, registers: [] }),
+  payload: encodeContent({ ttlMs, registers: [] }),
   revision,
   version: 1,
 });
 
-function keeperOf(rank: number | undefined, current?: () => Current | undefined) {
-  const clock = new MovedClock();
+function setUp(rank: number | undefined, current?: () => Current | undefined) {
+  const clock = new ManualClock();
   const leaseExpiry = new LeaseExpiry(clock);
   const ended: (readonly [revision: string, atMs: number])[] = [];
   const state = { rank, failure: undefined as Error | undefined };
@@ -29,97 +29,97 @@ function keeperOf(rank: number | undefined, current?: () => Current | undefined)
 }
 
 it("R24: a lease expires only after this node has observed the same revision for the full TTL", async () => {
-  const { clock, leaseExpiry, ended } = keeperOf(0);
+  const { clock, leaseExpiry, ended } = setUp(0);
   leaseExpiry.stored(register, lease("r1"));
-  await clock.move(2_900);
+  await clock.advance(2_900);
   // An identity round shows the same revision again, and renews nothing.
   leaseExpiry.stored(register, lease("r1"));
-  await clock.move(50);
+  await clock.advance(50);
   leaseExpiry.stored(register, lease("r2"));
   expect(leaseExpiry.leftMs(register, "r2")).toBe(3_000);
-  await clock.move(2_999);
+  await clock.advance(2_999);
   expect(ended).toEqual([]);
   expect(leaseExpiry.leftMs(register, "r2")).toBe(1);
   expect(leaseExpiry.leftMs(register, "r3")).toBeUndefined();
-  await clock.move(200);
+  await clock.advance(200);
   expect(ended).toEqual([["r2", 6_000]]);
   expect(leaseExpiry.leases).toBe(0);
 });
 
 it("the second-ranked member expires a lease only if the first has not done so in time", async () => {
-  const { clock, leaseExpiry, ended } = keeperOf(1);
+  const { clock, leaseExpiry, ended } = setUp(1);
   leaseExpiry.stored(register, lease("r1"));
-  await clock.move(3_300);
+  await clock.advance(3_300);
   expect(ended).toEqual([]);
-  await clock.move(200);
+  await clock.advance(200);
   expect(ended).toEqual([["r1", 3_400]]);
   leaseExpiry.stored(register, lease("r2"));
-  await clock.move(3_100);
+  await clock.advance(3_100);
   // The first-ranked member has deleted the lease.
   leaseExpiry.stored(register, undefined);
-  await clock.move(10_000);
+  await clock.advance(10_000);
   expect(ended).toHaveLength(1);
 });
 
 it("a long outage does not lengthen the takeover delay of the second-ranked member", async () => {
-  const { clock, leaseExpiry, ended, state } = keeperOf(1);
+  const { clock, leaseExpiry, ended, state } = setUp(1);
   state.failure = new Error("no quorum");
   leaseExpiry.stored(register, lease("r1"));
-  await clock.move(60_000);
+  await clock.advance(60_000);
   // The first-ranked member deletes the lease as soon as there is a quorum, and then crashes.
   leaseExpiry.stored(register, undefined);
   state.failure = undefined;
   ended.length = 0;
   leaseExpiry.stored(register, lease("r2"));
-  await clock.move(3_000 + 12_000);
+  await clock.advance(3_000 + 12_000);
   expect(ended).toHaveLength(1);
 });
 
 it("the takeover delay of the second-ranked member does not grow while the first is down", async () => {
-  const { clock, leaseExpiry, ended } = keeperOf(1);
+  const { clock, leaseExpiry, ended } = setUp(1);
   for (let turn = 1; turn <= 10; turn++) {
     leaseExpiry.stored(register, lease(`r${turn}`));
-    await clock.move(3_600);
+    await clock.advance(3_600);
     expect(ended).toHaveLength(turn);
   }
 });
 
 it("a renewal that this store missed restarts the TTL", async () => {
   let current: Current | undefined = lease("r7");
-  const { clock, leaseExpiry, ended } = keeperOf(0, () => current);
+  const { clock, leaseExpiry, ended } = setUp(0, () => current);
   leaseExpiry.stored(register, lease("r1"));
-  await clock.move(3_000);
+  await clock.advance(3_000);
   current = undefined;
-  await clock.move(2_999);
+  await clock.advance(2_999);
   expect(ended).toEqual([["r1", 3_000]]);
-  await clock.move(1);
+  await clock.advance(1);
   expect(ended[1]).toEqual(["r7", 6_000]);
 });
 
 it("lease expiry waits while this node is not a member, and retries after a failure", async () => {
-  const { clock, leaseExpiry, ended, state } = keeperOf(undefined);
+  const { clock, leaseExpiry, ended, state } = setUp(undefined);
   state.failure = new Error("no quorum");
   leaseExpiry.stored(register, lease("r1"));
-  await clock.move(60_000);
+  await clock.advance(60_000);
   expect(ended).toEqual([]);
   state.rank = 0;
-  await clock.move(3_000);
+  await clock.advance(3_000);
   expect(ended.length).toBeGreaterThan(1);
   state.failure = undefined;
-  await clock.move(1_100);
+  await clock.advance(1_100);
   const { length } = ended;
-  await clock.move(60_000);
+  await clock.advance(60_000);
   expect(ended).toHaveLength(length);
 });
 
 it("expires a backlog of leases with at most 128 deletions in flight", async () => {
-  const clock = new MovedClock();
+  const clock = new ManualClock();
   const leaseExpiry = new LeaseExpiry(clock);
-  let [running, most, all] = [0, 0, 0];
+  let [running, maxConcurrent, all] = [0, 0, 0];
   leaseExpiry.begin({
     rankOf: () => 0,
     end: async () => {
-      most = Math.max(most, ++running);
+      maxConcurrent = Math.max(maxConcurrent, ++running);
       await new Promise<void>((resolve) => void clock.after(10, resolve));
       running--;
       all++;
@@ -127,12 +127,12 @@ it("expires a backlog of leases with at most 128 deletions in flight", async () 
     },
   });
   for (let index = 0; index < 1_000; index++) leaseExpiry.stored(`${leasePrefix}${index}`, lease("r1"));
-  await clock.move(4_000);
-  expect([most, all]).toEqual([128, 1_000]);
+  await clock.advance(4_000);
+  expect([maxConcurrent, all]).toEqual([128, 1_000]);
 });
 
 it("R24: a key that is rewritten before its deletion is acknowledged still expires", async () => {
-  const clock = new MovedClock();
+  const clock = new ManualClock();
   const leaseExpiry = new LeaseExpiry(clock);
   const key = (revision: string): Current => ({ payload: new Uint8Array(), revision, version: 1, tag: ttlTag(1_000) });
   const ended: string[] = [];
@@ -146,6 +146,6 @@ it("R24: a key that is rewritten before its deletion is acknowledged still expir
     },
   });
   leaseExpiry.stored("kv/k", key("r1"));
-  await clock.move(5_000);
+  await clock.advance(5_000);
   expect([ended, leaseExpiry.leases]).toEqual([["r1", "r2"], 0]);
 });

@@ -1,7 +1,7 @@
 import type { Clock, Current } from "@quorate/replica";
-import { ttlIn } from "../kv/ttl.ts";
-import { LeaseAges, type Seen } from "./ages.ts";
-import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { parseTtlTag } from "../kv/ttl.ts";
+import { LeaseAges, type ObservedRenewal } from "./ages.ts";
+import { parseLease, leasePrefix, renewalOf } from "./content.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
@@ -65,8 +65,8 @@ export class LeaseExpiry {
   stored(register: string, current: Current | undefined): void {
     if (this.#isStopped) return;
     const countdown = countdownOf(register, current);
-    if (countdown === undefined) this.#forget(register);
-    else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#see(register, countdown);
+    if (countdown === undefined) this.#stopCountdown(register);
+    else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#startCountdown(register, countdown);
   }
 
   /** The remaining TTL according to this node; undefined if it has not seen this renewal. */
@@ -76,15 +76,15 @@ export class LeaseExpiry {
     return Math.max(0, seen.atMs + seen.ttlMs - this.#clock.now());
   }
 
-  #see(register: string, { renewal, ttlMs }: Countdown): void {
+  #startCountdown(register: string, { renewal, ttlMs }: Countdown): void {
     this.#schedule(register, this.ages.see(register, renewal, ttlMs));
   }
 
-  #schedule(register: string, { atMs, ttlMs }: Seen): void {
+  #schedule(register: string, { atMs, ttlMs }: ObservedRenewal): void {
     this.#tasks.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);
   }
 
-  #forget(register: string): void {
+  #stopCountdown(register: string): void {
     this.ages.forget(register);
     this.#tasks.clear(register);
   }
@@ -95,25 +95,25 @@ export class LeaseExpiry {
     const countdown = countdownOf(register, await end(register, seen.renewal));
     // The local store has reported a write meanwhile, which may be newer than this response.
     if (this.ages.get(register) !== seen) return;
-    if (countdown === undefined) this.#forget(register);
+    if (countdown === undefined) this.#stopCountdown(register);
     // The local store missed the renewal, so the TTL counts from this response.
-    else this.#see(register, countdown);
+    else this.#startCountdown(register, countdown);
   }
 }
 
 /** If the deletion of a lease makes no progress for this long, another member resumes it. */
 const resumeMs = 5_000;
 
-type Countdown = Pick<Seen, "renewal" | "ttlMs">;
+type Countdown = Pick<ObservedRenewal, "renewal" | "ttlMs">;
 
 /** Returns the renewal and TTL of a register, or undefined if it does not expire by itself. */
 function countdownOf(register: string, current: Current | undefined): Countdown | undefined {
   if (current === undefined) return undefined;
   if (register.startsWith(leasePrefix)) {
-    const lease = leaseIn(current);
+    const lease = parseLease(current);
     const ttlMs = lease.isEnding === true ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
     return { renewal: renewalOf(current, lease), ttlMs };
   }
-  const ttlMs = ttlIn(current.tag);
+  const ttlMs = parseTtlTag(current.tag);
   return ttlMs === undefined ? undefined : { renewal: current.revision, ttlMs };
 }

@@ -6,14 +6,14 @@ import { transact } from "../txn/txn.ts";
 import { grantLease, readLease, renewLease } from "./lease.ts";
 import { acquireLock, acquireOrLeave, releaseLock } from "./lock.ts";
 import { putWithLease } from "./put.ts";
-import { type Clients, runInStorm } from "./faults.test-support.ts";
+import { type ClientEnvironment, runWithFaults } from "./faults.test-support.ts";
 
 const firstSeed = Number(process.env["STORM_FROM"] ?? 1);
 const seeds = Array.from({ length: Number(process.env["STORM_SEEDS"] ?? 5) }, (_, index) => firstSeed + index);
 const fewerSeeds = seeds.slice(0, Math.ceil(seeds.length / 3));
 
 /** A resource that several workers update, each while it holds the lock. */
-class Protected {
+class ProtectedResource {
   readonly #checksFence: boolean;
   #fence = 0;
   #value = 0;
@@ -39,40 +39,40 @@ class Protected {
   }
 }
 
-interface Scene {
-  readonly around: Clients;
-  readonly checked: Protected;
-  readonly unchecked: Protected;
+interface Scenario {
+  readonly environment: ClientEnvironment;
+  readonly checked: ProtectedResource;
+  readonly unchecked: ProtectedResource;
   readonly holders: Set<{ readonly isSure: () => boolean; readonly name: string }>;
   highest: number;
   turns: number;
 }
 
 /** Repeatedly acquires the lock as the client library does, and sometimes pauses just before it writes. */
-async function worker(scene: Scene, name: string): Promise<void> {
-  const { around, holders, checked, unchecked } = scene;
-  const { now, sleep, stream, askSome, accuse } = around;
+async function runWorker(scenario: Scenario, name: string): Promise<void> {
+  const { environment, holders, checked, unchecked } = scenario;
+  const { now, sleep, stream, requestAnyNode, accuse } = environment;
   const rate = 1 + stream.between(-10, 10) / 1_000;
-  for (let turn = 0; !around.isCalm(); turn++) {
+  for (let turn = 0; !environment.isCalm(); turn++) {
     const ttlMs = 1_000 * stream.between(1, 3);
     const party = { lease: `${name}-${turn}`, by: name };
     let sentAt = now();
     let wakesAt = 0;
     let isOver = false;
     const isSure = () => !isOver && (now() - sentAt) * rate < (7 / 8) * ttlMs;
-    const renewing = async () => {
+    const keepAlive = async () => {
       for (;;) {
         await sleep(ttlMs / 3 / rate);
         if (now() < wakesAt) await sleep(wakesAt - now());
         if (!isSure()) return;
         const at = now();
-        const isRenewed = await askSome((node, until) => renewLease(node, party.lease, until));
+        const isRenewed = await requestAnyNode((node, until) => renewLease(node, party.lease, until));
         if (isRenewed !== undefined && isSure()) sentAt = at;
       }
     };
-    const granted = await askSome((node, until) => grantLease(node, { id: party.lease, ttlMs }, until));
+    const granted = await requestAnyNode((node, until) => grantLease(node, { id: party.lease, ttlMs }, until));
     if (granted === undefined) continue;
-    const renewal = renewing().catch(() => {
+    const renewal = keepAlive().catch(() => {
       if (isSure()) accuse("no lease ends early", "R24", `${party.lease} has ended, and ${name} counts on it`);
     });
     while (isSure()) {
@@ -80,20 +80,22 @@ async function worker(scene: Scene, name: string): Promise<void> {
         // An attempt whose connection was reset reaches some node before or after its retry.
         const reset = { ended: AbortSignal.abort(), isClosed: () => true };
         void sleep(stream.between(0, 100))
-          .then(() => askSome((node) => acquireOrLeave(node, { name: "file", ...party, value: "" }, 1_000, reset)))
+          .then(() =>
+            requestAnyNode((node) => acquireOrLeave(node, { name: "file", ...party, value: "" }, 1_000, reset)),
+          )
           .catch(() => undefined);
       }
-      const standing = await askSome((node) =>
+      const position = await requestAnyNode((node) =>
         acquireLock(node, { name: "file", ...party, value: "" }, node.clock.now() + 1_000),
       ).catch(() => undefined);
-      if (standing?.ahead !== 0 || !isSure()) continue;
-      const { fence } = standing;
+      if (position?.ahead !== 0 || !isSure()) continue;
+      const { fence } = position;
       for (const other of holders) {
         if (other.isSure()) accuse("one holder at a time", "R24", `${other.name} has the lock, and ${name} gets it`);
       }
-      if (fence <= scene.highest) accuse("numbers grow", "R24", `${name} has ${fence} after ${scene.highest}`);
-      scene.highest = Math.max(scene.highest, fence);
-      scene.turns++;
+      if (fence <= scenario.highest) accuse("numbers grow", "R24", `${name} has ${fence} after ${scenario.highest}`);
+      scenario.highest = Math.max(scenario.highest, fence);
+      scenario.turns++;
       const holder = { isSure, name };
       holders.add(holder);
       const [one, other] = [checked.read(fence), unchecked.read(fence)];
@@ -111,7 +113,7 @@ async function worker(scene: Scene, name: string): Promise<void> {
     }
     // Some workers crash while they hold the lock.
     if (isSure() && stream.chance(0.8)) {
-      await askSome((node) => releaseLock(node, { name: "file", ...party })).catch(() => undefined);
+      await requestAnyNode((node) => releaseLock(node, { name: "file", ...party })).catch(() => undefined);
     }
     isOver = true;
     await renewal;
@@ -122,17 +124,17 @@ describe("R24: locks under node crashes, pauses, clock drift and paused holders"
   let lost = 0;
 
   it.each(seeds)("has one holder at a time and increasing fencing tokens (seed %i)", async (seed) => {
-    let scene: Scene | undefined;
-    const violation = await runInStorm(seed, {}, async (around) => {
-      const files = { checked: new Protected(true), unchecked: new Protected(false) };
-      scene = { around, ...files, holders: new Set(), highest: 0, turns: 0 };
-      const { length } = await Promise.all(["a", "b", "c", "d"].map((name) => worker(scene as Scene, name)));
+    let scenario: Scenario | undefined;
+    const violation = await runWithFaults(seed, {}, async (environment) => {
+      const files = { checked: new ProtectedResource(true), unchecked: new ProtectedResource(false) };
+      scenario = { environment, ...files, holders: new Set(), highest: 0, turns: 0 };
+      const { length } = await Promise.all(["a", "b", "c", "d"].map((name) => runWorker(scenario as Scenario, name)));
       expect(length).toBe(4);
     });
     expect(violation).toBeUndefined();
-    expect(scene?.turns).toBeGreaterThan(4);
-    expect(scene?.checked.lost).toBe(0);
-    lost += scene?.unchecked.lost ?? 0;
+    expect(scenario?.turns).toBeGreaterThan(4);
+    expect(scenario?.checked.lost).toBe(0);
+    lost += scenario?.unchecked.lost ?? 0;
   });
 
   it("loses updates if the protected resource does not check fencing tokens", () => expect(lost).toBeGreaterThan(0));
@@ -144,19 +146,21 @@ describe("R24: a lease that gets new keys but no keep-alives, under injected fau
     async (seed) => {
       const [lease, ttlMs] = ["reused", 3_000];
       const fences: number[] = [];
-      const violation = await runInStorm(seed, {}, async ({ now, sleep, askSome, accuse, isCalm }) => {
-        const ask: Clients["askSome"] = (act) => askSome(act).catch(() => undefined);
+      const violation = await runWithFaults(seed, {}, async ({ now, sleep, requestAnyNode, accuse, isCalm }) => {
+        const tryRequest: ClientEnvironment["requestAnyNode"] = (act) => requestAnyNode(act).catch(() => undefined);
         // The last lease is granted after the fault phase, when no outage can end it.
         for (let isLast = false, keys = 0; !isLast; ) {
           isLast = isCalm() && fences.length >= 2;
-          while ((await ask((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
+          while ((await tryRequest((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
           const sentAt = now();
-          const isRenewed = (await ask((node, until) => renewLease(node, lease, until))) !== undefined;
-          const standing = await ask((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
-          if (standing?.ahead === 0) fences.push(standing.fence);
-          while ((await ask(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true) {
+          const isRenewed = (await tryRequest((node, until) => renewLease(node, lease, until))) !== undefined;
+          const position = await tryRequest((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
+          if (position?.ahead === 0) fences.push(position.fence);
+          while (
+            (await tryRequest(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true
+          ) {
             const put = { key: `k${keys++}`, value: new Uint8Array(), expiry: { lease } };
-            await ask((node, until) => putWithLease(node, put, until));
+            await tryRequest((node, until) => putWithLease(node, put, until));
             await sleep(300);
           }
           const livedMs = now() - sentAt;
@@ -171,7 +175,7 @@ describe("R24: a lease that gets new keys but no keep-alives, under injected fau
 });
 
 /** Defines a machine that counts its alarms, and calls back when it sets one and when one fires. */
-function bellThat(sets: (name: string) => void, rings: (name: string) => void) {
+function defineBellMachine(sets: (name: string) => void, rings: (name: string) => void) {
   return defineMachine({
     name: "bell",
     initial: { sets: 0, rung: [] as string[] },
@@ -197,37 +201,40 @@ function bellThat(sets: (name: string) => void, rings: (name: string) => void) {
 const alarmMs = 10_000;
 
 /** A member's knowledge of the other clocks is as old as the slowest message. */
-const knownMs = 3_500;
+const clockStalenessMs = 3_500;
 
 describe("R24: alarms under injected faults", () => {
   it.each(seeds)("fire exactly once, and not early because of one wrong clock (seed %i)", async (seed) => {
     const setAt = new Map<string, number>();
     let seen = () => 0;
-    let accuse: Clients["accuse"] = () => {};
-    const bell = bellThat(
+    let accuse: ClientEnvironment["accuse"] = () => {};
+    const bell = defineBellMachine(
       (name) => setAt.has(name) || setAt.set(name, seen()),
       (name) => {
         const afterMs = seen() - (setAt.get(name) ?? 0);
-        if (afterMs < alarmMs - knownMs) accuse("no alarm comes early", "R24", `${name} rings after ${afterMs} ms`);
+        if (afterMs < alarmMs - clockStalenessMs)
+          accuse("no alarm comes early", "R24", `${name} rings after ${afterMs} ms`);
       },
     );
     const instance = { machine: "bell", id: "a" };
     let last = { sets: 0, rung: [] as readonly string[] };
-    const violation = await runInStorm(seed, { machines: new Map([[bell.name, bell]]) }, async (around) => {
-      const { now, sleep, stream, askSome } = around;
+    const violation = await runWithFaults(seed, { machines: new Map([[bell.name, bell]]) }, async (environment) => {
+      const { now, sleep, stream, requestAnyNode } = environment;
       seen = now;
-      ({ accuse } = around);
-      while (!around.isCalm()) {
-        await askSome((node, until) => execute(node, { ...instance, transition: "set", input: undefined }, until));
+      ({ accuse } = environment);
+      while (!environment.isCalm()) {
+        await requestAnyNode((node, until) =>
+          execute(node, { ...instance, transition: "set", input: undefined }, until),
+        );
         await sleep(stream.between(10, 3_000));
       }
       while (last.sets === 0 || last.rung.length < last.sets) {
         await sleep(500);
-        const read = await askSome((node, until) => readState(node, "bell", "a", until));
+        const read = await requestAnyNode((node, until) => readState(node, "bell", "a", until));
         last = (read?.state as typeof last | undefined) ?? last;
       }
       await sleep(20_000);
-      const read = await askSome((node, until) => readState(node, "bell", "a", until));
+      const read = await requestAnyNode((node, until) => readState(node, "bell", "a", until));
       last = (read?.state as typeof last | undefined) ?? last;
     });
     expect(violation).toBeUndefined();
@@ -259,13 +266,13 @@ describe("R24: due alarms under injected faults", () => {
       { kind: "put", key: "log", value: new Uint8Array() },
     ] as const;
     let last: typeof gate.initial | undefined;
-    const violation = await runInStorm(seed, { machines: new Map([[gate.name, gate]]) }, async (around) => {
-      const { sleep, stream, askSome, isCalm } = around;
-      const repeat = async (act: Parameters<typeof askSome>[0]) => {
+    const violation = await runWithFaults(seed, { machines: new Map([[gate.name, gate]]) }, async (environment) => {
+      const { sleep, stream, requestAnyNode, isCalm } = environment;
+      const repeat = async (act: Parameters<typeof requestAnyNode>[0]) => {
         // The fault phase can leave little time with a quorum, so the client continues until it has made enough
         // progress.
         for (let done = 0; !isCalm() || done < 6; await sleep(stream.between(0, 1_000))) {
-          if ((await askSome(act)) !== undefined) done++;
+          if ((await requestAnyNode(act)) !== undefined) done++;
         }
       };
       await Promise.all([
@@ -275,7 +282,7 @@ describe("R24: due alarms under injected faults", () => {
         ),
       ]);
       while (last === undefined) {
-        last = (await askSome((node, until) => readState(node, "gate", "a", until)))?.state as typeof last;
+        last = (await requestAnyNode((node, until) => readState(node, "gate", "a", until)))?.state as typeof last;
       }
     });
     expect(violation).toBeUndefined();

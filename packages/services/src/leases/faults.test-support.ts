@@ -1,5 +1,5 @@
 import { type Clock, type Guest, type ServiceEnvironment, runService, streamOf } from "@quorate/simulator/services";
-import { travellingMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../transitions/inline.test-support.ts";
 import type { NodeChanges } from "../testing/memory-node.test-support.ts";
 import { ServiceError } from "../base/error.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
@@ -19,7 +19,7 @@ const wrongNode = "n2";
 const day = 1_700_000_000_000;
 
 /** Returns a clock that runs `rate` times as fast as the true one. */
-function drifting(clock: Clock, rate: number, wall: () => number): Clock {
+function driftingClock(clock: Clock, rate: number, wall: () => number): Clock {
   return {
     now: () => clock.now() * rate,
     // The small extra delay prevents a rounding error from firing the timer early.
@@ -30,27 +30,27 @@ function drifting(clock: Clock, rate: number, wall: () => number): Clock {
 }
 
 /** The simulation environment of the clients. */
-export interface Clients extends ServiceEnvironment {
+export interface ClientEnvironment extends ServiceEnvironment {
   /**
    * Sends a request to a random serving node. Resolves with undefined if no response arrives, in which case the request
    * may still have been applied. Rejects if the lease that the request names has ended.
    */
-  readonly askSome: <Result>(
-    act: (node: RequestContext, deadline: number) => Promise<Result>,
+  readonly requestAnyNode: <Result>(
+    send: (node: RequestContext, deadline: number) => Promise<Result>,
   ) => Promise<Result | undefined>;
 }
 
 /** How long a client waits for a response. */
-const answerMs = 2_500;
+const responseTimeoutMs = 2_500;
 
 /**
  * Runs the services in a seeded simulation in which nodes crash, pause and are partitioned, their clocks drift, and one
  * wall clock jumps. Resolves with the invariant violation, if any.
  */
-export function runInStorm(
+export function runWithFaults(
   seed: number,
   changes: Pick<NodeChanges, "machines">,
-  clients: (around: Clients) => Promise<void>,
+  clients: (environment: ClientEnvironment) => Promise<void>,
 ) {
   const nodes = new Map<string, RequestContext>();
   const ageLogs = new Map<string, string>();
@@ -58,11 +58,11 @@ export function runInStorm(
   let now = () => 0;
   let wrongMs = 0;
   let starts = 0;
-  const guestOf = (name: string, given: Clock): Guest => {
+  const createNodeServices = (name: string, given: Clock): Guest => {
     const rate = 1 + driftMax * (stream.below(201) / 100 - 1);
-    const clock = drifting(given, rate, () => day + now() + (name === wrongNode ? wrongMs : 0));
+    const clock = driftingClock(given, rate, () => day + now() + (name === wrongNode ? wrongMs : 0));
     const random = stream.fork(`random of ${name} ${starts++}`);
-    const machines = travellingMachines([...(changes.machines?.values() ?? [])]);
+    const machines = forwardableMachines([...(changes.machines?.values() ?? [])]);
     const services = createServices({ name, clock, random, log: silentLog, machines, requestTimeoutMs: 1_000 });
     services.leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
       append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
@@ -90,42 +90,43 @@ export function runInStorm(
   };
   return runService(seed, {
     plan,
-    guestOf,
-    clients: async (around) => {
-      ({ now } = around);
-      const { stream: dice, sleep } = around;
+    guestOf: createNodeServices,
+    clients: async (environment) => {
+      ({ now } = environment);
+      const { stream: choices, sleep } = environment;
       void (async () => {
-        for (; !around.isCalm(); await sleep(dice.between(100, 10_000))) wrongMs = dice.between(-1, 1) * wrongMsMax;
+        for (; !environment.isCalm(); await sleep(choices.between(100, 10_000)))
+          wrongMs = choices.between(-1, 1) * wrongMsMax;
       })();
-      await clients({ ...around, askSome: (act) => askSome(around, nodes, act) });
+      await clients({ ...environment, requestAnyNode: (send) => requestAnyNode(environment, nodes, send) });
     },
   });
 }
 
-async function askSome<Result>(
+async function requestAnyNode<Result>(
   { serving, ask, sleep, stream }: ServiceEnvironment,
   nodes: ReadonlyMap<string, RequestContext>,
-  act: (node: RequestContext, deadline: number) => Promise<Result>,
+  send: (node: RequestContext, deadline: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   await sleep(stream.between(1, 20));
   const names = serving();
   if (names.length === 0) return await sleep(100).then(() => undefined);
   const name = stream.pick(names);
-  const answer = ask(name, async () => {
+  const response = ask(name, async () => {
     const node = nodes.get(name);
     if (node === undefined) throw new Error(`${name} serves, and has no services`);
-    return await act(node, node.clock.now() + node.requestTimeoutMs);
+    return await send(node, node.clock.now() + node.requestTimeoutMs);
   });
-  const wayMs = stream.between(1, 20);
-  const arriving = async (): Promise<Result | undefined> => {
+  const latencyMs = stream.between(1, 20);
+  const receiveResponse = async (): Promise<Result | undefined> => {
     try {
-      return await answer;
+      return await response;
     } catch (error) {
       if (error instanceof ServiceError && error.reason === "LEASE_NOT_FOUND") throw error;
       return undefined;
     } finally {
-      await sleep(wayMs);
+      await sleep(latencyMs);
     }
   };
-  return await Promise.race([arriving(), sleep(answerMs).then(() => undefined)]);
+  return await Promise.race([receiveResponse(), sleep(responseTimeoutMs).then(() => undefined)]);
 }

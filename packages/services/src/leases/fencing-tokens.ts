@@ -1,5 +1,5 @@
 import type { Change, BackupEntry, Replica } from "@quorate/replica";
-import { type Lock, encoded, lockIn, lockPrefix, timePrefix } from "./content.ts";
+import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "./content.ts";
 
 // A new lock issues tokens above the token floor. The floor is raised to the last token of a lock before that lock is
 // deleted, so the tokens of a name keep increasing (R24).
@@ -18,16 +18,16 @@ const gap = 1e10;
 /** A linearizable read of the token floor. It is 0 until a lock is deleted or the cluster is restored. */
 export async function readTokenFloor(replica: Replica, deadline: number): Promise<number> {
   const current = await replica.read(register, deadline);
-  return current === undefined ? 0 : leastIn(current);
+  return current === undefined ? 0 : decodeTokenFloor(current);
 }
 
 /** Raises the token floor to at least `fence`, and resolves with the floor. */
 export async function raiseTokenFloor(replica: Replica, fence: number, deadline: number): Promise<number> {
   const raise: Change<number> = (current) => {
-    const least = current === undefined ? 0 : leastIn(current);
+    const least = current === undefined ? 0 : decodeTokenFloor(current);
     return least >= fence
       ? { kind: "keep", output: least }
-      : { kind: "write", payload: payloadOf(fence), output: fence };
+      : { kind: "write", payload: encodeTokenFloor(fence), output: fence };
   };
   return (await replica.change(register, raise, deadline)).output;
 }
@@ -48,17 +48,17 @@ export class RestoredFences {
   }
 
   /** Holders and waiters keep their position while their leases are renewed, and get new tokens. */
-  restored(kept: BackupEntry): BackupEntry {
+  restoreRegister(kept: BackupEntry): BackupEntry {
     if (kept.key === register) {
-      const least = this.#above(leastIn(kept));
+      const least = this.#tokenAbove(decodeTokenFloor(kept));
       this.#isClockBehind = least !== this.#least;
       this.#least = least;
       this.#isWritten = true;
-      return { ...kept, payload: payloadOf(this.#least) };
+      return { ...kept, payload: encodeTokenFloor(this.#least) };
     }
     if (!kept.key.startsWith(lockPrefix)) return kept;
-    const { fence, places, pages, generation } = lockIn(kept);
-    const least = this.#above(fence);
+    const { fence, places, pages, generation } = parseLock(kept);
+    const least = this.#tokenAbove(fence);
     // Pages store tokens relative to their base, so they stay valid if all tokens move by the same amount.
     const shift = least + 1 - (places[0]?.fence ?? fence + 1);
     const lock: Lock = {
@@ -67,24 +67,24 @@ export class RestoredFences {
       pages: pages?.map((page) => ({ ...page, base: page.base + shift })),
       generation,
     };
-    return { ...kept, payload: encoded(lock) };
+    return { ...kept, payload: encodeContent(lock) };
   }
 
   /** Returns a token above all that the original cluster may have issued after the given one. */
-  #above(given: number): number {
+  #tokenAbove(given: number): number {
     return given < this.#least ? this.#least : given + gap;
   }
 
   /** The registers to add after the last restored one. */
-  rest(): readonly BackupEntry[] {
-    return this.#isWritten ? [] : [{ key: register, payload: payloadOf(this.#least), version: 1 }];
+  additionalRegisters(): readonly BackupEntry[] {
+    return this.#isWritten ? [] : [{ key: register, payload: encodeTokenFloor(this.#least), version: 1 }];
   }
 }
 
-function payloadOf(least: number): Uint8Array {
+function encodeTokenFloor(least: number): Uint8Array {
   return Buffer.from(JSON.stringify({ least }));
 }
 
-function leastIn({ payload }: Pick<BackupEntry, "payload">): number {
+function decodeTokenFloor({ payload }: Pick<BackupEntry, "payload">): number {
   return (JSON.parse(Buffer.from(payload).toString()) as { readonly least: number }).least;
 }

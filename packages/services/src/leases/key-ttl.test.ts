@@ -271,11 +271,11 @@ describe("R24: the expiry of a key", () => {
   it("restarts from the full TTL in a cluster that is restored from a backup", async () => {
     const node = (await VirtualCluster.of(names)).node("n1");
     await write(node, "k", { expiry });
-    const cut = await node.replica().cut(soon(node));
-    const [settling, restore] = [new BackupResolver(), [] as BackupEntry[]];
-    for await (const page of cut.pages())
-      restore.push(...page.flatMap(({ key, content }) => settling.settle(key, content) ?? []));
-    await cut.close();
+    const snapshot = await node.replica().cut(soon(node));
+    const [sanitizer, restore] = [new BackupResolver(), [] as BackupEntry[]];
+    for await (const page of snapshot.pages())
+      restore.push(...page.flatMap(({ key, content }) => sanitizer.settle(key, content) ?? []));
+    await snapshot.close();
     const restored = await VirtualCluster.of(["n1"], { restore });
     await expectExpiry(restored, "n1", "k", ttlMs, 3_000);
   });

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { levelOf, roleIn, votersOf } from "@quorate/membership";
 import { keyAfter, withPrefix } from "@quorate/replica";
-import { allow } from "../auth/context.ts";
-import { ServiceError, invalid } from "../base/error.ts";
-import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { requirePermission } from "../auth/context.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
+import { type Lease, encodeContent, parseLease, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
-import { type Ending, endIf } from "./ending.ts";
-import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
-import { readEach } from "./read-each.ts";
+import { type Ending, endLeaseIf } from "./ending.ts";
+import { checkLockPermissions, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
+import { readInBatches } from "./read-each.ts";
 import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
 
@@ -22,7 +22,7 @@ export const ttlLeasePrefix = "~";
 const recordingLevel = 4;
 
 /** Whether every member records grants and requests in the lock queue entries that it creates. */
-export function doAllMembersRecord(node: LeaseContext): boolean {
+export function allMembersRecordGrants(node: LeaseContext): boolean {
   const { configuration } = node.replica().status();
   return configuration !== undefined && levelOf(configuration) >= recordingLevel;
 }
@@ -40,7 +40,7 @@ export async function grantLease(
 ): Promise<{ readonly id: string; readonly ttlMs: number }> {
   checkTtl(ttlMs);
   const granted = id === "" ? randomUuid(node.random) : id;
-  const strict = doAllMembersRecord(node) || undefined;
+  const strict = allMembersRecordGrants(node) || undefined;
   const lease: Lease = { ttlMs, registers: [], grant: shortId(node), strict, owner: ownerFor(node) };
   const register = registerOfLease(granted);
   if (!node.leaseExpiry.tracks(register)) checkLeaseLimit(node);
@@ -48,8 +48,8 @@ export async function grantLease(
     register,
     (current) => {
       if (current !== undefined)
-        return { kind: "keep", output: leaseIn(current).isEnding === true ? undefined : leaseIn(current) };
-      return { kind: "write", payload: encoded(lease), output: lease };
+        return { kind: "keep", output: parseLease(current).isEnding === true ? undefined : parseLease(current) };
+      return { kind: "write", payload: encodeContent(lease), output: lease };
     },
     deadline,
   );
@@ -63,7 +63,7 @@ export async function grantLease(
 /** A linearizable read of a lease; undefined if it does not exist. */
 export async function readLease(node: LeaseContext, id: string, deadline: number): Promise<Lease | undefined> {
   const current = await node.replica().read(registerOfLease(id), deadline);
-  return current && leaseIn(current);
+  return current && parseLease(current);
 }
 
 /** Restarts the TTL of a lease; resolves with the TTL. With `expected`, a later grant of the same id is not renewed. */
@@ -74,30 +74,30 @@ export async function renewLease(node: LeaseContext, id: string, deadline: numbe
     registerOfLease(id),
     (current) => {
       if (current === undefined) return { kind: "keep", output: undefined };
-      const lease = leaseIn(current);
+      const lease = parseLease(current);
       if (lease.isEnding === true || (same !== undefined && same.grant !== lease.grant))
         return { kind: "keep", output: undefined };
       return { kind: "write", payload: current.payload, output: lease.ttlMs };
     },
     deadline,
   );
-  if (output === undefined) throw noSuchLease(id);
+  if (output === undefined) throw leaseNotFoundError(id);
   return output;
 }
 
 /** Throws unless the caller owns the lease and still has the right to all its keys and locks. */
 async function checkRenewal(node: LeaseContext, id: string, deadline: number): Promise<Lease> {
   const lease = await readLease(node, id, deadline);
-  if (lease === undefined) throw noSuchLease(id);
+  if (lease === undefined) throw leaseNotFoundError(id);
   checkOwner(node, "lease keep-alive", id, lease);
   // Users with different rights may share a lease that has no owner.
-  if (lease.owner !== undefined) await checkKeys(node, "lease keep-alive", id, lease, deadline);
-  await checkLocks(node, id, lease, deadline);
+  if (lease.owner !== undefined) await checkKeyPermissions(node, "lease keep-alive", id, lease, deadline);
+  await checkLockPermissions(node, id, lease, deadline);
   return lease;
 }
 
 /** Throws unless the caller may write every key that is attached to the lease. */
-async function checkKeys(
+async function checkKeyPermissions(
   node: LeaseContext,
   call: string,
   id: string,
@@ -105,12 +105,12 @@ async function checkKeys(
   deadline: number,
 ): Promise<void> {
   const forbidden = registers.filter((each) => node.caller.rights?.allows("write", each) !== true);
-  const wanted = (await attachedAmong(node, id, forbidden, deadline)).map((on) => ({ right: "write", on }) as const);
-  allow(node, call, { kind: "each", wanted });
+  const wanted = (await filterAttached(node, id, forbidden, deadline)).map((on) => ({ right: "write", on }) as const);
+  requirePermission(node, call, { kind: "each", wanted });
 }
 
 /** The registers that were neither deleted nor overwritten since they were written with the lease. */
-export async function attachedAmong(
+export async function filterAttached(
   node: LeaseContext,
   id: string,
   registers: readonly string[],
@@ -121,20 +121,20 @@ export async function attachedAmong(
     return { register, tag: current?.tag, bytes: current?.payload.length ?? 0 };
   };
   const attached: string[] = [];
-  for await (const { register, tag } of readEach(registers, read)) if (tag === id) attached.push(register);
+  for await (const { register, tag } of readInBatches(registers, read)) if (tag === id) attached.push(register);
   return attached;
 }
 
 /** Deletes a lease and its keys; resolves with whether it existed. */
 export async function revokeLease(node: LeaseContext, id: string, deadline: number): Promise<boolean> {
   const register = registerOfLease(id);
-  if (!isRestricted(node)) return (await endIf(node, register, () => true, deadline)).kind === "ended";
+  if (!isRestricted(node)) return (await endLeaseIf(node, register, () => true, deadline)).kind === "ended";
   for (;;) {
     const checked = await node.replica().read(register, deadline);
     if (checked === undefined) return false;
-    checkOwner(node, "lease revoke", id, leaseIn(checked));
-    await checkKeys(node, "lease revoke", id, leaseIn(checked), deadline);
-    const ended = await endIf(node, register, ({ revision }) => revision === checked.revision, deadline);
+    checkOwner(node, "lease revoke", id, parseLease(checked));
+    await checkKeyPermissions(node, "lease revoke", id, parseLease(checked), deadline);
+    const ended = await endLeaseIf(node, register, ({ revision }) => revision === checked.revision, deadline);
     if (ended.kind !== "renewed") return ended.kind === "ended";
   }
 }
@@ -146,24 +146,24 @@ export function endLease(
   renewal: string | undefined,
   deadline?: number,
 ): Promise<Ending> {
-  return endIf(node, register, (current) => renewalOf(current) === renewal, deadline);
+  return endLeaseIf(node, register, (current) => renewalOf(current) === renewal, deadline);
 }
 
 /** The current status of a lease. */
-export interface LeaseShown {
+export interface LeaseStatus {
   readonly ttlMs: number;
   readonly remainingMs: number;
   readonly keys: readonly string[];
 }
 
-export async function showLease(node: LeaseContext, id: string, deadline: number): Promise<LeaseShown> {
+export async function readLeaseStatus(node: LeaseContext, id: string, deadline: number): Promise<LeaseStatus> {
   const register = registerOfLease(id);
   const current = await node.replica().read(register, deadline);
-  if (current === undefined || leaseIn(current).isEnding === true) throw noSuchLease(id);
-  const { ttlMs, registers } = leaseIn(current);
+  if (current === undefined || parseLease(current).isEnding === true) throw leaseNotFoundError(id);
+  const { ttlMs, registers } = parseLease(current);
   const readable = registers.filter((each) => node.caller.rights?.allows("read", each));
   const remainingMs = Math.round(node.leaseExpiry.leftMs(register, renewalOf(current)) ?? ttlMs);
-  const attached = await attachedAmong(node, id, readable, deadline);
+  const attached = await filterAttached(node, id, readable, deadline);
   return { ttlMs, remainingMs, keys: attached.map((each) => each.slice("kv/".length)) };
 }
 
@@ -190,16 +190,16 @@ export async function listLeases(
 export function registerOfLease(id: string): string {
   if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leasePrefix + id;
   const form = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
-  throw invalid("lease", `${form}, got ${JSON.stringify(id.slice(0, 80))}`);
+  throw invalidArgument("lease", `${form}, got ${JSON.stringify(id.slice(0, 80))}`);
 }
 
-export function noSuchLease(id: string): ServiceError {
+export function leaseNotFoundError(id: string): ServiceError {
   return new ServiceError("LEASE_NOT_FOUND", `lease ${id} has expired, was revoked or never existed`, { lease: id });
 }
 
 export function checkTtl(ttlMs: number): void {
   if (Number.isSafeInteger(ttlMs) && ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return;
-  throw invalid("ttl", `ttl must be between 1s and 24h, got ${ttlMs}ms`);
+  throw invalidArgument("ttl", `ttl must be between 1s and 24h, got ${ttlMs}ms`);
 }
 
 /** This node's rank among the voters that run the scheduled task of a register; undefined if it is not a voter (R24). */

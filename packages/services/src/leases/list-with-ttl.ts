@@ -1,8 +1,8 @@
 import type { ListedKey } from "@quorate/protos/codecs";
-import { invalid } from "../base/error.ts";
-import { type Page, type PageQuery, keyEntry, keyPrefix, listPage } from "../kv/list.ts";
-import { ttlIn } from "../kv/ttl.ts";
-import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { invalidArgument } from "../base/error.ts";
+import { type Page, type PageQuery, toListedKey, keyPrefix, listPage } from "../kv/list.ts";
+import { parseTtlTag } from "../kv/ttl.ts";
+import { parseLease, leasePrefix, renewalOf } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 
 /** The maximum number of concurrent lease reads. One lease can list 1,000 keys, so this bounds memory. */
@@ -15,36 +15,36 @@ export async function listKeysWithTtl(
   deadline: number,
 ): Promise<Page<ListedKey>> {
   if (query.keysOnly || query.keys.length > 0) {
-    throw invalid("withTtl", "`with_ttl` cannot be combined with `keys` or `keys_only`");
+    throw invalidArgument("withTtl", "`with_ttl` cannot be combined with `keys` or `keys_only`");
   }
-  return await listPage(node, { ...query, room: keyPrefix }, deadline, async (entries) => {
+  return await listPage(node, { ...query, namespace: keyPrefix }, deadline, async (entries) => {
     const ids = [
-      ...new Set(entries.flatMap(({ current }) => (ttlIn(current.tag) === undefined ? (current.tag ?? []) : []))),
+      ...new Set(entries.flatMap(({ current }) => (parseTtlTag(current.tag) === undefined ? (current.tag ?? []) : []))),
     ];
     const remaining = new Map<string | undefined, number>();
     for (let from = 0; from < ids.length; from += readsMax) {
       const batch = ids.slice(from, from + readsMax);
-      await Promise.all(batch.map(async (id) => remaining.set(id, await remainingMs(node, id, deadline))));
+      await Promise.all(batch.map(async (id) => remaining.set(id, await readRemainingLeaseMs(node, id, deadline))));
     }
     return entries.map((entry) => {
       const { tag, revision } = entry.current;
-      const ownMs = ttlIn(tag);
-      const ttlMs = ownMs === undefined ? (remaining.get(tag) ?? 0) : leftMs(node, entry.key, revision, ownMs);
-      return { ...keyEntry(entry, false), ttlMs };
+      const ownMs = parseTtlTag(tag);
+      const ttlMs = ownMs === undefined ? (remaining.get(tag) ?? 0) : remainingTtlMs(node, entry.key, revision, ownMs);
+      return { ...toListedKey(entry, false), ttlMs };
     });
   });
 }
 
 /** Returns at least 1, even for a lease that has just ended, because 0 means that a key never expires. */
-async function remainingMs(node: LeaseContext, id: string, deadline: number): Promise<number> {
+async function readRemainingLeaseMs(node: LeaseContext, id: string, deadline: number): Promise<number> {
   const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return 1;
-  const lease = leaseIn(current);
-  return leftMs(node, register, renewalOf(current, lease), lease.ttlMs);
+  const lease = parseLease(current);
+  return remainingTtlMs(node, register, renewalOf(current, lease), lease.ttlMs);
 }
 
 /** Returns the remaining TTL, which is at least 1. It is the full TTL if the local store has missed the write. */
-function leftMs(node: LeaseContext, register: string, renewal: string, ttlMs: number): number {
+function remainingTtlMs(node: LeaseContext, register: string, renewal: string, ttlMs: number): number {
   return Math.max(1, Math.round(node.leaseExpiry.leftMs(register, renewal) ?? ttlMs));
 }

@@ -1,5 +1,5 @@
 import type { Current } from "@quorate/replica";
-import { leasePrefix, lockIn, lockPrefix } from "./content.ts";
+import { leasePrefix, parseLock, lockPrefix } from "./content.ts";
 import type { LockMaintenance } from "./lock-maintenance.ts";
 import { pagePrefix } from "./lock-pages.ts";
 import type { LockWaiters } from "./lock-waiters.ts";
@@ -17,7 +17,7 @@ export function notifyLockFollowers(
   current: Current | undefined,
 ): void {
   if (register.startsWith(lockPrefix)) {
-    const lock = current && lockIn(current);
+    const lock = current && parseLock(current);
     lockWaiters.lockStored(register, lock);
     lockMaintenance.lockStored(register, lock);
   } else if (register.startsWith(pagePrefix)) {

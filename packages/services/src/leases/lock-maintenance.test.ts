@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { MovedClock } from "../base/manual-clock.test-support.ts";
-import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
+import { MemoryReplica, memoryNode, stableConfigurationOf } from "../testing/memory-node.test-support.ts";
 import { lockPrefix } from "./content.ts";
 import { LockMaintenance } from "./lock-maintenance.ts";
 
@@ -8,33 +8,33 @@ it.each([3, 4])(
   "lock maintenance tracks a bounded number of unused locks, and still schedules the paging of a long queue (level %i)",
   (level) => {
     const replica = new MemoryReplica();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level };
-    const maintenance = new LockMaintenance(new MovedClock(), (id) => id === "live", 10);
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
+    const maintenance = new LockMaintenance(new ManualClock(), (id) => id === "live", 10);
     maintenance.begin(memoryNode(replica));
     onTestFinished(() => maintenance.stop());
-    const place = (lease: string, fence = 1) => ({ lease, by: "", value: "", fence });
+    const entry = (lease: string, fence = 1) => ({ lease, by: "", value: "", fence });
     for (let index = 0; index < 20; index++) {
       maintenance.lockStored(`${lockPrefix}free-${index}`, { fence: 1, places: [] });
-      maintenance.lockStored(`${lockPrefix}expired-${index}`, { fence: 1, places: [place("ended")] });
-      maintenance.lockStored(`${lockPrefix}held-${index}`, { fence: 1, places: [place("live")] });
+      maintenance.lockStored(`${lockPrefix}expired-${index}`, { fence: 1, places: [entry("ended")] });
+      maintenance.lockStored(`${lockPrefix}held-${index}`, { fence: 1, places: [entry("live")] });
     }
     maintenance.leaseEnded("live");
     expect(maintenance.size).toBe(10);
-    const places = Array.from({ length: 64 }, (_, index) => place("live", index + 1));
+    const places = Array.from({ length: 64 }, (_, index) => entry("live", index + 1));
     maintenance.lockStored(`${lockPrefix}busy`, { fence: 64, places });
     expect(maintenance.size).toBe(11);
   },
 );
 
 it("lock maintenance deletes a backlog of free locks with at most 32 tasks in flight", async () => {
-  const [replica, clock] = [new MemoryReplica(), new MovedClock()];
-  replica.overrides.configuration = { ...stableOf(["n1"]), level: 4 };
+  const [replica, clock] = [new MemoryReplica(), new ManualClock()];
+  replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 4 };
   const node = memoryNode(replica);
   const read = vi.spyOn(replica, "read").mockReturnValue(new Promise(() => {}));
   const maintenance = new LockMaintenance(clock, () => false);
   maintenance.begin(node);
   onTestFinished(() => maintenance.stop());
   for (let index = 0; index < 200; index++) maintenance.lockStored(`${lockPrefix}${index}`, { fence: 1, places: [] });
-  await clock.move(6_000);
+  await clock.advance(6_000);
   expect(read).toHaveBeenCalledTimes(32);
 });

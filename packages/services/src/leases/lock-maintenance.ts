@@ -2,12 +2,12 @@ import type { Clock } from "@quorate/replica";
 import { Scheduler } from "../base/scheduler.ts";
 import type { Lock } from "./content.ts";
 import { raiseTokenFloor } from "./fencing-tokens.ts";
-import { doAllMembersRecord, rankOf, shortId } from "./lease.ts";
+import { allMembersRecordGrants, rankOf, shortId } from "./lease.ts";
 import { HolderIndex } from "./lock-holders.ts";
 import { deletePage, pagePrefix, readPage, writePage } from "./lock-pages.ts";
-import { readLiveLock, readLock, step, stepDeadline } from "./lock-register.ts";
+import { readLiveLock, readLock, applyLockStep, stepDeadline } from "./lock-register.ts";
 import type { LeaseContext } from "./permissions.ts";
-import { isCrowded, shifted, splitIntoPages } from "./queue-pages.ts";
+import { needsPaging, shiftTokens, splitIntoPages } from "./queue-pages.ts";
 
 /**
  * A free lock or an unused page is kept this long, because recreating a frequently used lock would cost an extra write
@@ -39,9 +39,9 @@ export class LockMaintenance {
   /** Held locks need no task until the lease of their holder ends. */
   readonly #holders = new HolderIndex();
   /** The locks whose task moves entries to pages. Further writes must not postpone it. */
-  readonly #crowded = new Set<string>();
+  readonly #needsPaging = new Set<string>();
   /** The locks whose task is running, and that the local store has not written since it began. */
-  readonly #undisturbed = new Set<string>();
+  readonly #unchangedSinceTaskStart = new Set<string>();
   /** The registers whose tasks wait for format level 4; undefined from then on. */
   #deferred: Set<string> | undefined = new Set();
   #node: LeaseContext | undefined;
@@ -68,9 +68,9 @@ export class LockMaintenance {
       concurrency,
       rankOf: (register) => rankOf(node, register),
       act: (register) =>
-        register.startsWith(pagePrefix) ? this.#tidyPage(node, register) : this.#tidyLock(node, register),
+        register.startsWith(pagePrefix) ? this.#collectPage(node, register) : this.#maintainLock(node, register),
     });
-    this.#awaitLevel();
+    this.#waitForFormatLevel();
   }
 
   stop(): void {
@@ -81,14 +81,14 @@ export class LockMaintenance {
 
   /** Must be called when the local store writes a lock. */
   lockStored(register: string, lock: Lock | undefined): void {
-    this.#undisturbed.delete(register);
-    if (lock !== undefined && isCrowded(lock)) {
-      if (!this.#crowded.has(register)) this.#schedule(register, 0);
-      this.#crowded.add(register);
+    this.#unchangedSinceTaskStart.delete(register);
+    if (lock !== undefined && needsPaging(lock)) {
+      if (!this.#needsPaging.has(register)) this.#schedule(register, 0);
+      this.#needsPaging.add(register);
       this.#holders.set(register, undefined);
       return;
     }
-    this.#crowded.delete(register);
+    this.#needsPaging.delete(register);
     const lease = lock?.places[0]?.lease;
     const isHeld = lease !== undefined && this.#hasLease(lease);
     this.#holders.set(register, isHeld ? lease : undefined);
@@ -116,10 +116,10 @@ export class LockMaintenance {
     if (this.size < this.#tasksMax) this.#schedule(register, idleMs);
   }
 
-  #schedule(register: string, inMs: number): void {
-    if (this.#deferred === undefined) return this.#tasks.set(register, inMs, this.#clock.now() + inMs);
+  #schedule(register: string, delayMs: number): void {
+    if (this.#deferred === undefined) return this.#tasks.set(register, delayMs, this.#clock.now() + delayMs);
     this.#deferred.add(register);
-    this.#awaitLevel();
+    this.#waitForFormatLevel();
   }
 
   #cancel(register: string): void {
@@ -131,30 +131,30 @@ export class LockMaintenance {
    * Defers all tasks until format level 4. Release 0.2.0 cannot read pages, and would issue the tokens of a deleted
    * lock again.
    */
-  #awaitLevel(): void {
+  #waitForFormatLevel(): void {
     const [node, deferred] = [this.#node, this.#deferred];
     if (node === undefined || deferred === undefined || deferred.size === 0 || this.#cancelLevelCheck !== undefined)
       return;
-    if (doAllMembersRecord(node)) {
+    if (allMembersRecordGrants(node)) {
       this.#deferred = undefined;
-      for (const register of deferred) this.#schedule(register, this.#crowded.has(register) ? 0 : idleMs);
+      for (const register of deferred) this.#schedule(register, this.#needsPaging.has(register) ? 0 : idleMs);
       return;
     }
     this.#cancelLevelCheck = this.#clock.after(idleMs, () => {
       this.#cancelLevelCheck = undefined;
-      this.#awaitLevel();
+      this.#waitForFormatLevel();
     });
   }
 
-  async #tidyLock(node: LeaseContext, register: string): Promise<void> {
-    this.#crowded.delete(register);
-    this.#undisturbed.add(register);
+  async #maintainLock(node: LeaseContext, register: string): Promise<void> {
+    this.#needsPaging.delete(register);
+    this.#unchangedSinceTaskStart.add(register);
     const lock = await readLiveLock(node, register);
     const isFree = lock.places.length === 0;
     if (isFree) await this.#reclaim(node, register, lock);
-    else if (isCrowded(lock)) await moveToPages(node, register, lock);
+    else if (needsPaging(lock)) await moveToPages(node, register, lock);
     // The local store may have missed writes, so the read decides the next task unless the store has reported since.
-    if (this.#undisturbed.has(register)) this.lockStored(register, isFree ? undefined : lock);
+    if (this.#unchangedSinceTaskStart.has(register)) this.lockStored(register, isFree ? undefined : lock);
   }
 
   async #reclaim(node: LeaseContext, register: string, { fence }: Lock): Promise<void> {
@@ -162,11 +162,11 @@ export class LockMaintenance {
       const floor = await raiseTokenFloor(node.replica(), fence, stepDeadline(node));
       this.#floor = Math.max(this.#floor, floor);
     }
-    await step(node, register, ["reclaim", fence]);
+    await applyLockStep(node, register, ["reclaim", fence]);
   }
 
-  async #tidyPage(node: LeaseContext, register: string): Promise<void> {
-    if (await deleteUnlessListed(node, register.slice(pagePrefix.length))) return;
+  async #collectPage(node: LeaseContext, register: string): Promise<void> {
+    if (await deletePageIfUnreferenced(node, register.slice(pagePrefix.length))) return;
     this.#schedule(register, idleMs);
   }
 }
@@ -177,21 +177,21 @@ export async function moveToPages(node: LeaseContext, register: string, lock: Lo
   const pages = splitIntoPages(lock).map((places) => [shortId(node) + shortId(node), places] as const);
   await Promise.all(
     pages.map(([id, places]) => {
-      const page = { lock: register, generation, places: shifted(places, -(places[0]?.fence ?? 0)) };
+      const page = { lock: register, generation, places: shiftTokens(places, -(places[0]?.fence ?? 0)) };
       return writePage(node.replica(), id, page, stepDeadline(node));
     }),
   );
-  await step(node, register, ["store", generation, Object.fromEntries(pages)]);
+  await applyLockStep(node, register, ["store", generation, Object.fromEntries(pages)]);
 }
 
 /** Deletes a page that its lock does not list; resolves with whether the page is gone. */
-export async function deleteUnlessListed(node: LeaseContext, id: string): Promise<boolean> {
+export async function deletePageIfUnreferenced(node: LeaseContext, id: string): Promise<boolean> {
   const page = await readPage(node.replica(), id, stepDeadline(node));
   if (page === undefined) return true;
   let lock = await readLock(node, page.lock);
   if ((lock.generation ?? 0) === page.generation) {
     // The node that wrote the page may be only slow. Ending the generation stops it from adding the page later.
-    await step(node, page.lock, ["store", page.generation, {}]);
+    await applyLockStep(node, page.lock, ["store", page.generation, {}]);
     lock = await readLock(node, page.lock);
   }
   if (lock.pages?.some((each) => each.id === id) === true) return false;

@@ -1,6 +1,6 @@
 import type { Replica } from "@quorate/replica";
 import { decodeJson, encodeJson } from "../base/commands.ts";
-import { type Lock, type Place, lockIn, timePrefix } from "./content.ts";
+import { type Lock, type QueueEntry, parseLock, timePrefix } from "./content.ts";
 import { type Pages, withPagesLoaded } from "./queue-pages.ts";
 
 // The registers that hold the pages of long wait queues. A page is written before its lock lists it, is never modified, and
@@ -15,7 +15,7 @@ export interface Page {
   /** See {@link Lock.generation}. */
   readonly generation: number;
   /** The fencing tokens are relative to that of the first entry. */
-  readonly places: readonly Place[];
+  readonly places: readonly QueueEntry[];
 }
 
 export async function writePage(replica: Replica, id: string, page: Page, deadline: number): Promise<void> {
@@ -39,18 +39,18 @@ export async function readPages(replica: Replica, ids: readonly string[], deadli
 }
 
 /** The whole wait queue, as of `lock` or a later state of its register. */
-export async function readAllPlaces(
+export async function readFullQueue(
   replica: Replica,
   register: string,
   lock: Lock,
   deadline: number,
-): Promise<readonly Place[]> {
+): Promise<readonly QueueEntry[]> {
   const ids = lock.pages?.map(({ id }) => id) ?? [];
   const pages = await readPages(replica, ids, deadline);
   if (ids.some((id) => pages[id]?.length === 0)) {
-    const later = lockIn(await replica.read(register, deadline));
+    const later = parseLock(await replica.read(register, deadline));
     const hasMoved = ids.some((id) => later.pages?.some((page) => page.id === id) !== true);
-    if (hasMoved) return await readAllPlaces(replica, register, later, deadline);
+    if (hasMoved) return await readFullQueue(replica, register, later, deadline);
   }
   return withPagesLoaded(lock, ids, pages).places;
 }

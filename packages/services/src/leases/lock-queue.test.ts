@@ -1,14 +1,14 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { MovedClock } from "../base/manual-clock.test-support.ts";
-import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
+import { MemoryReplica, memoryNode, stableConfigurationOf } from "../testing/memory-node.test-support.ts";
 import { lockCommands } from "./commands.ts";
-import { encoded, leasePrefix, lockIn, lockPrefix } from "./content.ts";
+import { encodeContent, leasePrefix, parseLock, lockPrefix } from "./content.ts";
 import { RestoredFences } from "./fencing-tokens.ts";
 import { grantLease, revokeLease } from "./lease.ts";
-import { acquireLock, holderOf, releaseLock, resumeLock } from "./lock.ts";
+import { acquireLock, readHolder, releaseLock, resumeLock } from "./lock.ts";
 import { notifyLockFollowers } from "./lock-events.ts";
-import { LockMaintenance, deleteUnlessListed, moveToPages } from "./lock-maintenance.ts";
-import { pagePrefix, readAllPlaces } from "./lock-pages.ts";
+import { LockMaintenance, deletePageIfUnreferenced, moveToPages } from "./lock-maintenance.ts";
+import { pagePrefix, readFullQueue } from "./lock-pages.ts";
 import { LockWaiters } from "./lock-waiters.ts";
 
 const never = Number.POSITIVE_INFINITY;
@@ -16,7 +16,7 @@ const register = `${lockPrefix}job`;
 
 /** Creates one node. The timers of its waiters and of its maintenance run only when a test advances `clock`. */
 async function setUp(valueBytesMax = 1024 * 1024) {
-  const [replica, clock] = [new MemoryReplica(), new MovedClock()];
+  const [replica, clock] = [new MemoryReplica(), new ManualClock()];
   const hasLease = (id: string): boolean => replica.registers.has(leasePrefix + id);
   const followers = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -27,7 +27,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
   onTestFinished(() => followers.lockMaintenance.stop());
   for (const id of ["a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, never);
   const party = (by: string | number, lease = "a") => ({ name: "job", lease, by: String(by), value: `value ${by}` });
-  const lock = () => lockIn(replica.registers.get(register));
+  const lock = () => parseLock(replica.registers.get(register));
   const keys = (prefix: string) => [...replica.registers.keys()].filter((key) => key.startsWith(prefix));
   return {
     node,
@@ -38,7 +38,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
     keys,
     join: (by: string | number, lease?: string) => acquireLock(node, party(by, lease), 0),
     release: (by: string | number, lease?: string) => releaseLock(node, party(by, lease)),
-    holder: () => holderOf(node, { name: "job", otherThan: undefined }, 0),
+    holder: () => readHolder(node, { name: "job", otherThan: undefined }, 0),
     /** Queues the parties 0 to `count` - 1, which get the tokens 1 to `count`. */
     fill: async (count: number, leaseOf: (index: number) => string = () => "a") => {
       await acquireLock(node, party(0, leaseOf(0)), 0);
@@ -50,14 +50,14 @@ async function setUp(valueBytesMax = 1024 * 1024) {
       const added = rest.map(({ lease, by, value }, index) => {
         return { lease, by, value, fence: fence + index + 1, grant: grantOf(lease), requests: [`request ${by}`] };
       });
-      await replica.write(register, encoded({ fence: fence + added.length, places: [...places, ...added] }));
+      await replica.write(register, encodeContent({ fence: fence + added.length, places: [...places, ...added] }));
     },
     page: () => moveToPages(node, register, lock()),
     /** Runs the maintenance until the condition holds. */
     maintain: (condition: () => void) => {
       followers.lockMaintenance.begin(node);
       const advance = async (): Promise<void> => {
-        await clock.move(6_000);
+        await clock.advance(6_000);
         condition();
       };
       return vi.waitFor(advance, { interval: 5, timeout: 20_000 });
@@ -120,7 +120,7 @@ describe("a lock with a long wait queue", () => {
     await page();
     // From level 5, a value limit below 1 MiB does not apply to locks.
     await join("last");
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 4 };
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 4 };
     await expect(join("new")).rejects.toMatchObject({ reason: "OVERLOADED" });
   });
 
@@ -142,18 +142,18 @@ describe("a lock with a long wait queue", () => {
     const store = delayChange();
     const paging = page();
     await store.reached;
-    expect(await deleteUnlessListed(node, keys(pagePrefix).at(0)!.slice(pagePrefix.length))).toBe(true);
+    expect(await deletePageIfUnreferenced(node, keys(pagePrefix).at(0)!.slice(pagePrefix.length))).toBe(true);
     store.resume();
     await paging;
-    expect(await readAllPlaces(replica, register, lock(), never)).toHaveLength(64);
+    expect(await readFullQueue(replica, register, lock(), never)).toHaveLength(64);
   });
 
   it("is paged in the background, and its pages are deleted once it is free", async () => {
     const { node, replica, fill, keys, lock, maintain } = await setUp();
     await fill(130);
     await maintain(() => expect(lock().pages).toHaveLength(3));
-    for (const { id } of lock().pages ?? []) expect(await deleteUnlessListed(node, id)).toBe(false);
-    expect(await readAllPlaces(replica, register, lock(), never)).toHaveLength(130);
+    for (const { id } of lock().pages ?? []) expect(await deletePageIfUnreferenced(node, id)).toBe(false);
+    expect(await readFullQueue(replica, register, lock(), never)).toHaveLength(130);
     await revokeLease(node, "a", never);
     await maintain(() => expect(keys("time/lock")).toEqual([]));
   });
@@ -163,8 +163,11 @@ describe("a lock with a long wait queue", () => {
     await fill(130);
     await page();
     const { payload } = replica.registers.get(register)!;
-    await replica.write(register, new RestoredFences(2e12).restored({ key: register, payload, version: 1 }).payload);
-    const places = await readAllPlaces(replica, register, lock(), never);
+    await replica.write(
+      register,
+      new RestoredFences(2e12).restoreRegister({ key: register, payload, version: 1 }).payload,
+    );
+    const places = await readFullQueue(replica, register, lock(), never);
     expect(places.map(({ by, fence }) => [by, fence])).toEqual(
       Array.from({ length: 130 }, (_, index) => [String(index), 2e15 + index + 1]),
     );
@@ -219,7 +222,7 @@ describe("waiting for a lock", () => {
     ["the local store is ahead of the quorum", true, 100],
     ["the local store misses the handover", false, 1_000],
   ])("the lock is granted if %s", async (_, isStored, withinMs) => {
-    const clock = new MovedClock();
+    const clock = new ManualClock();
     const waiters = new LockWaiters(clock, () => true);
     let [chosen, seen] = [heldBy(1), 0];
     const wait = waiters.wait(register, { fence: 2, until: 60_000, signal: undefined }, async () => chosen);
@@ -227,15 +230,15 @@ describe("waiting for a lock", () => {
     await new Promise(setImmediate);
     if (isStored) waiters.lockStored(register, heldBy(2));
     await new Promise(setImmediate);
-    await clock.move(20);
+    await clock.advance(20);
     expect(seen).toBe(0);
     chosen = heldBy(2);
-    await clock.move(withinMs);
+    await clock.advance(withinMs);
     expect(seen).toBe(2);
   });
 
   it("a wait that can fail over is rejected when the node stops serving", async () => {
-    const clock = new MovedClock();
+    const clock = new ManualClock();
     const waiters = new LockWaiters(clock, () => true);
     const failed: boolean[] = [];
     for (const failsOver of [true, false]) {
@@ -268,7 +271,7 @@ describe("R24: a free lock", () => {
     await release("fast");
     await maintain(() => expect(keys(lockPrefix)).toEqual([]));
     // A third request has created the lock again, and has not read the floor yet.
-    await replica.write(register, encoded({ fence: 0, places: [], creation: "later" }));
+    await replica.write(register, encodeContent({ fence: 0, places: [], creation: "later" }));
     second.resume();
     expect(await slow).toEqual({ fence: 2, ahead: 0 });
   });
@@ -294,12 +297,12 @@ describe("R24: a free lock", () => {
 
   it("is deleted only from format level 4 on, while a held lock is kept", async () => {
     const { node, replica, clock, join, keys, maintain } = await setUp();
-    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
-    await replica.write(register, encoded({ fence: 700, places: [] }));
+    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
+    await replica.write(register, encodeContent({ fence: 700, places: [] }));
     await acquireLock(node, { name: "held", lease: "b", by: "", value: "" }, 0);
     const reads = vi.spyOn(replica, "read");
     node.lockMaintenance.begin(node);
-    await clock.move(60_000);
+    await clock.advance(60_000);
     expect(reads).not.toHaveBeenCalled();
     delete replica.overrides.configuration;
     await maintain(() => expect(keys(lockPrefix)).toEqual([`${lockPrefix}held`]));

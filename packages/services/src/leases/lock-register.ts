@@ -1,11 +1,11 @@
 import { lockCommand } from "./commands.ts";
-import { type Lease, type Lock, type Place, isOfGrant, lockIn } from "./content.ts";
+import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "./content.ts";
 import { readTokenFloor } from "./fencing-tokens.ts";
 import { readLease, shortId } from "./lease.ts";
-import { readAllPlaces, readPages } from "./lock-pages.ts";
+import { readFullQueue, readPages } from "./lock-pages.ts";
 import type { LeaseContext } from "./permissions.ts";
 import type { Pages } from "./queue-pages.ts";
-import { type Entry, type LockStep, type LockStepped, type Standing, lockChange } from "./queue.ts";
+import { type EnterRequest, type LockStep, type LockStepResult, type QueuePosition, lockChange } from "./queue.ts";
 
 // Reads and changes the register of a lock.
 
@@ -15,10 +15,10 @@ import { type Entry, type LockStep, type LockStepped, type Standing, lockChange 
 const batchMax = 64;
 
 /** Applies a step to a lock, and reads the pages that the step needs. */
-export async function step(node: LeaseContext, register: string, taken: LockStep): Promise<LockStepped> {
+export async function applyLockStep(node: LeaseContext, register: string, step: LockStep): Promise<LockStepResult> {
   const [replica, deadline] = [node.replica(), stepDeadline(node)];
   for (let pages: Pages | undefined; ; ) {
-    const { output } = await replica.change(register, lockChange(taken, pages), deadline, lockCommand(taken, pages));
+    const { output } = await replica.change(register, lockChange(step, pages), deadline, lockCommand(step, pages));
     if (output.needsPages === undefined) return output;
     pages = { ...pages, ...(await readPages(replica, output.needsPages, deadline)) };
   }
@@ -28,11 +28,11 @@ export async function step(node: LeaseContext, register: string, taken: LockStep
 export async function enterQueue(
   node: LeaseContext,
   register: string,
-  entry: Omit<Entry, "creation" | "floor">,
-): Promise<Standing | undefined> {
+  entry: Omit<EnterRequest, "creation" | "floor">,
+): Promise<QueuePosition | undefined> {
   const deadline = stepDeadline(node);
-  for (let floor: Entry["floor"]; ; ) {
-    const { standing, needsFloor } = await step(node, register, [
+  for (let floor: EnterRequest["floor"]; ; ) {
+    const { standing, needsFloor } = await applyLockStep(node, register, [
       "enter",
       { ...entry, creation: shortId(node), floor },
     ]);
@@ -43,7 +43,7 @@ export async function enterQueue(
 
 /** A linearizable read of a lock. A lock that does not exist reads as free. */
 export async function readLock(node: LeaseContext, register: string): Promise<Lock> {
-  return lockIn(await node.replica().read(register, stepDeadline(node)));
+  return parseLock(await node.replica().read(register, stepDeadline(node)));
 }
 
 /** Reads a lock after removing any holder whose lease has expired. */
@@ -54,14 +54,14 @@ export async function readLiveLock(node: LeaseContext, register: string): Promis
     if (holder === undefined || isLive(holder, await readLease(node, holder.lease, stepDeadline(node)))) return lock;
     // Hundreds of waiters may have crashed, together or one by one. A single crash does not justify reading the pages.
     const places =
-      limit === batchMax ? lock.places : await readAllPlaces(node.replica(), register, lock, stepDeadline(node));
+      limit === batchMax ? lock.places : await readFullQueue(node.replica(), register, lock, stepDeadline(node));
     await removeExpired(node, register, places, places.slice(0, limit));
   }
 }
 
 /** Frees space in a full queue. Resolves with whether it found expired entries. */
 export async function removeSomeExpired(node: LeaseContext, register: string): Promise<boolean> {
-  const places = await readAllPlaces(node.replica(), register, await readLock(node, register), stepDeadline(node));
+  const places = await readFullQueue(node.replica(), register, await readLock(node, register), stepDeadline(node));
   // Each attempt checks other entries, because expired ones may be anywhere in the queue.
   const from = Math.floor(node.clock.now()) % Math.max(1, places.length);
   const sample = [...places.slice(from), ...places.slice(0, from)].slice(0, batchMax);
@@ -74,8 +74,8 @@ export async function removeSomeExpired(node: LeaseContext, register: string): P
 async function removeExpired(
   node: LeaseContext,
   register: string,
-  places: readonly Place[],
-  sample: readonly Place[],
+  places: readonly QueueEntry[],
+  sample: readonly QueueEntry[],
 ): Promise<boolean> {
   const ids = [...new Set(sample.map(({ lease }) => lease))];
   const leases = new Map(
@@ -84,14 +84,14 @@ async function removeExpired(
   // Entries are removed by token, because the lease id may be granted again and get a new entry before this step is
   // applied.
   const fences = places
-    .filter((place) => leases.has(place.lease) && !isLive(place, leases.get(place.lease)))
+    .filter((entry) => leases.has(entry.lease) && !isLive(entry, leases.get(entry.lease)))
     .map(({ fence }) => fence);
-  return fences.length > 0 && (await step(node, register, ["expire", ...fences])).hadPlace;
+  return fences.length > 0 && (await applyLockStep(node, register, ["expire", ...fences])).hadPlace;
 }
 
 /** Whether the lease with which an entry was created still exists. */
-export function isLive(place: Pick<Place, "grant">, lease: Lease | undefined): boolean {
-  return lease !== undefined && isOfGrant(place, lease);
+export function isLive(entry: Pick<QueueEntry, "grant">, lease: Lease | undefined): boolean {
+  return lease !== undefined && belongsToGrant(entry, lease);
 }
 
 /** Each step of a wait gets the full request timeout. */

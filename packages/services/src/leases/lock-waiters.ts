@@ -1,8 +1,8 @@
 import type { Clock } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import type { Lock, Place } from "./content.ts";
+import type { Lock, QueueEntry } from "./content.ts";
 import { HolderIndex } from "./lock-holders.ts";
-import { fencesOf } from "./queue-pages.ts";
+import { fencingTokensOf } from "./queue-pages.ts";
 
 /** A node rereads each awaited lock at this interval, in case its store has missed a write. */
 const checkMs = 1_000;
@@ -124,16 +124,16 @@ class AwaitedLock {
   add(wait: Wait): Promise<Lock> {
     const { promise, resolve, reject } = Promise.withResolvers<Lock>();
     const { fence = 0, until, signal } = wait;
-    const leftMs = until - this.#clock.now();
-    const isDue = leftMs <= 0 || signal?.aborted === true;
+    const remainingMs = until - this.#clock.now();
+    const isDue = remainingMs <= 0 || signal?.aborted === true;
     const waiter: Waiter = { ...wait, after: this.#reads, isDue, resolve, reject };
     this.#waiters.add(waiter);
     // The handover may have been stored before this call.
-    if (isDue || this.#latest === undefined || fence <= Math.max(this.#stored ?? 0, holderIn(this.#latest.lock)))
+    if (isDue || this.#latest === undefined || fence <= Math.max(this.#stored ?? 0, holderTokenOf(this.#latest.lock)))
       this.reread();
     if (isDue) return promise;
     const end = (): void => this.#end(waiter);
-    const cancelTimer = this.#clock.after(leftMs, end);
+    const cancelTimer = this.#clock.after(remainingMs, end);
     signal?.addEventListener("abort", end);
     return promise.finally(() => {
       cancelTimer();
@@ -141,13 +141,13 @@ class AwaitedLock {
     });
   }
 
-  stored(holder: Place | undefined, hasLease: boolean): void {
+  stored(holder: QueueEntry | undefined, hasLease: boolean): void {
     const fence = holder?.fence ?? 0;
     if (fence !== this.#stored) this.#retryMs = 0;
     this.#stored = fence;
     this.#owner.onHolder(holder?.lease);
     if (!hasLease) this.reread();
-    else if (!this.#isReading && this.#concernsWaiter(fence)) this.reread();
+    else if (!this.#isReading && this.#satisfiesAnyWaiter(fence)) this.reread();
   }
 
   reread(): void {
@@ -178,7 +178,7 @@ class AwaitedLock {
     if (!this.#isReading || this.#reads === waiter.after) this.reread();
   }
 
-  #concernsWaiter(holder: number): boolean {
+  #satisfiesAnyWaiter(holder: number): boolean {
     for (const waiter of this.#waiters) if (isSatisfied(waiter, holder)) return true;
     return false;
   }
@@ -189,7 +189,7 @@ class AwaitedLock {
       this.#isReading = true;
       this.#mustReread = false;
       try {
-        this.#answer(number, await this.#owner.read());
+        this.#resolveWaiters(number, await this.#owner.read());
       } catch (error) {
         this.#fail(({ after }) => after < number, error);
       }
@@ -205,16 +205,16 @@ class AwaitedLock {
    */
   #retryIfBehind(): void {
     this.#cancelRetry();
-    if (this.#stored === undefined || this.#retryMs >= checkMs || !this.#concernsWaiter(this.#stored)) return;
+    if (this.#stored === undefined || this.#retryMs >= checkMs || !this.#satisfiesAnyWaiter(this.#stored)) return;
     this.#cancelRetry = this.#clock.after(this.#retryMs, () => this.reread());
     this.#retryMs = 2 * this.#retryMs + 1;
   }
 
-  #answer(number: number, lock: Lock): void {
-    const fence = holderIn(lock);
+  #resolveWaiters(number: number, lock: Lock): void {
+    const fence = holderTokenOf(lock);
     this.#latest = { number, lock };
     if (fence > (this.#stored ?? 0)) this.#owner.onHolder(lock.places[0]?.lease);
-    const queued = new Set(fencesOf(lock));
+    const queued = new Set(fencingTokensOf(lock));
     for (const waiter of this.#waiters) {
       const isOver =
         waiter.isDue || isSatisfied(waiter, fence) || (waiter.fence !== undefined && !queued.has(waiter.fence));
@@ -246,7 +246,7 @@ class AwaitedLock {
   }
 }
 
-function holderIn({ places }: Lock): number {
+function holderTokenOf({ places }: Lock): number {
   return places[0]?.fence ?? 0;
 }
 

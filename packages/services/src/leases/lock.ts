@@ -1,14 +1,21 @@
 import { keyPermission } from "../auth/required-permissions.ts";
-import { allow } from "../auth/context.ts";
+import { requirePermission } from "../auth/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Lease, type Lock, amended, isOfGrant, leaseIn, lockPrefix } from "./content.ts";
-import { doAllMembersRecord, noSuchLease, readLease, registerOfLease, renewLease, shortId } from "./lease.ts";
-import { enterQueue, isLive, readLiveLock, removeSomeExpired, step, stepDeadline } from "./lock-register.ts";
+import { type Lease, type Lock, encodeWithoutRenewal, belongsToGrant, parseLease, lockPrefix } from "./content.ts";
+import {
+  allMembersRecordGrants,
+  leaseNotFoundError,
+  readLease,
+  registerOfLease,
+  renewLease,
+  shortId,
+} from "./lease.ts";
+import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep, stepDeadline } from "./lock-register.ts";
 import type { Wait } from "./lock-waiters.ts";
 import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "./permissions.ts";
-import { aheadOf, fencesOf, lengthOf } from "./queue-pages.ts";
-import { type Party, type Standing, waitersMax } from "./queue.ts";
+import { countEntriesAhead, fencingTokensOf, queueLength } from "./queue-pages.ts";
+import { type Party, type QueuePosition, waitersMax } from "./queue.ts";
 import { registerBytesMax } from "./register-limit.ts";
 
 const nameBytesMax = 512;
@@ -32,20 +39,20 @@ export async function acquireLock(
   acquisition: Acquisition,
   until: number,
   cancelled?: AbortSignal,
-): Promise<Standing> {
-  const claim = await claimFor(node, acquisition);
+): Promise<QueuePosition> {
+  const claim = await validateClaim(node, acquisition);
   try {
-    const standing = await turnOf(node, claim, await enter(node, claim, true), until, cancelled);
+    const position = await waitUnlessHolder(node, claim, await joinQueue(node, claim, true), until, cancelled);
     try {
-      allow(node, "lock", keyPermission("write", claim.name));
+      requirePermission(node, "lock", keyPermission("write", claim.name));
     } catch (error) {
       await withdraw(node, claim, true);
       throw error;
     }
-    return standing;
+    return position;
   } finally {
     // A retry through a node of release 0.2.0 leaves no record in the entry, and may hold the lock by now.
-    if (cancelled?.aborted === true && doAllMembersRecord(node)) await withdraw(node, claim, false);
+    if (cancelled?.aborted === true && allMembersRecordGrants(node)) await withdraw(node, claim, false);
   }
 }
 
@@ -58,16 +65,16 @@ export async function resumeLock(
   acquisition: Acquisition & { readonly fence: number },
   until: number,
   cancelled?: AbortSignal,
-): Promise<Standing> {
-  const claim = await claimFor(node, acquisition);
-  const standing = await awaitTurn(node, claim, {
+): Promise<QueuePosition> {
+  const claim = await validateClaim(node, acquisition);
+  const position = await awaitTurn(node, claim, {
     fence: acquisition.fence,
     until,
     signal: cancelled,
     failsOver: true,
   });
-  allow(node, "lock", keyPermission("write", claim.name));
-  return standing;
+  requirePermission(node, "lock", keyPermission("write", claim.name));
+  return position;
 }
 
 /** The state of a caller's connection. */
@@ -90,24 +97,24 @@ export async function acquireOrLeave(
 ): Promise<number> {
   const { clock, lockWaiters } = node;
   const until = clock.now() + waitMs;
-  const claim = await claimFor(node, acquisition);
+  const claim = await validateClaim(node, acquisition);
   try {
-    let standing = await enter(node, claim, false);
-    const isQueued = standing.ahead > 0 && waitMs > 0;
+    let position = await joinQueue(node, claim, false);
+    const isQueued = position.ahead > 0 && waitMs > 0;
     const isGone = (): boolean => isClosed() || (isQueued && ended.aborted);
     // The first pass does not wait: the lease may be about to expire.
     for (let renewAt = clock.now(); ; renewAt = clock.now() + claim.granted.ttlMs / 3) {
-      standing = await turnOf(node, claim, standing, Math.min(until, renewAt), ended);
-      allow(node, "lock", keyPermission("write", claim.name));
+      position = await waitUnlessHolder(node, claim, position, Math.min(until, renewAt), ended);
+      requirePermission(node, "lock", keyPermission("write", claim.name));
       if (isGone()) break;
-      if (standing.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
-      if (standing.ahead > 0 && clock.now() >= until) break;
+      if (position.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
+      if (position.ahead > 0 && clock.now() >= until) break;
       // The lease is renewed after the last wait too, so that the holder starts with a full TTL.
       await renewLease(node, claim.lease, stepDeadline(node), claim.granted);
-      if (standing.ahead === 0 && !isGone()) return standing.fence;
+      if (position.ahead === 0 && !isGone()) return position.fence;
     }
-    const why = isGone() ? "the client closed the connection" : `${standing.ahead} ahead in the queue`;
-    throw new ServiceError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(standing.ahead) });
+    const why = isGone() ? "the client closed the connection" : `${position.ahead} ahead in the queue`;
+    throw new ServiceError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(position.ahead) });
   } catch (error) {
     await withdraw(node, claim, !ended.aborted);
     throw error;
@@ -127,43 +134,43 @@ export function checkLock({ name, value }: Pick<Acquisition, "name" | "value">):
   checkSize("value", value, valueBytesMax);
 }
 
-async function claimFor(node: LeaseContext, acquisition: Acquisition): Promise<Claim> {
+async function validateClaim(node: LeaseContext, acquisition: Acquisition): Promise<Claim> {
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
   checkSize("by", by, byBytesMax);
   const granted = await readLease(node, lease, stepDeadline(node));
-  if (granted === undefined) throw noSuchLease(lease);
+  if (granted === undefined) throw leaseNotFoundError(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
-  if (spanToRecord(node, granted, name) !== undefined) await recordSpan(node, lease, name);
+  if (spanToRecord(node, granted, name) !== undefined) await recordLockPermission(node, lease, name);
   return { name, lease, by, value, register: registerOfLock(name), request: shortId(node), granted };
 }
 
 /** Records the permission that later keep-alives of the lease must still have. */
-async function recordSpan(node: LeaseContext, id: string, name: string): Promise<void> {
+async function recordLockPermission(node: LeaseContext, id: string, name: string): Promise<void> {
   await node.replica().change(
     registerOfLease(id),
     (current) => {
-      const lease = current && leaseIn(current);
+      const lease = current && parseLease(current);
       const span = lease && spanToRecord(node, lease, name);
       if (current === undefined || lease === undefined || span === undefined || lease.isEnding === true)
         return { kind: "keep", output: undefined };
-      const payload = amended(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
+      const payload = encodeWithoutRenewal(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
       return { kind: "write", payload, output: undefined };
     },
     stepDeadline(node),
   );
 }
 
-async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Promise<Standing> {
+async function joinQueue(node: LeaseContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
   const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
   // The rest of the register's capacity is reserved for the page index and for claims on existing entries.
   const bytesMax = Math.floor(0.95 * registerBytesMax(node));
   const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
-  let standing = await enterQueue(node, register, entry);
-  if (standing === undefined && (await removeSomeExpired(node, register)))
-    standing = await enterQueue(node, register, entry);
-  if (standing !== undefined) return standing;
+  let position = await enterQueue(node, register, entry);
+  if (position === undefined && (await removeSomeExpired(node, register)))
+    position = await enterQueue(node, register, entry);
+  if (position !== undefined) return position;
   const limits = `${waitersMax} waiters or ${bytesMax} bytes`;
   throw new ServiceError("OVERLOADED", `the wait queue of the lock has reached its limit of ${limits}; retry later`, {
     limit: String(waitersMax),
@@ -171,42 +178,42 @@ async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Pro
 }
 
 /** Waits until the entry is first in the queue, `until` has passed or the signal fires. */
-async function turnOf(
+async function waitUnlessHolder(
   node: LeaseContext,
   claim: Claim,
-  standing: Standing,
+  position: QueuePosition,
   until: number,
   signal: AbortSignal | undefined,
-): Promise<Standing> {
-  return standing.ahead === 0 ? standing : await awaitTurn(node, claim, { fence: standing.fence, until, signal });
+): Promise<QueuePosition> {
+  return position.ahead === 0 ? position : await awaitTurn(node, claim, { fence: position.fence, until, signal });
 }
 
 async function awaitTurn(
   node: LeaseContext,
   { register, lease, by, granted }: Claim,
   wait: Wait & { readonly fence: number },
-): Promise<Standing> {
+): Promise<QueuePosition> {
   const { fence } = wait;
-  const lock = await waitFor(node, register, wait);
+  const lock = await waitForLock(node, register, wait);
   const [holder] = lock.places;
   if (holder?.fence === fence) {
     // The token of a resumed wait comes from the client, and may be that of another entry.
-    if (holder.lease === lease && holder.by === by && isOfGrant(holder, granted)) return { fence, ahead: 0 };
-  } else if (fencesOf(lock).includes(fence)) return { fence, ahead: aheadOf(lock, fence) };
-  if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw noSuchLease(lease);
+    if (holder.lease === lease && holder.by === by && belongsToGrant(holder, granted)) return { fence, ahead: 0 };
+  } else if (fencingTokensOf(lock).includes(fence)) return { fence, ahead: countEntriesAhead(lock, fence) };
+  if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw leaseNotFoundError(lease);
   throw new ServiceError(
     "LOCKED",
     "the lock was not acquired: this request was removed from the wait queue by a release or cancellation that used the same lease",
   );
 }
 
-function waitFor(node: LeaseContext, register: string, wait: Wait): Promise<Lock> {
+function waitForLock(node: LeaseContext, register: string, wait: Wait): Promise<Lock> {
   return node.lockWaiters.wait(register, wait, () => readLiveLock(node, register));
 }
 
 /** Withdraws a request from its queue entry. If this fails, the entry ends with its lease. */
 async function withdraw(node: LeaseContext, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
-  await step(node, register, ["withdraw", { lease, by, request, isFinal }]).catch(() => undefined);
+  await applyLockStep(node, register, ["withdraw", { lease, by, request, isFinal }]).catch(() => undefined);
 }
 
 /** Releases a lock or leaves its queue. Resolves with whether the caller had an entry. */
@@ -218,8 +225,8 @@ export async function releaseLock(
   const register = registerOfLock(name);
   if (isRestricted(node))
     checkOwner(node, "lock release", lease, (await readLease(node, lease, stepDeadline(node))) ?? {});
-  const left = fence === undefined ? (["leave", lease, by] as const) : (["leave", lease, by, fence] as const);
-  return (await step(node, register, left)).hadPlace;
+  const leaveStep = fence === undefined ? (["leave", lease, by] as const) : (["leave", lease, by, fence] as const);
+  return (await applyLockStep(node, register, leaveStep)).hadPlace;
 }
 
 /** The holder of a lock. `fence` is 0 if the lock is free. */
@@ -231,7 +238,7 @@ export interface Holder {
 }
 
 /** Returns the holder of a lock. While its fencing token equals `otherThan`, waits for a change until `until`. */
-export async function holderOf(
+export async function readHolder(
   node: LeaseContext,
   { name, otherThan }: { readonly name: string; readonly otherThan: number | undefined },
   until: number,
@@ -241,9 +248,9 @@ export async function holderOf(
   const lock =
     otherThan === undefined
       ? await readLiveLock(node, register)
-      : await waitFor(node, register, { otherThan, until, signal: cancelled });
+      : await waitForLock(node, register, { otherThan, until, signal: cancelled });
   const { fence = 0, value = "", lease = "" } = lock.places[0] ?? {};
-  return { fence, value, lease, waiting: Math.max(0, lengthOf(lock) - 1) };
+  return { fence, value, lease, waiting: Math.max(0, queueLength(lock) - 1) };
 }
 
 function checkSize(field: string, text: string, limit: number): void {

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { noCredentials, storedToken, system } from "../auth/caller.ts";
+import { noCredentials, toStoredToken, system } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { withCaller } from "../auth/context.ts";
 import { updateUsers } from "../auth/update-users.ts";
 import { getKey } from "../kv/kv.ts";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put } from "../writes/write.ts";
 import { grantLease, renewLease } from "./lease.ts";
 
 const changes: readonly UsersChange[] = [
   ...["ann", "root"].flatMap((user): UsersChange[] => [
     { kind: "addUser", user, id: `id of ${user}` },
-    { kind: "addToken", user, token: storedToken(user, 0) },
+    { kind: "addToken", user, token: toStoredToken(user, 0) },
   ]),
   { kind: "giveRole", user: "root", role: "admin" },
   { kind: "addRole", role: "writer" },
@@ -22,7 +22,7 @@ const changes: readonly UsersChange[] = [
 
 describe.each(["an administrator", "a program that embeds the node"])("R27: %s", (principal) => {
   it("can attach to a user's lease only keys that the user may write, while authentication is enabled", async () => {
-    const { clock, nodes } = await routedCluster();
+    const { clock, nodes } = await startRoutedCluster();
     const [node] = nodes;
     const deadline = () => clock.now() + 5_000;
     const update = async (some: readonly UsersChange[]) => {

@@ -1,12 +1,12 @@
 import { type Listing, keyAfter, withPrefix } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
-import { allow, type AuthContext } from "../auth/context.ts";
-import { type Rights, type Span, isAll } from "../auth/rights.ts";
+import { requirePermission, type AuthContext } from "../auth/context.ts";
+import { type Rights, type Span, coversPrefix } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";
-import { type Lease, isOfGrant, lockIn, lockPrefix } from "./content.ts";
+import { type Lease, belongsToGrant, parseLock, lockPrefix } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
 import type { LeaseExpiry } from "./expiry.ts";
-import { readAllPlaces } from "./lock-pages.ts";
+import { readFullQueue } from "./lock-pages.ts";
 import type { LockWaiters } from "./lock-waiters.ts";
 
 // Authorization of leases (R27).
@@ -32,7 +32,7 @@ export function isRestricted({ caller }: LeaseContext): boolean {
 /** Throws unless the lease has no owner, or the caller is its owner or an administrator. */
 export function checkOwner(node: LeaseContext, call: string, id: string, { owner }: Pick<Lease, "owner">): void {
   if (owner === undefined || !isRestricted(node) || owner === node.caller.known?.id) return;
-  throw denial(node, call, id, `lease ${id} belongs to another user`);
+  throw auditedDenialError(node, call, id, `lease ${id} belongs to another user`);
 }
 
 /** Throws unless the caller may attach a key or a lock to the lease. `register` is the key, or the key of the lock's name. */
@@ -41,7 +41,7 @@ export function checkAttach(node: LeaseContext, call: string, id: string, lease:
   const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
   if (owner === undefined || !node.access.userIndex.users.isEnabled || owner.rights.allows("write", register)) return;
   // The owner could then neither renew nor revoke its lease.
-  throw denial(
+  throw auditedDenialError(
     node,
     call,
     id,
@@ -65,22 +65,27 @@ export function spanToRecord(node: LeaseContext, { owner, lockSpans = [] }: Leas
  * Throws if the lease holds or awaits a lock that the caller may no longer acquire. The holder keeps the lock until the
  * lease expires: it relies on its last renewal, so taking the lock away earlier would create two holders.
  */
-export async function checkLocks(node: LeaseContext, id: string, lease: Lease, deadline: number): Promise<void> {
+export async function checkLockPermissions(
+  node: LeaseContext,
+  id: string,
+  lease: Lease,
+  deadline: number,
+): Promise<void> {
   const rights = node.caller.rights;
   for (const span of lease.lockSpans ?? []) {
     if (rights !== undefined && isWritable(rights, span)) continue;
-    for await (const name of locksOf(node, id, lease, span, deadline)) {
-      allow(node, "lease keep-alive", keyPermission("write", name));
+    for await (const name of listLocksOfLease(node, id, lease, span, deadline)) {
+      requirePermission(node, "lease keep-alive", keyPermission("write", name));
     }
   }
 }
 
 function isWritable(rights: Rights, { on, isPrefix }: Span): boolean {
-  return isPrefix ? isAll(rights.within("write", on), on) : rights.allows("write", on);
+  return isPrefix ? coversPrefix(rights.within("write", on), on) : rights.allows("write", on);
 }
 
 /** Yields the names of the locks within a span that the lease holds or waits for. */
-async function* locksOf(
+async function* listLocksOfLease(
   node: LeaseContext,
   id: string,
   lease: Lease,
@@ -93,16 +98,16 @@ async function* locksOf(
     const query = { from, end, entriesMax: 1_000, bytesMax: 1024 * 1024, keysOnly: false };
     const page: Listing = await node.replica().list(query, deadline);
     for (const { key, current } of page.entries) {
-      const places = await readAllPlaces(node.replica(), key, lockIn(current), deadline);
-      const hasPlace = places.some((place) => place.lease === id && isOfGrant(place, lease));
-      if (hasPlace) yield key.slice(lockPrefix.length);
+      const places = await readFullQueue(node.replica(), key, parseLock(current), deadline);
+      const hasEntry = places.some((entry) => entry.lease === id && belongsToGrant(entry, lease));
+      if (hasEntry) yield key.slice(lockPrefix.length);
     }
     from = page.next === undefined ? undefined : keyAfter(page.next);
   }
 }
 
-function denial({ access, caller }: LeaseContext, call: string, id: string, message: string): ServiceError {
-  const about = { user: caller.known?.name, from: caller.from(), call, on: `lease ${id}` };
-  access.audit.refused(about, "PERMISSION_DENIED");
+function auditedDenialError({ access, caller }: LeaseContext, call: string, id: string, message: string): ServiceError {
+  const auditEntry = { user: caller.known?.name, from: caller.from(), call, on: `lease ${id}` };
+  access.audit.refused(auditEntry, "PERMISSION_DENIED");
   return new ServiceError("PERMISSION_DENIED", message, { lease: id });
 }

@@ -2,14 +2,14 @@ import { expect, it, vi } from "vitest";
 import { ServiceError } from "../base/error.ts";
 import { farDeadline as soon } from "../testing/memory-cluster.test-support.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
-import { encoded, leasePrefix } from "./content.ts";
+import { encodeContent, leasePrefix } from "./content.ts";
 import { putWithLease } from "./put.ts";
 
 it("a put that was written is not reported as not applied when pruning its lease fails", async () => {
   const replica = new MemoryReplica();
   const node = memoryNode(replica);
   const registers = Array.from({ length: 998 }, (_, index) => `kv/old${index}`);
-  await replica.write(`${leasePrefix}l`, encoded({ ttlMs: 60_000, registers }));
+  await replica.write(`${leasePrefix}l`, encodeContent({ ttlMs: 60_000, registers }));
   // The revisions of a batch arrive only after the pruning has failed.
   const failed = Promise.withResolvers<void>();
   const { transact } = replica;

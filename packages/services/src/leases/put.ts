@@ -1,7 +1,14 @@
 import { type Contents, OperationError, type Replica, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import { type Condition, type Written, checkedValue, conditionFailed, nameOfKey, registerOfKey } from "../kv/kv.ts";
-import { type Expiry, LeaseChanges, type LeaseTarget, leaseFor, leaseFull, pruneLease } from "./attach.ts";
+import {
+  type Condition,
+  type WriteResult,
+  validateAndCopyValue,
+  conditionFailedError,
+  describeKey,
+  registerOfKey,
+} from "../kv/kv.ts";
+import { type Expiry, LeaseChanges, type LeaseTarget, leaseFor, leaseFullError, pruneLease } from "./attach.ts";
 import { leasePrefix } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 
@@ -23,7 +30,7 @@ interface PendingPut extends Omit<ExpiringPut, "expiry"> {
   /** Each put keeps its own principal, because puts of different users are batched together. */
   readonly context: LeaseContext;
   readonly deadline: number;
-  readonly resolve: (written: Written) => void;
+  readonly resolve: (written: WriteResult) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -41,13 +48,13 @@ export function putWithLease(
   node: LeaseContext,
   { key, value, expiry, condition }: ExpiringPut,
   deadline: number,
-): Promise<Written> {
+): Promise<WriteResult> {
   return new Promise((resolve, reject) => {
     const register = registerOfKey(key);
     const put = {
       key,
       register,
-      value: checkedValue(node, value),
+      value: validateAndCopyValue(node, value),
       condition,
       deadline,
       context: node,
@@ -66,7 +73,7 @@ async function enqueue(node: LeaseContext, lease: LeaseTarget, put: PendingPut):
   waiting.set(replica, queues);
   const running = queues.get(lease.id);
   if (running !== undefined) {
-    if (running.length >= waitingMax) throw overloaded(lease);
+    if (running.length >= waitingMax) throw overloadedError(lease);
     running.push(put);
     return;
   }
@@ -74,14 +81,14 @@ async function enqueue(node: LeaseContext, lease: LeaseTarget, put: PendingPut):
   queues.set(lease.id, queue);
   while (queue.length > 0) {
     const [batch, nowMs] = [takeBatch(queue, replica), node.clock.now()];
-    for (const { deadline, reject } of batch) if (deadline <= nowMs) reject(overloaded(lease));
+    for (const { deadline, reject } of batch) if (deadline <= nowMs) reject(overloadedError(lease));
     const puts = batch.filter(({ deadline }) => deadline > nowMs);
     if (puts.length > 0) await writeBatch(node, lease, puts);
   }
   queues.delete(lease.id);
 }
 
-function overloaded({ id }: LeaseTarget): ServiceError {
+function overloadedError({ id }: LeaseTarget): ServiceError {
   return new ServiceError("OVERLOADED", `too many concurrent puts use lease ${id}; retry later`);
 }
 
@@ -103,11 +110,11 @@ function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[]
 async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly PendingPut[]): Promise<void> {
   let unsettled = puts;
   try {
-    unsettled = await writeWhatFits(node, lease, puts);
+    unsettled = await writePutsThatFit(node, lease, puts);
     if (unsettled.length === 0) return;
     const wanted = unsettled.map(({ register }) => register);
-    await pruneLease(node, lease.id, wanted, deadlineOf(unsettled));
-    for (const { reject } of await writeWhatFits(node, lease, unsettled)) reject(leaseFull(node, lease.id));
+    await pruneLease(node, lease.id, wanted, latestDeadline(unsettled));
+    for (const { reject } of await writePutsThatFit(node, lease, unsettled)) reject(leaseFullError(node, lease.id));
   } catch (error) {
     if (unsettled.length > 1 && error instanceof OperationError && error.reason === "VALUE_TOO_LARGE") {
       // The batch does not fit into a commit record together with a long list of keys, but each of its puts does.
@@ -125,7 +132,7 @@ async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly
  * Writes the puts that fit in the lease, and returns the rest. The written ones are settled as soon as their revision
  * is known.
  */
-async function writeWhatFits(
+async function writePutsThatFit(
   node: LeaseContext,
   lease: LeaseTarget,
   puts: readonly PendingPut[],
@@ -134,8 +141,8 @@ async function writeWhatFits(
   const stored = new Map(keys.map((key) => [key, Promise.withResolvers<Stored | undefined>()]));
   const outcomes = await node.replica().transact(
     keys,
-    (contents) => changesOf(lease, puts, contents),
-    deadlineOf(puts),
+    (contents) => resolveBatch(lease, puts, contents),
+    latestDeadline(puts),
     undefined,
     (key, after) => stored.get(key)?.resolve(after),
   );
@@ -154,14 +161,14 @@ function settle({ resolve, reject }: PendingPut, created: boolean, after: Stored
   reject(new ServiceError("OUTCOME_UNKNOWN", "the key was written, but its revision is unknown", {}, "unknown"));
 }
 
-function deadlineOf(puts: readonly PendingPut[]): number {
+function latestDeadline(puts: readonly PendingPut[]): number {
   return Math.max(...puts.map(({ deadline }) => deadline));
 }
 
 type Outcome = { readonly created: boolean } | ServiceError | "full";
 
 /** The writes of a batch, and the outcome of each put. As in a transaction, the condition is checked before the lease. */
-function changesOf(
+function resolveBatch(
   lease: LeaseTarget,
   puts: readonly PendingPut[],
   contents: Contents,
@@ -172,12 +179,12 @@ function changesOf(
   for (const put of puts) {
     const { key, register, value, condition, context } = put;
     const current = contents.get(register);
-    const refusal =
+    const rejection =
       condition?.holds(current?.revision) === false
-        ? conditionFailed(nameOfKey(key), condition, current?.revision)
+        ? conditionFailedError(describeKey(key), condition, current?.revision)
         : leases.attach(context, lease, register);
-    outcomes.set(put, refusal ?? { created: current === undefined });
-    if (refusal !== undefined) continue;
+    outcomes.set(put, rejection ?? { created: current === undefined });
+    if (rejection !== undefined) continue;
     writes.set(register, value);
     tags.set(register, lease.id);
   }

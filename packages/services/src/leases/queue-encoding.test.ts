@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { encoded } from "./content.ts";
+import { encodeContent } from "./content.ts";
 import { decodeLock, encodeLock } from "./queue-encoding.ts";
 
 it("decodeLock reuses the last encoded lock for an equal payload, and parses any other", () => {
@@ -7,5 +7,5 @@ it("decodeLock reuses the last encoded lock for an equal payload, and parses any
   const payload = new Uint8Array(encodeLock(lock));
   expect(decodeLock({ payload })).toBe(lock);
   const other = { places: lock.places, fence: 2 };
-  expect(decodeLock({ payload: encoded(other) })).toEqual(other);
+  expect(decodeLock({ payload: encodeContent(other) })).toEqual(other);
 });

@@ -1,5 +1,5 @@
 import type { Current } from "@quorate/replica";
-import { type Lock, type Place, lockIn } from "./content.ts";
+import { type Lock, type QueueEntry, parseLock } from "./content.ts";
 
 // The JSON of a lock, memoized. When hundreds of waiters arrive at once, one round applies their steps in sequence, and each
 // would otherwise parse and serialize the whole queue.
@@ -11,28 +11,28 @@ interface EncodedEntry {
 
 /** The replica passes each step a copy of the payload, so the last one is recognized by its bytes. */
 let last: { readonly payload: Buffer; readonly lock: Lock } | undefined;
-const entries = new WeakMap<Place, EncodedEntry>();
+const entries = new WeakMap<QueueEntry, EncodedEntry>();
 
 /** Like {@link lockIn}, but reuses the last encoded lock if it has this payload. */
 export function decodeLock(current: Pick<Current, "payload"> | undefined): Lock {
-  return current !== undefined && last?.payload.equals(current.payload) === true ? last.lock : lockIn(current);
+  return current !== undefined && last?.payload.equals(current.payload) === true ? last.lock : parseLock(current);
 }
 
 export function encodeLock(lock: Lock): Uint8Array {
   const { places, ...rest } = lock;
   const payload = Buffer.from(
-    `{"places":[${places.map((place) => entryOf(place).json).join()}],${JSON.stringify(rest).slice(1)}`,
+    `{"places":[${places.map((place) => encodeEntry(place).json).join()}],${JSON.stringify(rest).slice(1)}`,
   );
   last = { payload, lock };
   return payload;
 }
 
 /** The encoded size of these entries. */
-export function bytesOf(places: readonly Place[]): number {
-  return places.reduce((sum, place) => sum + entryOf(place).bytes, 0);
+export function encodedSizeOf(places: readonly QueueEntry[]): number {
+  return places.reduce((sum, place) => sum + encodeEntry(place).bytes, 0);
 }
 
-function entryOf(place: Place): EncodedEntry {
+function encodeEntry(place: QueueEntry): EncodedEntry {
   const known = entries.get(place);
   if (known !== undefined) return known;
   const json = JSON.stringify(place);

@@ -1,13 +1,13 @@
 import type { Change, Decision } from "@quorate/replica";
-import { type Lease, type Lock, type Place, isOfGrant } from "./content.ts";
-import { bytesOf, decodeLock, encodeLock } from "./queue-encoding.ts";
+import { type Lease, type Lock, type QueueEntry, belongsToGrant } from "./content.ts";
+import { encodedSizeOf, decodeLock, encodeLock } from "./queue-encoding.ts";
 import {
   type Pages,
-  aheadOf,
-  lengthOf,
-  pagesAhead,
-  pagesOf,
-  pagesWith,
+  countEntriesAhead,
+  queueLength,
+  pagesBeforeFirstEntry,
+  pagesForParty,
+  pagesContainingTokens,
   withPagesLoaded,
   withPagesStored,
 } from "./queue-pages.ts";
@@ -21,10 +21,10 @@ export const waitersMax = 1_000;
 const requestsMax = 16;
 
 /** The identity of a holder or waiter. */
-export type Party = Pick<Place, "lease" | "by">;
+export type Party = Pick<QueueEntry, "lease" | "by">;
 
 /** A request to append an entry to the queue, or to claim the one that the party already has. */
-export interface Entry extends Party, Pick<Lease, "grant" | "strict"> {
+export interface EnterRequest extends Party, Pick<Lease, "grant" | "strict"> {
   readonly value: string;
   /** The {@link Lock.creation} id to use if the lock does not exist. It must differ for every step. */
   readonly creation: string;
@@ -50,7 +50,7 @@ export interface Withdrawal extends Party {
 
 /** Release 0.2.0 forwards and understands `leave` and `end` only. */
 export type LockStep =
-  | readonly ["enter", entry: Entry]
+  | readonly ["enter", entry: EnterRequest]
   | readonly ["withdraw", withdrawal: Withdrawal]
   | readonly ["leave", lease: string, by: string, fence?: number]
   | readonly ["expire", ...fences: readonly number[]]
@@ -58,9 +58,9 @@ export type LockStep =
   | readonly ["store", generation: number, pages: Pages]
   | readonly ["reclaim", floor: number];
 
-export interface LockStepped {
+export interface LockStepResult {
   /** Undefined after a removal, and if the queue was full. */
-  readonly standing: Standing | undefined;
+  readonly standing: QueuePosition | undefined;
   /** Whether the step found the entry that it refers to. */
   readonly hadPlace: boolean;
   /** The entry was not added: repeat the step with the token floor for this {@link Lock.creation} id. */
@@ -70,23 +70,23 @@ export interface LockStepped {
 }
 
 /** A position in the queue. */
-export interface Standing {
+export interface QueuePosition {
   readonly fence: number;
   /** The number of entries before it: 0 for the holder. */
   readonly ahead: number;
 }
 
 /** The lock after a step, which is the same object if nothing changed. */
-interface Result extends LockStepped {
+interface Result extends LockStepResult {
   readonly lock: Lock;
 }
 
 /**
  * Returns the step as a change of the lock's register. `pages` contains the pages that an earlier attempt requested.
  */
-export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepped> {
+export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepResult> {
   return (current) => {
-    if (current === undefined && step[0] === "enter") return created(step[1]);
+    if (current === undefined && step[0] === "enter") return createLock(step[1]);
     const stored = decodeLock(current);
     const nothing = { standing: undefined, hadPlace: false };
     if (step[0] === "reclaim") {
@@ -97,10 +97,10 @@ export function lockChange(step: LockStep, pages: Pages = {}): Change<LockSteppe
     if (affected.some((id) => pages[id] === undefined))
       return { kind: "keep", output: { ...nothing, needsPages: affected } };
     const before = withPagesLoaded(stored, affected, pages);
-    const { lock, ...output } = stepped(before, step);
+    const { lock, ...output } = applyStep(before, step);
     if (lock === before) return { kind: "keep", output };
     // The holder is never in a page, so that one read finds it.
-    const next = pagesAhead(lock, pages);
+    const next = pagesBeforeFirstEntry(lock, pages);
     if (next.some((id) => pages[id] === undefined)) return { kind: "keep", output: { ...nothing, needsPages: next } };
     return { kind: "write", payload: encodeLock(withPagesLoaded(lock, next, pages)), output };
   };
@@ -110,89 +110,94 @@ export function lockChange(step: LockStep, pages: Pages = {}): Change<LockSteppe
  * Creates a lock without issuing a token (R24). A lock of this name may have been deleted at any time before this step,
  * and only a token floor that is read afterwards is certain to cover its tokens.
  */
-function created({ creation }: Entry): Decision<LockStepped> {
+function createLock({ creation }: EnterRequest): Decision<LockStepResult> {
   const payload = encodeLock({ fence: 0, places: [], creation });
   return { kind: "write", payload, output: { standing: undefined, hadPlace: false, needsFloor: creation } };
 }
 
 /** Returns the pages that may contain an entry that the step affects. */
 function pagesAffected(lock: Lock, step: LockStep): readonly string[] {
-  if (step[0] === "enter" || step[0] === "withdraw") return pagesOf(lock, step[1]);
-  if (step[0] === "leave") return pagesOf(lock, { lease: step[1], by: step[2] });
-  return step[0] === "expire" ? pagesWith(lock, new Set(step.slice(1) as number[])) : [];
+  if (step[0] === "enter" || step[0] === "withdraw") return pagesForParty(lock, step[1]);
+  if (step[0] === "leave") return pagesForParty(lock, { lease: step[1], by: step[2] });
+  return step[0] === "expire" ? pagesContainingTokens(lock, new Set(step.slice(1) as number[])) : [];
 }
 
-function stepped(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", number]>): Result {
+function applyStep(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", number]>): Result {
   switch (step[0]) {
     case "enter":
-      return entered(lock, step[1]);
+      return applyEnter(lock, step[1]);
     case "withdraw":
-      return withdrawn(lock, step[1]);
+      return applyWithdrawal(lock, step[1]);
     case "leave": {
       const [, lease, by, fence] = step;
       // With a token, a late repetition cannot release a later acquisition.
-      return without(lock, (place) => isOf(place, { lease, by }) && (fence === undefined || fence === place.fence));
+      return removeEntries(
+        lock,
+        (place) => belongsToParty(place, { lease, by }) && (fence === undefined || fence === place.fence),
+      );
     }
     case "expire": {
       const fences = new Set(step.slice(1));
-      return without(lock, ({ fence }) => fences.has(fence));
+      return removeEntries(lock, ({ fence }) => fences.has(fence));
     }
     case "store":
       return { lock: withPagesStored(lock, step[1], step[2]), standing: undefined, hadPlace: false };
     case "end": {
       const leases = new Set(step.slice(1));
-      return without(lock, ({ lease }) => leases.has(lease));
+      return removeEntries(lock, ({ lease }) => leases.has(lease));
     }
   }
 }
 
-function entered(lock: Lock, entry: Entry): Result {
+function applyEnter(lock: Lock, entry: EnterRequest): Result {
   const { request, keepsPlace } = entry;
-  const place = lock.places.find((each) => isOf(each, entry) && isOfGrant(each, entry));
-  if (place === undefined) return appended(lock, entry);
-  const found = { standing: { fence: place.fence, ahead: aheadOf(lock, place.fence) }, hadPlace: true };
+  const place = lock.places.find((each) => belongsToParty(each, entry) && belongsToGrant(each, entry));
+  if (place === undefined) return appendEntry(lock, entry);
+  const found = { standing: { fence: place.fence, ahead: countEntriesAhead(lock, place.fence) }, hadPlace: true };
   const { requests } = place;
   if (requests === undefined || requests.includes(request)) return { lock, ...found };
   const isTracked = !keepsPlace && requests.length < requestsMax;
   return { lock: withRequests(lock, place, isTracked ? [...requests, request] : undefined), ...found };
 }
 
-function appended(lock: Lock, { lease, by, value, grant, request, floor, bytesMax }: Entry): Result {
+function appendEntry(lock: Lock, { lease, by, value, grant, request, floor, bytesMax }: EnterRequest): Result {
   const { creation } = lock;
-  const refused = { lock, standing: undefined, hadPlace: false };
-  if (creation !== undefined && floor?.creation !== creation) return { ...refused, needsFloor: creation };
-  const ahead = lengthOf(lock);
+  const rejected = { lock, standing: undefined, hadPlace: false };
+  if (creation !== undefined && floor?.creation !== creation) return { ...rejected, needsFloor: creation };
+  const ahead = queueLength(lock);
   const fence = Math.max(lock.fence, floor?.least ?? 0) + 1;
   const places = [...lock.places, { lease, by, fence, value, grant, requests: [request] }];
-  const bytes = (lock.pages ?? []).reduce((sum, page) => sum + page.bytes, bytesOf(places));
-  if (ahead > waitersMax || bytes > bytesMax) return refused;
+  const bytes = (lock.pages ?? []).reduce((sum, page) => sum + page.bytes, encodedSizeOf(places));
+  if (ahead > waitersMax || bytes > bytesMax) return rejected;
   return { lock: { ...lock, fence, places, creation: undefined }, standing: { fence, ahead }, hadPlace: false };
 }
 
-function withdrawn(lock: Lock, withdrawal: Withdrawal): Result {
+function applyWithdrawal(lock: Lock, withdrawal: Withdrawal): Result {
   const { request, isFinal } = withdrawal;
-  const place = lock.places.findLast((each) => isOf(each, withdrawal) && (each.requests?.includes(request) ?? true));
+  const place = lock.places.findLast(
+    (each) => belongsToParty(each, withdrawal) && (each.requests?.includes(request) ?? true),
+  );
   // Any other request for the first entry may already have returned "acquired" (R24).
   const endsEarlier = isFinal && place !== lock.places[0];
-  if (place === undefined || (place.requests === undefined && !endsEarlier)) return without(lock, () => false);
+  if (place === undefined || (place.requests === undefined && !endsEarlier)) return removeEntries(lock, () => false);
   const { requests = [] } = place;
   // While a later request keeps the entry, an earlier one may still acquire the lock, so it must keep its claim.
   const isLatest = requests.indexOf(request) === requests.length - 1;
-  const left = endsEarlier && isLatest ? [] : requests.filter((id) => id !== request);
-  if (left.length === 0) return without(lock, (each) => each === place);
-  return { lock: withRequests(lock, place, left), standing: undefined, hadPlace: true };
+  const remaining = endsEarlier && isLatest ? [] : requests.filter((id) => id !== request);
+  if (remaining.length === 0) return removeEntries(lock, (each) => each === place);
+  return { lock: withRequests(lock, place, remaining), standing: undefined, hadPlace: true };
 }
 
-function withRequests(lock: Lock, place: Place, requests: readonly string[] | undefined): Lock {
+function withRequests(lock: Lock, place: QueueEntry, requests: readonly string[] | undefined): Lock {
   return { ...lock, places: lock.places.map((each) => (each === place ? { ...place, requests } : each)) };
 }
 
-function without(lock: Lock, isRemoved: (place: Place) => boolean): Result {
+function removeEntries(lock: Lock, isRemoved: (place: QueueEntry) => boolean): Result {
   const places = lock.places.filter((place) => !isRemoved(place));
   const hadPlace = places.length < lock.places.length;
   return { lock: hadPlace ? { ...lock, places } : lock, standing: undefined, hadPlace };
 }
 
-function isOf(place: Place, { lease, by }: Party): boolean {
+function belongsToParty(place: QueueEntry, { lease, by }: Party): boolean {
   return place.lease === lease && place.by === by;
 }

@@ -8,7 +8,7 @@ const bytesMax = 8 * 1024 * 1024;
  * Reads keys in order, several at a time. Their sizes are unknown, so each group is assumed to have values as large as the
  * one before it.
  */
-export async function* readEach<Result extends { readonly bytes: number }>(
+export async function* readInBatches<Result extends { readonly bytes: number }>(
   keys: readonly string[],
   read: (key: string) => Promise<Result>,
 ): AsyncGenerator<Result> {

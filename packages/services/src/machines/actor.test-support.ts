@@ -3,9 +3,9 @@ import type { TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { RequestContext } from "../assembly/services.ts";
 import { farDeadline } from "../testing/memory-cluster.test-support.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "../testing/memory-node.test-support.ts";
-import { type Tag, parseTag, retagged } from "../transitions/tag.ts";
-import { type Answer, transact } from "../txn/txn.ts";
-import { type Executed, execute } from "./execute.ts";
+import { type Tag, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { type TxnResult, transact } from "../txn/txn.ts";
+import { type ExecutionResult, execute } from "./execute.ts";
 
 const anyObject = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as object }) },
@@ -25,12 +25,12 @@ export const actor: AnyMachine = defineMachine({
 });
 
 /** Returns a message to the instance `id` of {@link actor}. */
-export function to(id: string, input?: Json): object {
+export function messageTo(id: string, input?: Json): object {
   return { machine: "actor", id, transition: "run", ...(input === undefined ? {} : { input }) };
 }
 
 /** A transaction step that returns `result` from a transition of the instance "a". */
-export function runStep(result: object, moment?: string): TxnStep {
+export function executeStep(result: object, moment?: string): TxnStep {
   const step = {
     kind: "execute",
     machine: "actor",
@@ -45,18 +45,18 @@ export interface ActorNode {
   readonly node: RequestContext;
   readonly replica: MemoryReplica;
   /** Returns `result` from a transition of the instance. */
-  readonly run: (result: object, id?: string) => Promise<Executed>;
+  readonly run: (result: object, id?: string) => Promise<ExecutionResult>;
   readonly txn: (
     steps: readonly TxnStep[],
     options?: { compare?: TxnComparison[]; preview?: boolean },
-  ) => Promise<Answer>;
+  ) => Promise<TxnResult>;
   readonly tag: (id?: string) => Promise<Tag>;
   /** Removes the first message from the outbox, as its delivery does. */
   readonly deliver: (id?: string) => Promise<void>;
 }
 
 /** A node that runs {@link actor} without background work, so pending work stays pending. */
-export function actorNode(changes: NodeChanges = {}): ActorNode {
+export function createActorNode(changes: NodeChanges = {}): ActorNode {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([["actor", actor]]), valueBytesMax: 1024 * 1024, ...changes });
   return {
@@ -69,7 +69,7 @@ export function actorNode(changes: NodeChanges = {}): ActorNode {
     async deliver(id = "a") {
       const current = (await replica.read(`machine/actor/${id}`, farDeadline()))!;
       const tag = parseTag(current.tag);
-      const write = retagged(current, { ...tag, outbox: tag.outbox!.slice(1) });
+      const write = writeWithTag(current, { ...tag, outbox: tag.outbox!.slice(1) });
       await replica.write(`machine/actor/${id}`, write.payload, write.tag);
     },
   };

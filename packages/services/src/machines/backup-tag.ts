@@ -1,4 +1,4 @@
-import { invalid } from "../base/error.ts";
+import { invalidArgument } from "../base/error.ts";
 import { keyBytesMax } from "../base/context.ts";
 import { type Tag, isObject } from "../transitions/tag.ts";
 
@@ -12,9 +12,9 @@ const name: Check = ["a non-empty string", (value) => typeof value === "string" 
 const json: Check = ["a string with JSON", (value) => typeof value === "string" && isJson(value)];
 const time: Check = ["a number", (value) => Number.isFinite(value)];
 /** A poll returns these fields as 32-bit integers, together with the effects of other instances. */
-const atLeast = (least: number): Check => [
-  `an integer between ${least} and ${2 ** 31 - 1}`,
-  (value) => Number.isInteger(value) && (value as number) >= least && (value as number) < 2 ** 31,
+const atLeast = (min: number): Check => [
+  `an integer between ${min} and ${2 ** 31 - 1}`,
+  (value) => Number.isInteger(value) && (value as number) >= min && (value as number) < 2 ** 31,
 ];
 const optional = ([expected, holds]: Check): Check => [expected, (value) => value === undefined || holds(value)];
 const key: Check = [
@@ -45,7 +45,7 @@ const message: Shape = {
   at: time,
   code: text,
   by: optional(text),
-  effect: optional(["the name and id of an effect", (value) => problemIn(value, source, "") === undefined]),
+  effect: optional(["the name and id of an effect", (value) => findShapeProblem(value, source, "") === undefined]),
 };
 const result: Shape = { transition: name, input: optional(json) };
 const effect: Shape = {
@@ -67,9 +67,9 @@ const effect: Shape = {
   by: optional(text),
   claim: optional(text),
   error: optional(text),
-  result: optional(["a transition and its input", (value) => problemIn(value, result, "") === undefined]),
+  result: optional(["a transition and its input", (value) => findShapeProblem(value, result, "") === undefined]),
 };
-const whole: Shape = {
+const tagShape: Shape = {
   version: optional(["a positive integer", (value) => Number.isSafeInteger(value) && (value as number) >= 1]),
   alarms: optional(["an object", isObject]),
   outbox: optional(["an array", Array.isArray]),
@@ -80,20 +80,22 @@ const whole: Shape = {
 export function parseBackupTag(tag: string): Tag {
   const parsed: unknown = isJson(tag) ? JSON.parse(tag) : undefined;
   const problem =
-    parsed === undefined ? "it is not JSON" : (problemIn(parsed, whole, "tag") ?? itemProblem(parsed as Tag));
+    parsed === undefined
+      ? "it is not JSON"
+      : (findShapeProblem(parsed, tagShape, "tag") ?? findItemProblem(parsed as Tag));
   if (problem === undefined) return parsed as Tag;
-  throw invalid(
+  throw invalidArgument(
     "tag",
     `\`tag\` is not valid state machine metadata: ${problem}; pass the backup entry's \`tag\` unchanged`,
   );
 }
 
-function itemProblem(tag: Tag): string | undefined {
+function findItemProblem(tag: Tag): string | undefined {
   const { alarms = {}, outbox = [], effects = [] } = tag;
   const problems = [
-    ...Object.values(alarms).map((each, index) => problemIn(each, alarm, `alarms[${index}]`)),
-    ...outbox.map((each, index) => problemIn(each, message, `outbox[${index}]`)),
-    ...effects.map((each, index) => problemIn(each, effect, `effects[${index}]`)),
+    ...Object.values(alarms).map((each, index) => findShapeProblem(each, alarm, `alarms[${index}]`)),
+    ...outbox.map((each, index) => findShapeProblem(each, message, `outbox[${index}]`)),
+    ...effects.map((each, index) => findShapeProblem(each, effect, `effects[${index}]`)),
   ];
   const problem = problems.find((each) => each !== undefined);
   if (problem !== undefined) return problem;
@@ -102,7 +104,7 @@ function itemProblem(tag: Tag): string | undefined {
   return isRepeated ? "two effects have the same id or name" : undefined;
 }
 
-function problemIn(value: unknown, shape: Shape, path: string): string | undefined {
+function findShapeProblem(value: unknown, shape: Shape, path: string): string | undefined {
   if (!isObject(value)) return `${path} must be an object`;
   if (Object.keys(value).some((field) => !Object.hasOwn(shape, field))) {
     return `${path} has a field that this release does not support`;

@@ -8,10 +8,10 @@ import {
   encodeJson,
   withEncodedOutput,
 } from "../base/commands.ts";
-import { type Condition, type DeleteCondition, conditionFailed, shown } from "../kv/kv.ts";
+import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { deleted, parseTag, withState } from "../transitions/tag.ts";
-import { machineNamed, registerOf } from "./execute.ts";
+import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
+import { requireMachine, registerOfInstance } from "./execute.ts";
 
 /**
  * Deletes the state, alarms and effects of an instance if the condition holds. Its messages are still delivered.
@@ -24,18 +24,19 @@ export async function deleteState(
   expected: DeleteCondition,
   deadline: number,
 ): Promise<0 | 1> {
-  const register = registerOf(machineNamed(node, name), id);
+  const register = registerOfInstance(requireMachine(node, name), id);
   const condition = typeof expected === "object" ? expected : revisionCondition(expected);
   const command = typeof expected === "object" ? undefined : deletionCommand(expected);
-  const { output } = await node.replica().change(register, deletion(condition), deadline, command);
-  if (output.kind === "revision-mismatch") throw conditionFailed(`${name} ${shown(id)}`, condition, output.current);
+  const { output } = await node.replica().change(register, deletionChange(condition), deadline, command);
+  if (output.kind === "revision-mismatch")
+    throw conditionFailedError(`${name} ${quoteForMessage(id)}`, condition, output.current);
   return output.count;
 }
 
 /** Executes the deletions of instances that other nodes forward. */
 export const deleteStateCommands: CommandHandlers = {
   [commandKind.deleteState]: (content) =>
-    withEncodedOutput(deletion(revisionCondition(decodeJson<string | null>(content) ?? undefined))),
+    withEncodedOutput(deletionChange(revisionCondition(decodeJson<string | null>(content) ?? undefined))),
 };
 
 function deletionCommand(ifRevision: string | undefined): Command<DeleteResult> {
@@ -46,13 +47,13 @@ function revisionCondition(ifRevision: string | undefined): Condition {
   return { holds: (revision) => ifRevision === undefined || revision === ifRevision, refusal: "REVISION_MISMATCH" };
 }
 
-function deletion({ holds }: Condition): Change<DeleteResult> {
+function deletionChange({ holds }: Condition): Change<DeleteResult> {
   return (stored) => {
-    const current = withState(stored);
+    const current = unlessStateless(stored);
     if (!holds(current?.revision)) {
       return { kind: "keep", output: { kind: "revision-mismatch", current: current?.revision } };
     }
     if (current === undefined) return { kind: "keep", output: { kind: "deleted", count: 0 } };
-    return { ...deleted(parseTag(current.tag)), output: { kind: "deleted", count: 1 } };
+    return { ...deletionWrite(parseTag(current.tag)), output: { kind: "deleted", count: 1 } };
   };
 }

@@ -1,7 +1,7 @@
 import { decodeState } from "@quorate/machine";
 import { instancePrefix } from "../base/instance-register.ts";
 import { type Page, type PageQuery, listPage } from "../kv/list.ts";
-import { machineNamed, presentPayload } from "./execute.ts";
+import { requireMachine, migratedPayload } from "./execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { isStateless } from "../transitions/tag.ts";
 
@@ -19,18 +19,18 @@ export function listStates(
   { machine: name, ...query }: PageQuery & { readonly machine: string },
   deadline: number,
 ): Promise<Page<StateEntry>> {
-  const machine = machineNamed(node, name);
-  const room = instancePrefix(name);
-  return listPage(node, { ...query, keysOnly: false, room }, deadline, (entries) =>
+  const machine = requireMachine(node, name);
+  const namespace = instancePrefix(name);
+  return listPage(node, { ...query, keysOnly: false, namespace }, deadline, (entries) =>
     Promise.all(
       entries
         .filter(({ current }) => !isStateless(current))
         .map(async ({ key, current }) => {
-          const id = key.slice(room.length);
+          const id = key.slice(namespace.length);
           const { revision, version, tag } = current;
           return {
             id,
-            state: decodeState(machine, await presentPayload(node, machine, id, current)),
+            state: decodeState(machine, await migratedPayload(node, machine, id, current)),
             revision,
             version,
             tag,

@@ -1,9 +1,9 @@
-import { agreedTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/agreed-time.ts";
 import { readRegister } from "../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
 import { type NamedAlarm, type PendingEffect, type PendingMessage, parseTag } from "../transitions/tag.ts";
-import { machineNamed, registerOf } from "./execute.ts";
+import { requireMachine, registerOfInstance } from "./execute.ts";
 
 /** The alarms, messages and effects that an instance has pending. */
 export interface PendingWork {
@@ -13,15 +13,15 @@ export interface PendingWork {
 }
 
 /** Reads the pending work of an instance. A deleted instance may still have undelivered messages. */
-export async function pendingWork(
+export async function readPendingWork(
   node: MachineContext,
   machine: string,
   id: string,
   deadline: number,
 ): Promise<PendingWork> {
-  const tag = (await readRegister(node, registerOf(machineNamed(node, machine), id), deadline))?.tag;
+  const tag = (await readRegister(node, registerOfInstance(requireMachine(node, machine), id), deadline))?.tag;
   const { outbox = [], effects = [] } = parseTag(tag);
-  const now = agreedTime(node);
+  const now = clusterTime(node);
   return {
     alarms: alarmsInOrder(tag),
     messages: outbox,

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { farDeadline } from "../testing/memory-cluster.test-support.ts";
 import { initialStatus } from "../testing/memory-node.test-support.ts";
-import { actorNode, to } from "./actor.test-support.ts";
+import { createActorNode, messageTo } from "./actor.test-support.ts";
 import { putState } from "./put-state.ts";
 
 /** An instance with two messages and an effect, and a function that restores its current content. */
-async function backedUp(last: object = {}) {
-  const actors = actorNode();
-  await actors.run({ state: 7, send: [to("b"), to("c")], effects: { mail: { type: "email" } } });
+async function setUpBackup(last: object = {}) {
+  const actors = createActorNode();
+  await actors.run({ state: 7, send: [messageTo("b"), messageTo("c")], effects: { mail: { type: "email" } } });
   await actors.run(last);
   const { payload, tag } = (await actors.replica.read("machine/actor/a", farDeadline()))!;
   const entry = { machine: "actor", id: "a", state: Buffer.from(payload), tag: tag!, pendingWork: "" };
@@ -18,16 +18,16 @@ async function backedUp(last: object = {}) {
 
 describe("restoring one instance", () => {
   it("requires the pendingWork option if the backup entry has pending work", async () => {
-    const { restore } = await backedUp();
+    const { restore } = await setUpBackup();
     const message = expect.stringContaining("2 undelivered messages and 1 pending effects");
     await expect(restore({})).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", message });
     await expect(restore({ pendingWork: "keep" })).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
   });
 
   it("keeps the undelivered messages of the instance, and does not duplicate them", async () => {
-    const { restore, run, deliver, receivers, tag, saved } = await backedUp();
+    const { restore, run, deliver, receivers, tag, saved } = await setUpBackup();
     await deliver();
-    await run({ send: [to("d")] });
+    await run({ send: [messageTo("d")] });
     await restore({ pendingWork: "discard" });
     expect([await receivers(), (await tag()).effects]).toEqual([["c", "d"], undefined]);
     await restore({ pendingWork: "restore" });
@@ -36,7 +36,7 @@ describe("restoring one instance", () => {
   });
 
   it("restores the messages of a deleted instance, which counts as absent", async () => {
-    const { restore, deliver, receivers } = await backedUp({ delete: true });
+    const { restore, deliver, receivers } = await setUpBackup({ delete: true });
     await deliver();
     expect(await restore({ pendingWork: "restore", absent: {} })).toEqual({ revision: "", version: 0 });
     expect(await receivers()).toEqual(["b", "c"]);
@@ -44,8 +44,8 @@ describe("restoring one instance", () => {
   });
 
   it("needs format level 4 for pending work", async () => {
-    const { saved } = await backedUp();
-    const { node, replica } = actorNode();
+    const { saved } = await setUpBackup();
+    const { node, replica } = createActorNode();
     replica.overrides.configuration = { ...initialStatus.configuration!, level: 3 };
     const request = {
       machine: "actor",
@@ -58,7 +58,7 @@ describe("restoring one instance", () => {
   });
 
   it("rejects a malformed tag with a message that names the invalid field", async () => {
-    const { restore, saved } = await backedUp();
+    const { restore, saved } = await setUpBackup();
     const [message, effect] = [saved.outbox![0], saved.effects![0]];
     for (const [tag, text] of [
       [null, "tag must be an object"],

@@ -1,15 +1,21 @@
 import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
-import { allow } from "../auth/context.ts";
+import { requirePermission } from "../auth/context.ts";
 import { keyBytesMax } from "../base/context.ts";
-import { ServiceError, invalid } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { instanceRegister } from "../base/instance-register.ts";
-import { checkText, checkedValue } from "../kv/kv.ts";
-import { allowsWork } from "../transitions/commit.ts";
+import { checkText, validateAndCopyValue } from "../kv/kv.ts";
+import { supportsPendingWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type Tag, attributedTo, parseTag, retagged, withState } from "../transitions/tag.ts";
+import { type Tag, attributeToUser, parseTag, writeWithTag, unlessStateless } from "../transitions/tag.ts";
 import { levelTooLow } from "../transitions/transition-result.ts";
-import { alarmExcess, hasWork, instanceBytes, sizeExcess, workExcess } from "../transitions/work-limits.ts";
+import {
+  describeAlarmExcess,
+  hasWork,
+  instanceBytes,
+  describeSizeExcess,
+  describeWorkExcess,
+} from "../transitions/work-limits.ts";
 import { parseBackupTag } from "./backup-tag.ts";
 import { parseJson } from "./execute.ts";
 
@@ -32,19 +38,19 @@ export async function putState(
   checkText("id", id, keyBytesMax);
   const given = request.tag === undefined ? {} : parseBackupTag(request.tag);
   if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
-  const entry = { payload: checkedValue(node, state) };
+  const entry = { payload: validateAndCopyValue(node, state) };
   const restored = restoredTag(node, given, request.pendingWork);
-  const permanent = alarmExcess(restored) ?? excessOf(node, entry, restored);
-  if (permanent !== undefined) throw invalid("tag", `the instance would have ${permanent}`);
+  const permanent = describeAlarmExcess(restored) ?? findLimitExcess(node, entry, restored);
+  if (permanent !== undefined) throw invalidArgument("tag", `the instance would have ${permanent}`);
 
   const change: Change<Outcome> = (stored) => {
-    const current = withState(stored);
-    const isWanted = absent ? current === undefined : revision === undefined || revision === current?.revision;
-    if (!isWanted) return { kind: "keep", output: { kind: "mismatch", revision: current?.revision } };
-    const tag = merged(parseTag(stored?.tag), restored);
-    const excess = excessOf(node, entry, tag);
+    const current = unlessStateless(stored);
+    const isConditionMet = absent ? current === undefined : revision === undefined || revision === current?.revision;
+    if (!isConditionMet) return { kind: "keep", output: { kind: "mismatch", revision: current?.revision } };
+    const tag = mergePendingWork(parseTag(stored?.tag), restored);
+    const excess = findLimitExcess(node, entry, tag);
     if (excess !== undefined) return { kind: "keep", output: { kind: "full", excess } };
-    return { ...retagged(entry, tag), output: { kind: "written" } };
+    return { ...writeWithTag(entry, tag), output: { kind: "written" } };
   };
   const { output, ...applied } = await node.replica().change(instanceRegister(machine, id), change, deadline);
   if (output.kind === "full") {
@@ -54,9 +60,9 @@ export async function putState(
     );
   }
   if (output.kind === "mismatch") {
-    const facts = output.revision === undefined ? {} : { revision: output.revision };
-    if (absent) throw new ServiceError("KEY_EXISTS", "the instance already has a stored state", facts);
-    throw new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", facts);
+    const metadata = output.revision === undefined ? {} : { revision: output.revision };
+    if (absent) throw new ServiceError("KEY_EXISTS", "the instance already has a stored state", metadata);
+    throw new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", metadata);
   }
   return state.length === 0
     ? { revision: "", version: 0 }
@@ -69,7 +75,7 @@ export async function putState(
  */
 function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   if (choice !== "" && choice !== "restore" && choice !== "discard") {
-    throw invalid(
+    throw invalidArgument(
       "pendingWork",
       `pendingWork must be "restore" or "discard", got ${JSON.stringify(choice.slice(0, 64))}`,
     );
@@ -78,9 +84,9 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   if (hasWork(tag) && choice === "") {
     const counts = `${tag.outbox?.length ?? 0} undelivered messages and ${tag.effects?.length ?? 0} pending effects`;
     const advice = `set pendingWork (--pending-work) to "restore" to run them, possibly a second time, or to "discard"`;
-    throw invalid("pendingWork", `the backup entry has ${counts}; ${advice}`);
+    throw invalidArgument("pendingWork", `the backup entry has ${counts}; ${advice}`);
   }
-  if (hasWork(tag) && !allowsWork(node)) throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
+  if (hasWork(tag) && !supportsPendingWork(node)) throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
   // Unless the caller is an administrator, the restored work runs with the caller's permissions (R27).
   const { actor, rights } = node.caller;
   if (actor === undefined || rights?.isAdministrator === true) return tag;
@@ -88,12 +94,12 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
   const wanted = (tag.outbox ?? []).map(
     ({ machine, id }) => ({ right: "admin", on: instanceRegister(machine, id) }) as const,
   );
-  if (wanted.length > 0) allow(node, "putState", { kind: "each", wanted });
-  return attributedTo(tag, actor);
+  if (wanted.length > 0) requirePermission(node, "putState", { kind: "each", wanted });
+  return attributeToUser(tag, actor);
 }
 
 /** Merges the restored work with the pending work. Work that is in both stays as it is, so it runs once. */
-function merged({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
+function mergePendingWork({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
   const keys = new Set(outbox.map(({ key }) => key));
   return {
     ...restored,
@@ -103,12 +109,14 @@ function merged({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
   };
 }
 
-function excessOf(
+function findLimitExcess(
   { valueBytesMax }: MachineContext,
   entry: { readonly payload: Uint8Array },
   tag: Tag,
 ): string | undefined {
   if (!hasWork(tag)) return undefined;
-  const write = retagged(entry, tag);
-  return workExcess(tag, valueBytesMax) ?? sizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax);
+  const write = writeWithTag(entry, tag);
+  return (
+    describeWorkExcess(tag, valueBytesMax) ?? describeSizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax)
+  );
 }

@@ -1,7 +1,7 @@
 import type { Change, Current } from "@quorate/replica";
 import { expect, it } from "vitest";
 import { type PendingMessage, encodeTag, parseTag } from "../transitions/tag.ts";
-import type { Ran } from "../transitions/transition-result.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
 import { applyMessages } from "./apply.ts";
 
 const [sender, receiver] = ["machine/m/s", "machine/m/r"];
@@ -13,7 +13,7 @@ function messageOf(key: string, fields: Partial<PendingMessage> = {}): PendingMe
 /** Applies the messages with the `prepared` keys, each of which appends its key to the receiver's state. `no` rejects. */
 async function deliver(outbox: readonly PendingMessage[], prepared: readonly string[]) {
   const appending =
-    (key: string): Change<Ran> =>
+    (key: string): Change<TransitionResult> =>
     (current) =>
       key === "no"
         ? { kind: "keep", output: { kind: "rejected", message: "no" } }
@@ -44,7 +44,7 @@ it("R33: removes a message from its sender in the transaction that applies it", 
 it("R33: keeps a message of another sender that has the same key, as after restoring one backup entry twice", async () => {
   const outbox = [messageOf("a")];
   const stored: Current = { payload: Buffer.from("0"), revision: "r", version: 1, tag: encodeTag({ outbox }) };
-  const changes = new Map<string, Change<Ran>>([
+  const changes = new Map<string, Change<TransitionResult>>([
     ["a", () => ({ kind: "keep", output: { kind: "applied", output: "null" } })],
   ]);
   const { output } = await applyMessages(

@@ -9,8 +9,8 @@ import {
 import type { DueBy } from "../alarms/catch-up.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
 import { retryMsOf } from "../transitions/retry-delays.ts";
-import { type NamedAlarm, type PendingMessage, parseTag, withState } from "../transitions/tag.ts";
-import type { Ran } from "../transitions/transition-result.ts";
+import { type NamedAlarm, type PendingMessage, parseTag, unlessStateless } from "../transitions/tag.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
 import { InstanceDraft } from "./instance-draft.ts";
 import { receiverOf } from "./routes.ts";
 
@@ -21,7 +21,7 @@ export interface Delivery {
   readonly sender: string;
   readonly receiver: string;
   /** The transition of each message, by message key. */
-  readonly changes: ReadonlyMap<string, Change<Ran>>;
+  readonly changes: ReadonlyMap<string, Change<TransitionResult>>;
   /** Whether the receiver's outbox may exceed its limit, to resolve a deadlock. */
   readonly mayOverfill: boolean;
 }
@@ -29,7 +29,7 @@ export interface Delivery {
 /** A message that its transition rejected. */
 export interface Rejected {
   readonly message: PendingMessage;
-  readonly ran: Exclude<Ran, { readonly kind: "applied" }>;
+  readonly ran: Exclude<TransitionResult, { readonly kind: "applied" }>;
 }
 
 /** Why the remaining messages of a delivery were not applied. */
@@ -43,7 +43,7 @@ export type Obstacle =
   | { readonly kind: "slow"; readonly ready: Promise<void> };
 
 /** The output of a delivery transaction. */
-export interface Applied {
+export interface DeliveryResult {
   /** The keys of the messages that were applied. */
   readonly delivered: ReadonlySet<string>;
   readonly obstacles: ReadonlyMap<Delivery, Obstacle>;
@@ -65,7 +65,7 @@ export interface ApplyOptions {
 interface Item {
   readonly delivery: Delivery;
   readonly message: PendingMessage;
-  readonly change: Change<Ran>;
+  readonly change: Change<TransitionResult>;
 }
 
 interface Progress {
@@ -78,13 +78,13 @@ export async function applyMessages(
   deliveries: readonly Delivery[],
   contents: Contents,
   options: ApplyOptions,
-): Promise<Resolution<Applied>> {
+): Promise<Resolution<DeliveryResult>> {
   const drafts = new Map([...contents].map(([key, current]) => [key, new InstanceDraft(current, options)]));
   const progress: Progress = { delivered: [], obstacles: new Map() };
-  const byReceiver = Map.groupBy(itemsOf(deliveries, contents), ({ delivery }) => delivery.receiver);
+  const byReceiver = Map.groupBy(deliverableItems(deliveries, contents), ({ delivery }) => delivery.receiver);
   await Promise.all(
     [...byReceiver].map(([receiver, items]) =>
-      receive(drafts.get(receiver) as InstanceDraft, items, progress, options),
+      applyToReceiver(drafts.get(receiver) as InstanceDraft, items, progress, options),
     ),
   );
   const writes = new Map<string, Uint8Array | undefined>();
@@ -112,7 +112,7 @@ function keysOf(items: readonly Item[]): ReadonlySet<string> {
  * The prepared messages that are next in their outboxes. The locked outbox decides what is delivered and in which order,
  * because the deliveries were prepared from a copy that may be stale or was never chosen.
  */
-function itemsOf(deliveries: readonly Delivery[], contents: Contents): Item[] {
+function deliverableItems(deliveries: readonly Delivery[], contents: Contents): Item[] {
   const items: Item[] = [];
   for (const [sender, own] of Map.groupBy(deliveries, (delivery) => delivery.sender)) {
     const open = new Map(own.map((delivery) => [delivery.receiver, delivery]));
@@ -128,13 +128,13 @@ function itemsOf(deliveries: readonly Delivery[], contents: Contents): Item[] {
 }
 
 /** Applies the messages of one receiver in order. An obstacle stops only the messages of the same sender. */
-async function receive(
+async function applyToReceiver(
   draft: InstanceDraft,
   items: readonly Item[],
   { delivered, obstacles }: Progress,
   { dueBy, isLate, waitFor }: ApplyOptions,
 ): Promise<void> {
-  const isOpen = ({ delivery }: Item): boolean => (obstacles.get(delivery)?.kind ?? "rejected") === "rejected";
+  const isUnblocked = ({ delivery }: Item): boolean => (obstacles.get(delivery)?.kind ?? "rejected") === "rejected";
   const postpone = (from: number, ready: Promise<void>): void => {
     for (const { delivery } of items.slice(from)) {
       if (!obstacles.has(delivery)) obstacles.set(delivery, { kind: "slow", ready });
@@ -142,12 +142,12 @@ async function receive(
   };
   let [wasFull, hasWaited] = [false, false];
   for (const [index, item] of items.entries()) {
-    if (!isOpen(item)) continue;
+    if (!isUnblocked(item)) continue;
     const { delivery, message, change } = item;
     const earlier = obstacles.get(delivery);
     if (earlier?.kind === "rejected" && earlier.rejected.at(-1)?.message !== items[index - 1]?.message) continue;
     // Deleting an instance cancels its effects, including a result that is being retried.
-    if (message.effect !== undefined && withState(draft.current) === undefined) {
+    if (message.effect !== undefined && unlessStateless(draft.current) === undefined) {
       if (earlier === undefined) delivered.push(item);
       continue;
     }
@@ -160,7 +160,7 @@ async function receive(
     }
     let decision = change(draft.current);
     while (decision instanceof PendingDecision) {
-      evaluateAhead(items.slice(index + 1).filter(isOpen), wasFull ? { from: draft.current } : decision);
+      evaluateAhead(items.slice(index + 1).filter(isUnblocked), wasFull ? { from: draft.current } : decision);
       if (!(await waitFor(decision.ready))) return postpone(index, decision.ready);
       hasWaited = true;
       decision = change(draft.current);
@@ -170,7 +170,7 @@ async function receive(
       if (earlier?.kind === "rejected") earlier.rejected.push({ message, ran });
       else obstacles.set(delivery, { kind: "rejected", rejected: [{ message, ran }] });
     } else if (earlier === undefined) {
-      const obstacle = take(draft, item, decision);
+      const obstacle = applyDecision(draft, item, decision);
       if (obstacle === undefined) delivered.push(item);
       else obstacles.set(delivery, obstacle);
       wasFull = obstacle?.kind === "full";
@@ -179,7 +179,11 @@ async function receive(
 }
 
 /** Applies the decision to the draft. Returns the obstacle instead if the message must wait. */
-function take(draft: InstanceDraft, { delivery, message }: Item, decision: Decision<Ran>): Obstacle | undefined {
+function applyDecision(
+  draft: InstanceDraft,
+  { delivery, message }: Item,
+  decision: Decision<TransitionResult>,
+): Obstacle | undefined {
   const ran = decision.output;
   if ("isOutdated" in ran) return { kind: "outdated" };
   if ("isUntried" in ran) return { kind: "untried" };

@@ -93,7 +93,7 @@ export function sandboxedActor(intercept: Intercept = () => {}): Machines {
 }
 
 /** A cluster of actors in virtual time. Calls go to `via`. */
-export class Actors {
+export class ActorCluster {
   readonly cluster: VirtualCluster;
   via = "a";
 
@@ -105,11 +105,11 @@ export class Actors {
     names: readonly [string, ...string[]],
     optionsOf: (name: string) => Partial<ServicesOptions> = () => ({}),
     options: VirtualClusterOptions = {},
-  ): Promise<Actors> {
+  ): Promise<ActorCluster> {
     const error = vi.fn<(...entry: unknown[]) => void>();
     onTestFinished(() => expect(error).not.toHaveBeenCalledWith(expect.anything(), expect.stringMatching(/deliver/)));
     const all = (name: string) => ({ machines: sandboxedActor(), log: { ...silentLog, error }, ...optionsOf(name) });
-    return new Actors(await VirtualCluster.of(names, { ...options, optionsOf: all }));
+    return new ActorCluster(await VirtualCluster.of(names, { ...options, optionsOf: all }));
   }
 
   async run(id: string, input: Script, via = this.via): Promise<void> {
@@ -117,19 +117,19 @@ export class Actors {
     await execute(node, { machine: "actor", id, transition: "run", input }, node.clock.now() + 5_000);
   }
 
-  async notes(id: string): Promise<readonly string[]> {
+  async readNotes(id: string): Promise<readonly string[]> {
     const node = this.cluster.node(this.via);
     return (await readState(node, "actor", id, node.clock.now() + 5_000)).state as string[];
   }
 
   /** Resolves with the notes of an instance once there are this many. */
-  async received(id: string, count: number): Promise<readonly string[]> {
-    await this.cluster.until(async () => (await this.notes(id)).length >= count);
-    return await this.notes(id);
+  async waitForNotes(id: string, count: number): Promise<readonly string[]> {
+    await this.cluster.until(async () => (await this.readNotes(id)).length >= count);
+    return await this.readNotes(id);
   }
 
   /** Resolves when none of these nodes knows of an undelivered message. */
-  async drained(...names: string[]): Promise<void> {
+  async waitUntilDelivered(...names: string[]): Promise<void> {
     await this.cluster.sleep(20);
     await this.cluster.until(() => names.every((name) => this.cluster.node(name).workCounters.messagesPending === 0));
   }

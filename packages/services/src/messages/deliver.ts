@@ -1,16 +1,16 @@
 import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
-import { AlarmsDue, type DueBy, afterDueAlarms } from "../alarms/catch-up.ts";
-import { agreedTime } from "../base/agreed-time.ts";
+import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
+import { clusterTime } from "../base/agreed-time.ts";
 import { instanceOf } from "../base/instance-register.ts";
-import { type FailureCause, causeOf } from "../failures/content.ts";
+import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { prepareCall } from "../transitions/internal-call.ts";
 import { outdatedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
 import { type PendingMessage, parseTag } from "../transitions/tag.ts";
-import type { Ran } from "../transitions/transition-result.ts";
-import { type Applied, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
-import { type Route, type Routes, nextOf, receiverOf } from "./routes.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
+import { type DeliveryResult, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
+import { type Route, type Routes, nextDeliveryOf, receiverOf } from "./routes.ts";
 
 /** How long a batch waits for the validation of inputs, and how long it holds its locks for evaluation. */
 const validationMs = 50;
@@ -67,17 +67,17 @@ export class BatchDelivery {
         });
       preparing.add(done);
     }
-    const gather = async (): Promise<Prepared[]> => {
+    const collectPrepared = async (): Promise<Prepared[]> => {
       await withTimer(this.#node.clock, validationMs, (waitFor) => waitFor(Promise.all(preparing)));
       return ready.splice(0);
     };
     const commitLate = async (): Promise<void> => {
       while (preparing.size > 0 || ready.length > 0) {
         if (ready.length === 0) await Promise.race(preparing);
-        void this.#commit(await gather(), 0);
+        void this.#commit(await collectPrepared(), 0);
       }
     };
-    const first = await gather();
+    const first = await collectPrepared();
     void commitLate();
     await this.#commit(first, 0);
   }
@@ -88,7 +88,8 @@ export class BatchDelivery {
   async #readOutboxes(routes: readonly Route[]): Promise<ReadonlyMap<string, Promise<readonly PendingMessage[]>>> {
     const outboxes = new Map<string, Promise<readonly PendingMessage[]>>();
     for (const route of routes) {
-      if (route.messages === undefined && !outboxes.has(route.sender)) outboxes.set(route.sender, this.#read(route));
+      if (route.messages === undefined && !outboxes.has(route.sender))
+        outboxes.set(route.sender, this.#readOutbox(route));
     }
     await Promise.allSettled(outboxes.values());
     return outboxes;
@@ -99,7 +100,7 @@ export class BatchDelivery {
     // Another member has made progress, or the messages are gone.
     if (!route.isOwn || route.stage === "gone") return this.#settle([route], { kind: "done", hasProgressed: false });
     const isOnRoute = (message: PendingMessage): boolean => receiverOf(message) === route.receiver;
-    const all = route.messages ?? nextOf((await outbox)?.filter(isOnRoute) ?? []).messages;
+    const all = route.messages ?? nextDeliveryOf((await outbox)?.filter(isOnRoute) ?? []).messages;
     const messages = route.isAlone ? all.slice(0, 1) : all;
     const origin = { sender: instanceOf(route.sender).machine, from: "a message" };
     const calls = await Promise.all(
@@ -108,7 +109,7 @@ export class BatchDelivery {
     const [first, call] = [messages[0], calls[0]];
     if (first === undefined || call === undefined) return this.#settle([route], { kind: "done", hasProgressed: false });
     if (call.kind === "later") return this.#settle([route], call);
-    const changes = new Map<string, Change<Ran>>();
+    const changes = new Map<string, Change<TransitionResult>>();
     const failures: [PendingMessage, FailureCause][] = [];
     for (const [index, message] of messages.entries()) {
       const next = calls[index];
@@ -117,9 +118,9 @@ export class BatchDelivery {
       else failures.push([message, next]);
     }
     const { sender, receiver, mayOverfill } = route;
-    if (call.kind !== "ready") return void this.#fail(route, failures);
+    if (call.kind !== "ready") return void this.#recordFailures(route, failures);
     const delivery = { route, sender, receiver, changes, mayOverfill, first };
-    const waiting = route.isWaitingForReceiver ? await this.#stillWaiting(delivery) : undefined;
+    const waiting = route.isWaitingForReceiver ? await this.#checkIfStillBlocked(delivery) : undefined;
     return waiting === undefined ? delivery : this.#settle([route], waiting);
   }
 
@@ -127,12 +128,13 @@ export class BatchDelivery {
    * Tries a delivery on plain reads, because a transaction writes its locks even if it applies nothing. Resolves with
    * undefined if the delivery may make progress.
    */
-  async #stillWaiting(delivery: Prepared): Promise<Outcome | undefined> {
+  async #checkIfStillBlocked(delivery: Prepared): Promise<Outcome | undefined> {
     const { replica, valueBytesMax } = this.#node;
-    const read = async (register: string) => [register, await replica().read(register, this.#deadline)] as const;
+    const readRegister = async (register: string) =>
+      [register, await replica().read(register, this.#deadline)] as const;
     const options = { valueBytesMax, isLate: () => false, waitFor: (ready: Promise<void>) => ready.then(() => true) };
-    return await afterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
-      const contents = new Map(await Promise.all([delivery.sender, delivery.receiver].map(read)));
+    return await runAfterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
+      const contents = new Map(await Promise.all([delivery.sender, delivery.receiver].map(readRegister)));
       const first = { ...delivery, changes: new Map([...delivery.changes].slice(0, 1)) };
       const obstacle = (await applyMessages([first], contents, { ...options, dueBy })).output.obstacles.get(first);
       if (obstacle?.kind === "alarm") throw new AlarmsDue(new Map([[delivery.receiver, obstacle.alarm]]));
@@ -140,9 +142,9 @@ export class BatchDelivery {
     });
   }
 
-  async #read({ sender, takeovers }: Route): Promise<readonly PendingMessage[]> {
+  async #readOutbox({ sender, takeovers }: Route): Promise<readonly PendingMessage[]> {
     const { routes } = this.#hooks;
-    const startedAt = routes.mark();
+    const startedAt = routes.nextSequence();
     const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
     routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
     return outbox;
@@ -152,14 +154,14 @@ export class BatchDelivery {
   async #commit(deliveries: readonly Prepared[], stalls: number): Promise<void> {
     if (deliveries.length === 0) return;
     try {
-      const now = agreedTime(this.#node);
+      const now = clusterTime(this.#node);
       this.#handleApplied(deliveries, await this.#transact(deliveries, stalls, () => now), stalls);
     } catch (error) {
       this.#handleError(deliveries, error);
     }
   }
 
-  async #transact(deliveries: readonly Prepared[], stalls: number, dueBy: DueBy): Promise<Applied> {
+  async #transact(deliveries: readonly Prepared[], stalls: number, dueBy: DueBy): Promise<DeliveryResult> {
     const { clock, replica, valueBytesMax, workCounters } = this.#node;
     const { routes } = this.#hooks;
     // The first retry finds its results ready unless the state has changed. Only later retries hold the locks for
@@ -170,7 +172,7 @@ export class BatchDelivery {
       const options = { dueBy, valueBytesMax, isLate: () => clock.now() > endMs };
       return withTimer(clock, budgetMs, (waitFor) => applyMessages(deliveries, contents, { ...options, waitFor }));
     };
-    const startedAt = routes.mark();
+    const startedAt = routes.nextSequence();
     const registers = deliveries.flatMap(({ sender, receiver }) => [sender, receiver]);
     const applied = await replica().transact(registers, transform, clock.now() + this.#node.requestTimeoutMs);
     const { delivered, outboxes } = applied;
@@ -181,7 +183,11 @@ export class BatchDelivery {
   }
 
   /** Settles the routes of a committed transaction, or continues with those that met an obstacle. */
-  #handleApplied(deliveries: readonly Prepared[], { obstacles, delivered, overfilled }: Applied, stalls: number): void {
+  #handleApplied(
+    deliveries: readonly Prepared[],
+    { obstacles, delivered, overfilled }: DeliveryResult,
+    stalls: number,
+  ): void {
     const hasProgressed = ({ changes }: Prepared): boolean => [...changes.keys()].some((key) => delivered.has(key));
     for (const [receiver, group] of Map.groupBy(deliveries, (delivery) => delivery.receiver)) {
       const [slow, due]: [Prepared[], Prepared[]] = [[], []];
@@ -196,7 +202,7 @@ export class BatchDelivery {
           slow.push(delivery);
           ready = obstacle.ready;
         } else if (obstacle.kind === "alarm") due.push(delivery);
-        else if (obstacle.kind === "rejected") void this.#fail(route, this.#causesOf(obstacle.rejected));
+        else if (obstacle.kind === "rejected") void this.#recordFailures(route, this.#causesOf(obstacle.rejected));
         else this.#settle([route], waitingOutcome(obstacle) as Outcome);
       }
       if (slow.length > 0) void this.#commitWhenReady(slow, ready, group.some(hasProgressed) ? 1 : stalls + 1);
@@ -219,23 +225,27 @@ export class BatchDelivery {
   }
 
   /** The due alarms of a receiver fire before it receives a message (R24). */
-  async #commitAfterAlarms(deliveries: readonly Prepared[], met: Applied["obstacles"], stalls: number): Promise<void> {
-    const alarmIn = (obstacles: Applied["obstacles"], delivery: Prepared) => {
+  async #commitAfterAlarms(
+    deliveries: readonly Prepared[],
+    initialObstacles: DeliveryResult["obstacles"],
+    stalls: number,
+  ): Promise<void> {
+    const alarmObstacleOf = (obstacles: DeliveryResult["obstacles"], delivery: Prepared) => {
       const obstacle: Obstacle | undefined = obstacles.get(delivery);
       return obstacle?.kind === "alarm" ? obstacle : undefined;
     };
-    let [waiting, obstacles, isFirst] = [deliveries, met, true];
+    let [waiting, obstacles, isFirst] = [deliveries, initialObstacles, true];
     try {
-      await afterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
+      await runAfterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
         if (!isFirst) {
           const applied = await this.#transact(waiting, stalls, dueBy);
-          const others = waiting.filter((delivery) => alarmIn(applied.obstacles, delivery) === undefined);
+          const others = waiting.filter((delivery) => alarmObstacleOf(applied.obstacles, delivery) === undefined);
           [waiting, obstacles] = [waiting.filter((delivery) => !others.includes(delivery)), applied.obstacles];
           this.#handleApplied(others, applied, stalls);
         }
         isFirst = false;
         const [next] = waiting;
-        const alarm = next && alarmIn(obstacles, next)?.alarm;
+        const alarm = next && alarmObstacleOf(obstacles, next)?.alarm;
         if (next !== undefined && alarm !== undefined) throw new AlarmsDue(new Map([[next.receiver, alarm]]));
       });
     } catch (error) {
@@ -252,7 +262,7 @@ export class BatchDelivery {
     if (only === undefined || others.length > 0 || only.changes.size > 1)
       return this.#settle(routes, { kind: "too-large" });
     const message = `the sender and the receiver are too large for one transaction: ${error.message}`;
-    void this.#fail(only.route, [[only.first, { reason: error.reason, message }]]);
+    void this.#recordFailures(only.route, [[only.first, { reason: error.reason, message }]]);
   }
 
   #causesOf(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
@@ -260,12 +270,12 @@ export class BatchDelivery {
       const { machine, id, transition } = message;
       // The runner has already logged a transition that it killed.
       if (!("isFinal" in ran)) this.#node.failureLog.report({ machine, id, transition }, ran);
-      return [message, causeOf(ran)];
+      return [message, causeOfRejection(ran)];
     });
   }
 
   /** Moves messages from the outbox to the failures (R35), after which the later messages of the route are next. */
-  async #fail(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
+  async #recordFailures(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
     const node = this.#node;
     const deadline = node.clock.now() + node.requestTimeoutMs;
     const outcome = await recordFailedMessages(node, route.sender, failures, deadline).then(

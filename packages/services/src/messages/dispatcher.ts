@@ -7,7 +7,7 @@ import { parseTag } from "../transitions/tag.ts";
 import { BlockedRoutes } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
 import { Handovers, handoverResponse, isHandover } from "./handover.ts";
-import { Inquiries, answerInquiry, isInquiry } from "./inquiry.ts";
+import { Inquiries, serveInquiry, isInquiry } from "./inquiry.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { type Route, Routes } from "./routes.ts";
 
@@ -29,7 +29,7 @@ const overdueMs = 200;
 /**
  * A member waits for this fraction of a message's age before it checks again whether another member is delivering it.
  */
-const inquiryShare = 1 / 4;
+const inquiryFraction = 1 / 4;
 /** After this many attempts without progress, a node lets the others try too. */
 const attemptsMax = 3;
 
@@ -54,8 +54,8 @@ export class MessageDispatcher {
   readonly #ready = new ReadyQueue();
   readonly #blocked = new BlockedRoutes();
   readonly #routes = new Routes({
-    advanced: (route, isOwn) => this.#advanced(route, isOwn),
-    removed: (route) => this.#removed(route),
+    advanced: (route, isOwn) => this.#onRouteAdvanced(route, isOwn),
+    removed: (route) => this.#onRouteRemoved(route),
   });
   readonly #handovers = new Handovers(this.#routes);
   readonly #inquiries = new Inquiries();
@@ -81,16 +81,16 @@ export class MessageDispatcher {
     this.#isVoter = () => rank() !== undefined;
     this.#timers.begin({
       rankOf: (name) => {
-        const place = rank();
-        if (place === undefined) return undefined;
-        if (this.#routes.named(name)?.isOwn === true) return 0;
+        const ownRank = rank();
+        if (ownRank === undefined) return undefined;
+        if (this.#routes.findByName(name)?.isOwn === true) return 0;
         // The coordinator is first, because it also delivers for contended registers.
-        return node.replica().relay?.coordinator() === undefined ? 1 : place + 2;
+        return node.replica().relay?.coordinator() === undefined ? 1 : ownRank + 2;
       },
       // An inquiry must not occupy the scheduler, because it takes long while a voter is down.
-      act: async (name) => void this.#due(node, this.#routes.named(name)),
+      act: async (name) => void this.#onRouteDue(node, this.#routes.findByName(name)),
     });
-    this.#dispatchSoon();
+    this.#scheduleDispatch();
   }
 
   stop(): void {
@@ -114,7 +114,7 @@ export class MessageDispatcher {
   async serve(request: Uint8Array): Promise<Uint8Array> {
     const isServing = !this.#isStopped && this.#isVoter();
     if (isInquiry(request))
-      return answerInquiry(request, (name) => isServing && isDelivering(this.#routes.named(name)));
+      return serveInquiry(request, (name) => isServing && isDelivering(this.#routes.findByName(name)));
     if (!isServing || this.#node?.machines.size === 0) return handoverResponse(false);
     for (const route of this.#handovers.adopt(request, this.#clock.now())) {
       if (route.isOwn) continue;
@@ -124,7 +124,7 @@ export class MessageDispatcher {
     return handoverResponse(true);
   }
 
-  #advanced(route: Route, isWrittenHere: boolean): void {
+  #onRouteAdvanced(route: Route, isWrittenHere: boolean): void {
     const nowMs = this.#clock.now();
     const isOwn = isWrittenHere || this.#handovers.isAdopted(route, nowMs);
     if (route.flow === 0) route.flow = this.#receiving.get(route.sender)?.flow ?? ++this.#flows;
@@ -139,7 +139,7 @@ export class MessageDispatcher {
     if (route.stage !== "active") this.#schedule(route);
   }
 
-  #removed(route: Route): void {
+  #onRouteRemoved(route: Route): void {
     if (route.stage === "ready") this.#ready.remove(route);
     this.#timers.clear(route.name);
     this.#unblock(route);
@@ -147,10 +147,10 @@ export class MessageDispatcher {
 
   #schedule(route: Route): void {
     if (route.isOwn) this.#enqueue(route);
-    else this.#wait(route, overdueMs);
+    else this.#retryAfter(route, overdueMs);
   }
 
-  async #due(node: MachineContext, route: Route | undefined): Promise<void> {
+  async #onRouteDue(node: MachineContext, route: Route | undefined): Promise<void> {
     if (route?.stage !== "waiting") return;
     if (route.isOwn) return this.#enqueue(route);
     const { head } = route;
@@ -160,14 +160,14 @@ export class MessageDispatcher {
     // Any change of the route meanwhile has scheduled it again.
     if (route.stage !== "waiting" || route.isOwn || route.head !== head) return;
     const ageMs = this.#clock.now() - route.sinceMs;
-    if (isDelivered) return this.#wait(route, Math.min(retryMsMax, inquiryShare * ageMs));
+    if (isDelivered) return this.#retryAfter(route, Math.min(retryMsMax, inquiryFraction * ageMs));
     route.isOwn = true;
     route.takeovers++;
     route.flow = takenOverFlow;
     this.#enqueue(route);
   }
 
-  #wait(route: Route, ms: number): void {
+  #retryAfter(route: Route, ms: number): void {
     if (route.stage === "ready") this.#ready.remove(route);
     route.stage = "waiting";
     this.#routes.cache(route, []);
@@ -177,25 +177,25 @@ export class MessageDispatcher {
   #enqueue(route: Route): void {
     if (route.stage === "ready") return;
     const pauseMs = route.pausedUntilMs - this.#clock.now();
-    if (pauseMs > 0) return this.#wait(route, pauseMs);
-    if (this.#handOver(route)) return;
+    if (pauseMs > 0) return this.#retryAfter(route, pauseMs);
+    if (this.#tryHandOver(route)) return;
     this.#timers.clear(route.name);
     route.stage = "ready";
     this.#ready.add(route);
-    this.#dispatchSoon();
+    this.#scheduleDispatch();
   }
 
   /** Returns true if the route is now handed over to the coordinator, which gets one more chance after a takeover. */
-  #handOver(route: Route): boolean {
+  #tryHandOver(route: Route): boolean {
     if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isHandedOver(this.#node, route))
       return false;
     route.isOwn = false;
-    this.#wait(route, overdueMs);
+    this.#retryAfter(route, overdueMs);
     return true;
   }
 
   /** Routes that become ready in the same tick share a batch. */
-  #dispatchSoon(): void {
+  #scheduleDispatch(): void {
     if (this.#isDispatchDue) return;
     this.#isDispatchDue = true;
     this.#clock.defer(() => {
@@ -216,7 +216,7 @@ export class MessageDispatcher {
 
   async #deliver(node: MachineContext, batch: Batch): Promise<void> {
     for (const route of batch.routes) route.stage = "active";
-    const routes = batch.routes.filter((route) => !this.#handOver(route));
+    const routes = batch.routes.filter((route) => !this.#tryHandOver(route));
     const share = Math.ceil(batch.bytes / batch.routes.length);
     for (const route of routes) this.#receiving.set(route.receiver, route);
     this.#committing += routes.length;
@@ -228,7 +228,7 @@ export class MessageDispatcher {
       this.#activeBytes -= share;
       if (route.stage === "active" && !this.#isStopped) this.#settle(node, route, outcome);
       this.#updateGauge();
-      this.#dispatchSoon();
+      this.#scheduleDispatch();
     };
     const startedAt = this.#clock.now();
     await new BatchDelivery(node, { routes: this.#routes, settle }).run(routes);
@@ -244,20 +244,20 @@ export class MessageDispatcher {
   #release(batch: Batch, tookMs: number): void {
     const paused = this.#ready.activeSenders(batch);
     this.#ready.release(batch, (register) => !paused.has(register));
-    this.#dispatchSoon();
+    this.#scheduleDispatch();
     if (paused.size === 0) return;
     this.#clock.after(Math.min(tookMs, pauseMsMax), () => {
       this.#ready.release(batch, (register) => paused.has(register));
-      this.#dispatchSoon();
+      this.#scheduleDispatch();
     });
   }
 
   #settle(node: MachineContext, route: Route, outcome: Outcome): void {
     if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
     route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
-    if (!route.isOwn) return this.#wait(route, overdueMs);
+    if (!route.isOwn) return this.#retryAfter(route, overdueMs);
     if (outcome.kind === "full") return this.#waitForSpace(node, route, outcome);
-    if (outcome.kind === "later") return this.#wait(route, outcome.retryMs);
+    if (outcome.kind === "later") return this.#retryAfter(route, outcome.retryMs);
     if (outcome.kind === "error") return this.#backOff(route);
     route.isAlone = outcome.kind === "too-large";
     if (outcome.kind === "too-large") return this.#enqueue(route);
@@ -268,7 +268,7 @@ export class MessageDispatcher {
   }
 
   #backOff(route: Route): void {
-    this.#wait(route, Math.min(retryMsMax, retryMsMin * 2 ** route.attempts++));
+    this.#retryAfter(route, Math.min(retryMsMax, retryMsMin * 2 ** route.attempts++));
   }
 
   /**
@@ -294,7 +294,7 @@ export class MessageDispatcher {
     const cause = { reason: "OVERLOADED", message: "deadlock: the receiver's outbox is full and waits for the sender" };
     recordFailure(node, route.sender, { kind: "message", message }, cause, nowMs + node.requestTimeoutMs)
       .catch((error: unknown) => logUnexpected(node, route, error))
-      .finally(() => route.stage === "active" && this.#wait(route, retryMsMin));
+      .finally(() => route.stage === "active" && this.#retryAfter(route, retryMsMin));
   }
 
   #unblock(route: Route): void {

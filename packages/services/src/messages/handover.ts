@@ -14,7 +14,7 @@ const handoverMs = 600;
 const adoptMs = 1_000;
 const renewMs = 200;
 /** How long a node delivers by itself after the coordinator rejected a handover. */
-const refusedMs = 1_000;
+const rejectedMs = 1_000;
 
 /** The number of routes of a register that are examined to find one that another node delivers. */
 const samplesMax = 16;
@@ -33,7 +33,7 @@ export function isHandover(request: Uint8Array): boolean {
  */
 export class Handovers {
   /** The registers for which this node has requested a handover. */
-  readonly #asked = new Map<string, { readonly atMs: number; isRefused: boolean }>();
+  readonly #requested = new Map<string, { readonly atMs: number; isRefused: boolean }>();
   /** Until when this node, as the coordinator, delivers the routes of each register. */
   readonly #adoptedUntilMs = new Map<string, number>();
 
@@ -58,23 +58,23 @@ export class Handovers {
   adopt(request: Uint8Array, nowMs: number): Iterable<Route> {
     const register = Buffer.from(request.subarray(1)).toString();
     const isNew = (this.#adoptedUntilMs.get(register) ?? 0) <= nowMs;
-    remember(this.#adoptedUntilMs, register, nowMs + adoptMs);
-    return isNew ? this.#routes.touching(register) : [];
+    setWithEviction(this.#adoptedUntilMs, register, nowMs + adoptMs);
+    return isNew ? this.#routes.involving(register) : [];
   }
 
   #isHandedOver({ replica, clock, requestTimeoutMs }: BaseContext, register: string): boolean {
     const { relay } = replica();
     const nowMs = clock.now();
-    const asked = this.#asked.get(register);
-    const isRecent = (ms: number): boolean => asked !== undefined && nowMs - asked.atMs < ms;
-    if (asked?.isRefused === true ? isRecent(refusedMs) : isRecent(renewMs)) return asked?.isRefused === false;
+    const previous = this.#requested.get(register);
+    const isRecent = (ms: number): boolean => previous !== undefined && nowMs - previous.atMs < ms;
+    if (previous?.isRefused === true ? isRecent(rejectedMs) : isRecent(renewMs)) return previous?.isRefused === false;
     const coordinator = relay?.coordinator();
     if (relay === undefined || coordinator === undefined) return false;
-    const isHandedOver = asked?.isRefused === false && isRecent(handoverMs);
+    const isHandedOver = previous?.isRefused === false && isRecent(handoverMs);
     const sinceMs = nowMs - contentionWindowMs(relay);
-    if (!isHandedOver && !this.#isShared(register) && !relay.isContended(register, sinceMs)) return false;
+    if (!isHandedOver && !this.#isDeliveredElsewhere(register) && !relay.isContended(register, sinceMs)) return false;
     const entry = { atMs: nowMs, isRefused: false };
-    remember(this.#asked, register, entry);
+    setWithEviction(this.#requested, register, entry);
     const request = encodeCommand(handoverFormat, Buffer.from(register));
     // If the coordinator does not accept, the routes that were left to it meanwhile are taken over like any others.
     void relay.send(coordinator, request, nowMs + requestTimeoutMs).then((response) => {
@@ -84,9 +84,9 @@ export class Handovers {
   }
 
   /** Whether another node is delivering messages from or to the register. */
-  #isShared(register: string): boolean {
+  #isDeliveredElsewhere(register: string): boolean {
     let samples = 0;
-    for (const route of this.#routes.touching(register)) {
+    for (const route of this.#routes.involving(register)) {
       if (!route.isOwn) return true;
       if (++samples === samplesMax) break;
     }
@@ -99,7 +99,7 @@ export function handoverResponse(isAccepted: boolean): Uint8Array {
   return Uint8Array.of(isAccepted ? handoverFormat : 0);
 }
 
-function remember<Value>(map: Map<string, Value>, register: string, value: Value): void {
+function setWithEviction<Value>(map: Map<string, Value>, register: string, value: Value): void {
   map.delete(register);
   map.set(register, value);
   if (map.size > registersMax) map.delete(map.keys().next().value as string);

@@ -9,7 +9,7 @@ const inquiryFormat = 0x91;
 const namesMax = 128;
 
 /** A voter that has not responded after this long is assumed to have failed. */
-const answerMs = 500;
+const responseTimeoutMs = 500;
 
 /** Whether a peer request is an inquiry. */
 export function isInquiry(request: Uint8Array): boolean {
@@ -17,7 +17,7 @@ export function isInquiry(request: Uint8Array): boolean {
 }
 
 /** Responds to an inquiry with one byte for each route, which is 1 if this node is delivering it. */
-export function answerInquiry(request: Uint8Array, isDelivering: (name: string) => boolean): Uint8Array {
+export function serveInquiry(request: Uint8Array, isDelivering: (name: string) => boolean): Uint8Array {
   const names = decodeJson<readonly string[]>(request.subarray(1));
   return Uint8Array.of(inquiryFormat, ...names.map((name) => Number(isDelivering(name))));
 }
@@ -36,21 +36,21 @@ export class Inquiries {
       const names: string[] = [];
       const answers = new Promise<void>((resolve) => node.clock.defer(resolve)).then(() => {
         if (this.#next?.names === names) this.#next = undefined;
-        return ask(node, names);
+        return sendInquiry(node, names);
       });
       this.#next = { names, answers };
     }
     const position = this.#next.names.push(name);
-    return (await this.#next.answers).some((answer) => answer?.[0] === inquiryFormat && answer[position] === 1);
+    return (await this.#next.answers).some((response) => response?.[0] === inquiryFormat && response[position] === 1);
   }
 }
 
-async function ask(node: BaseContext, names: readonly string[]): Promise<readonly (Uint8Array | undefined)[]> {
+async function sendInquiry(node: BaseContext, names: readonly string[]): Promise<readonly (Uint8Array | undefined)[]> {
   const { relay } = node.replica();
   const { configuration, store: self } = node.replica().status();
   if (relay === undefined || configuration === undefined) return [];
   const request = encodeCommand(inquiryFormat, encodeJson(names));
-  const deadline = node.clock.now() + answerMs;
+  const deadline = node.clock.now() + responseTimeoutMs;
   const others = votersOf(configuration).filter(({ store }) => store !== self);
   return await Promise.all(others.map(async ({ store }) => await relay.ask?.(store, request, deadline)));
 }

@@ -1,6 +1,6 @@
 import type { Current, Decision } from "@quorate/replica";
-import { type InstanceWrite, type PendingMessage, encodeTag, parseTag, retagged } from "../transitions/tag.ts";
-import { instanceBytes, messagesMax, sizeExcess, workBytesLimit } from "../transitions/work-limits.ts";
+import { type InstanceWrite, type PendingMessage, encodeTag, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { instanceBytes, messagesMax, describeSizeExcess, workBytesLimit } from "../transitions/work-limits.ts";
 
 /** An outbox may grow to this multiple of its limits to resolve a deadlock. */
 const overfillFactor = 2;
@@ -49,12 +49,12 @@ export class InstanceDraft {
     const payload = decision.kind === "write" ? decision.payload : noState;
     const tag = sent.length === 0 && decision.kind === "write" ? decision.tag : encodeTag(others);
     const count = this.#count + sent.length - (own === undefined ? 0 : 1);
-    const bytes = this.#bytes + bytesOf(sent) - bytesOf(own === undefined ? [] : [own]);
+    const bytes = this.#bytes + jsonArraySize(sent) - jsonArraySize(own === undefined ? [] : [own]);
     const size = instanceBytes(payload, tag) + bytes;
     const isGrowing = size > instanceBytes(this.current?.payload, this.current?.tag) + this.#bytes;
-    if (count > 0 && isGrowing && sizeExcess(size, this.#valueBytesMax) !== undefined) return false;
+    if (count > 0 && isGrowing && describeSizeExcess(size, this.#valueBytesMax) !== undefined) return false;
     if (count > this.#count || bytes > this.#bytes) {
-      const workBytes = bytes + bytesOf(others.effects ?? []);
+      const workBytes = bytes + jsonArraySize(others.effects ?? []);
       const fill = Math.max(count / messagesMax, workBytes / workBytesLimit(this.#valueBytesMax));
       // A transition whose messages fit into an empty outbox has passed the exact check already.
       const isOver = fill > 1 && count > sent.length;
@@ -73,12 +73,12 @@ export class InstanceDraft {
     if (this.current === undefined || (!this.#isChanged && outbox.length === this.#outbox.length)) {
       return { outbox, write: undefined };
     }
-    const write = retagged(this.current, { ...parseTag(this.current.tag), outbox });
+    const write = writeWithTag(this.current, { ...parseTag(this.current.tag), outbox });
     return { outbox, write: write.kind === "delete" && this.#stored === undefined ? undefined : write };
   }
 }
 
 /** The size of these items in a JSON array. */
-function bytesOf(items: readonly unknown[]): number {
+function jsonArraySize(items: readonly unknown[]): number {
   return items.length === 0 ? 0 : Buffer.byteLength(JSON.stringify(items)) - 1;
 }

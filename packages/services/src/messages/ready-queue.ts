@@ -68,7 +68,7 @@ export class ReadyQueue {
       this.#turns.delete(flow);
       // The iteration reaches the flow again after the others.
       if (routes.size > 0) this.#turns.set(flow, routes);
-      const batch = this.#gather(first, limits);
+      const batch = this.#buildBatch(first, limits);
       if (batch.routes.length === 0) continue;
       for (const route of batch.routes) {
         this.#drop(route);
@@ -112,7 +112,7 @@ export class ReadyQueue {
     }
   }
 
-  #gather(first: Route, { bytesMax, sizeOf }: BatchLimits): Batch {
+  #buildBatch(first: Route, { bytesMax, sizeOf }: BatchLimits): Batch {
     const routes = new Set<Route>();
     const registers = new Set<string>();
     let [bytes, messages] = [0, 0];

@@ -10,7 +10,7 @@ const outbox = (...keys: string[]): PendingMessage[] =>
 function routesAfter(meanwhile?: readonly PendingMessage[]): number {
   const routes = new Routes({ advanced: () => {}, removed: () => {} });
   routes.stored(sender, outbox("a"), 0, true);
-  const startedAt = routes.mark();
+  const startedAt = routes.nextSequence();
   if (meanwhile !== undefined) routes.stored(sender, meanwhile, 0, true);
   routes.confirmed(sender, [], { startedAt, delivered: new Set(["a"]), isOwn: true });
   return [...routes.all].length;

@@ -17,7 +17,7 @@ export function receiverOf({ machine, id }: PendingMessage): string {
 }
 
 /** The messages that the next delivery of a route takes, and their approximate size. */
-export function nextOf(messages: readonly PendingMessage[]): { messages: PendingMessage[]; bytes: number } {
+export function nextDeliveryOf(messages: readonly PendingMessage[]): { messages: PendingMessage[]; bytes: number } {
   let [count, bytes] = [0, 0];
   while (count < messages.length && count < messagesMax && bytes < bytesMax) {
     bytes += messageBytes + (messages[count++]?.input?.length ?? 0);
@@ -121,7 +121,7 @@ export class Routes {
   readonly #byReceiver = new RouteIndex<string>();
   readonly #byName = new Map<string, Route>();
   #cachedBytes = 0;
-  #marks = 0;
+  #sequence = 0;
 
   constructor(events: RouteEvents) {
     this.#events = events;
@@ -131,29 +131,29 @@ export class Routes {
     return this.#byName.values();
   }
 
-  named(name: string): Route | undefined {
+  findByName(name: string): Route | undefined {
     return this.#byName.get(name);
   }
 
   /** The routes from and to a register. */
-  *touching(register: string): Iterable<Route> {
+  *involving(register: string): Iterable<Route> {
     yield* this.#byReceiver.get(register) ?? [];
-    yield* this.#from(register);
+    yield* this.#fromSender(register);
   }
 
   /** Returns a number that is higher than all earlier ones. */
-  mark(): number {
-    return ++this.#marks;
+  nextSequence(): number {
+    return ++this.#sequence;
   }
 
   /** Replaces the routes of a sender with those in the local store. */
   stored(sender: string, outbox: readonly PendingMessage[], senderBytes: number, isOwn: boolean): void {
     if (outbox.length === 0 && !this.#bySender.has(sender)) return;
     const groups = Map.groupBy(outbox, receiverOf);
-    for (const route of this.#from(sender)) if (!groups.has(route.receiver)) this.#remove(route);
+    for (const route of this.#fromSender(sender)) if (!groups.has(route.receiver)) this.#remove(route);
     for (const [receiver, messages] of groups) {
       const route = this.#update(sender, receiver, messages, isOwn);
-      route.storedAt = this.mark();
+      route.storedAt = this.nextSequence();
       route.storedLast = messages.at(-1)?.key ?? "";
       route.senderBytes = senderBytes;
     }
@@ -165,14 +165,14 @@ export class Routes {
    */
   confirmed(sender: string, outbox: readonly PendingMessage[], { startedAt, delivered, isOwn }: Confirmation): void {
     const groups = Map.groupBy(outbox, receiverOf);
-    for (const route of this.#from(sender)) {
+    for (const route of this.#fromSender(sender)) {
       if (groups.has(route.receiver)) continue;
       const mayHaveNewer = route.storedAt > startedAt && !delivered.has(route.storedLast);
       if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
       else this.cache(route, route.messages?.filter(({ key }) => !delivered.has(key)) ?? []);
     }
     for (const [receiver, messages] of groups)
-      this.#update(sender, receiver, messages, isOwn).confirmedAt = this.mark();
+      this.#update(sender, receiver, messages, isOwn).confirmedAt = this.nextSequence();
   }
 
   /** Keeps the next messages of a route that this node delivers, if there is memory for them. */
@@ -180,14 +180,14 @@ export class Routes {
     if (route.messages !== undefined) this.#cachedBytes -= route.bytes;
     route.messages = undefined;
     if (all.length === 0) return;
-    const { messages, bytes } = nextOf(all);
+    const { messages, bytes } = nextDeliveryOf(all);
     route.bytes = bytes;
     if (!route.isOwn || this.#cachedBytes + bytes > cachedBytesMax) return;
     route.messages = messages;
     this.#cachedBytes += bytes;
   }
 
-  #from(sender: string): Iterable<Route> {
+  #fromSender(sender: string): Iterable<Route> {
     return this.#bySender.get(sender)?.values() ?? [];
   }
 

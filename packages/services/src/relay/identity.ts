@@ -1,13 +1,13 @@
 import type { Access } from "../auth/access.ts";
 import { Caller, type Credentials, system } from "../auth/caller.ts";
 import type { Identity } from "../auth/user-index.ts";
-import { invalid } from "../base/error.ts";
+import { invalidArgument } from "../base/error.ts";
 import type { Metadata } from "./port.ts";
 
 // Carries the identity of a client from the node that proxies its call to the voter that authorizes it (G2, R27).
 
 /** The metadata key of the client's credentials. */
-export const relayedForKey = "quorate-relayed-for";
+export const proxiedForKey = "quorate-relayed-for";
 
 /** No valid header is longer. Metadata that exceeds the limit of HTTP/2 would close the connection that all clients share. */
 const authorizationLengthMax = 4_096;
@@ -27,7 +27,7 @@ export function ownMetadata({ pass }: { readonly pass: string | undefined }): Me
 }
 
 /** Returns the metadata of a call that this node proxies for `caller`. */
-export function relayMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
+export function proxyMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
   const own = ownMetadata(access);
   const { authorization: given, certified, from, isNode, unlessUser } = caller.credentials;
   const authorization = given !== undefined && given.length > authorizationLengthMax ? "invalid" : given;
@@ -35,24 +35,24 @@ export function relayMetadata(access: Pick<Access, "pass">, caller: Caller): Met
     caller === system
       ? { authorization: own["authorization"], from: "in-process" }
       : { authorization, certified: certified(), from: from(), isNode, unlessUser };
-  return { ...own, [relayedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url") };
+  return { ...own, [proxiedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url") };
 }
 
 /**
  * The client of a proxied call. The proxying node vouches for its certificate, so it is identified only as long as that
  * node is authenticated. It never has the rights of that node.
  */
-export class RelayedClient extends Caller {
-  readonly #relay: Caller;
+export class ProxiedClient extends Caller {
+  readonly #proxyNode: Caller;
 
   /** Throws INVALID_ARGUMENT if `metadata` is malformed. */
-  constructor(access: Pick<Access, "userIndex">, relay: Caller, metadata: string) {
-    super(() => access.userIndex, credentialsIn(metadata, relay));
-    this.#relay = relay;
+  constructor(access: Pick<Access, "userIndex">, proxyNode: Caller, metadata: string) {
+    super(() => access.userIndex, parseProxiedCredentials(metadata, proxyNode));
+    this.#proxyNode = proxyNode;
   }
 
   override get hasTrustedRelay(): boolean {
-    return this.#relay.known?.isNode === true;
+    return this.#proxyNode.known?.isNode === true;
   }
 
   override get known(): Identity | undefined {
@@ -60,9 +60,15 @@ export class RelayedClient extends Caller {
   }
 }
 
-function credentialsIn(metadata: string, relay: Caller): Credentials {
+function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
   const { authorization, certified, from, isNode = false, unlessUser = [] } = parse(metadata);
-  return { authorization, certified: () => certified, from: () => `${from} via ${relay.from()}`, isNode, unlessUser };
+  return {
+    authorization,
+    certified: () => certified,
+    from: () => `${from} via ${proxyNode.from()}`,
+    isNode,
+    unlessUser,
+  };
 }
 
 function parse(metadata: string): Presented {
@@ -75,5 +81,8 @@ function parse(metadata: string): Presented {
   } catch {
     // The error is thrown below.
   }
-  throw invalid(relayedForKey, `the metadata ${relayedForKey} is malformed; only nodes of the cluster may send it`);
+  throw invalidArgument(
+    proxiedForKey,
+    `the metadata ${proxiedForKey} is malformed; only nodes of the cluster may send it`,
+  );
 }

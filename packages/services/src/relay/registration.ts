@@ -5,8 +5,8 @@ import { ServiceError } from "../base/error.ts";
 import type { DirectoryEntry } from "../directory/content.ts";
 import { ownMetadata } from "./identity.ts";
 import { type UnaryMethod, callUnary, connectWithin } from "./unary.ts";
-import { viewIn } from "./view.ts";
-import type { RelayContext, Voters } from "./voters.ts";
+import { fromWireView } from "./view.ts";
+import type { ProxyContext, Voters } from "./voters.ts";
 
 /** The pause between two attempts to register. */
 const retryMs = 500;
@@ -20,7 +20,7 @@ const connectMsMax = 16_000;
 const standbySeedsMax = 8;
 
 /** The dependencies of a node's registration. */
-export interface RegistrationContext extends RelayContext {
+export interface RegistrationContext extends ProxyContext {
   /** The names of the state machines that this node hosts. */
   readonly machines: readonly string[];
   /** An administrator's token, for the first registration while authentication is enabled. */
@@ -60,9 +60,9 @@ export class Registration {
   constructor(node: RegistrationContext, voters: Voters) {
     this.#node = node;
     this.#voters = voters;
-    voters.onUnregistered = () => this.#request();
-    node.role.onChange(() => this.#check());
-    node.directory.onChange(() => this.#check());
+    voters.onUnregistered = () => this.#requestRegistration();
+    node.role.onChange(() => this.#checkEntry());
+    node.directory.onChange(() => this.#checkEntry());
   }
 
   /** The URLs through which this node can find its cluster, the most promising first. */
@@ -79,7 +79,7 @@ export class Registration {
   becomeStandby(options: StandbyOptions): void {
     this.#standby = options;
     this.#node.role.becomeStandby();
-    this.#request();
+    this.#requestRegistration();
   }
 
   /** Stops registering, and takes a standby off the list. Never rejects: the entry of a silent standby expires. */
@@ -88,13 +88,14 @@ export class Registration {
     if (this.#isStopped) return;
     this.stop();
     if (role.current !== "standby" || !this.#voters.isConnected) return;
-    const request = { ...this.#message(), stopping: true };
+    const stopRequest = { ...this.#buildRegisterRequest(), stopping: true };
     await this.#voters
       .run({
         deadline,
         isCancelled: () => false,
         attempt: (callee) =>
-          callUnary(callee, services.Standby.Register, request, deadline - clock.now(), ownMetadata(access())).response,
+          callUnary(callee, services.Standby.Register, stopRequest, deadline - clock.now(), ownMetadata(access()))
+            .response,
       })
       .catch((error: unknown) => log.debug({ err: error }, "failed to take this standby off the list"));
   }
@@ -109,7 +110,7 @@ export class Registration {
   async ask<Request, Response>(
     url: string,
     method: UnaryMethod<Request, Response>,
-    request: Request,
+    message: Request,
   ): Promise<Response> {
     const { clock, connect, access, token, requestTimeoutMs } = this.#node;
     const attempt = connect(url);
@@ -121,7 +122,7 @@ export class Registration {
     this.#cancels.add(close);
     try {
       const metadata = ownMetadata({ pass: token ?? access().pass });
-      return await callUnary({ clock, connection, name: url }, method, request, requestTimeoutMs, metadata).response;
+      return await callUnary({ clock, connection, name: url }, method, message, requestTimeoutMs, metadata).response;
     } finally {
       this.#cancels.delete(close);
       close();
@@ -138,10 +139,10 @@ export class Registration {
    * Registers again if the entry is wrong. A voter must check this itself, because it sends no heartbeats that would
    * reveal it.
    */
-  #check(): void {
+  #checkEntry(): void {
     const { role } = this.#node;
     if (role.current === undefined) return;
-    if (!this.#isEntryCorrect || (role.relays && this.#entry === undefined)) this.#request();
+    if (!this.#isEntryCorrect || (role.relays && this.#entry === undefined)) this.#requestRegistration();
   }
 
   get #entry(): DirectoryEntry | undefined {
@@ -164,7 +165,7 @@ export class Registration {
     return entry?.zone === this.#node.role.zone && entry?.tokenHash === this.#ownTokenHash;
   }
 
-  #request(): void {
+  #requestRegistration(): void {
     this.#isDue = true;
     if (this.#isBusy || this.#isStopped) return;
     this.#isBusy = true;
@@ -175,7 +176,7 @@ export class Registration {
       if (this.#isStopped) return;
       this.#cancelPause = this.#node.clock.after(retryMs, () => {
         this.#isBusy = false;
-        if (this.#isDue) this.#request();
+        if (this.#isDue) this.#requestRegistration();
       });
     });
   }
@@ -194,8 +195,8 @@ export class Registration {
     for (const url of this.seeds) {
       if (this.#isStopped || !role.relays) return false;
       try {
-        const { view } = await this.ask(url, services.Standby.Register, this.#message());
-        if (view !== null) this.#voters.follow(viewIn(view));
+        const { view } = await this.ask(url, services.Standby.Register, this.#buildRegisterRequest());
+        if (view !== null) this.#voters.follow(fromWireView(view));
         return true;
       } catch (error) {
         if (!this.#isStopped) this.onError(error as ServiceError, url);
@@ -214,7 +215,7 @@ export class Registration {
     return true;
   }
 
-  #message(): RegisterRequest {
+  #buildRegisterRequest(): RegisterRequest {
     const { name, role, replica, access, machines, peerKeys } = this.#node;
     const { store: storeId } = replica().status();
     const own = { name, peerUrl: this.#url ?? "", storeId, zone: role.zone ?? "", role: role.current ?? "" };

@@ -3,21 +3,21 @@ import type { Current } from "@quorate/replica";
 import type { Caller } from "../auth/caller.ts";
 import { ServiceError } from "../base/error.ts";
 import type { TraceHeaders } from "../base/tracing.ts";
-import { RelayedClient, relayMetadata } from "./identity.ts";
+import { ProxiedClient, proxyMetadata } from "./identity.ts";
 import type { Metadata } from "./port.ts";
 import { Registration, type RegistrationContext } from "./registration.ts";
-import { RelaySession } from "./session.ts";
+import { ProxySession } from "./session.ts";
 import { type Downstream, pipeStream } from "./stream.ts";
-import { type Callee, type UnaryCall, callUnary, requestBytesMax, tooLarge } from "./unary.ts";
+import { type Callee, type UnaryCall, callUnary, requestBytesMax, requestTooLargeError } from "./unary.ts";
 import { Voters } from "./voters.ts";
 
 /** The maximum number of proxied calls in progress, including streams. */
-const relayedCallsMax = 16_384;
+const proxiedCallsMax = 16_384;
 
 const sessionReads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
 
 /** A request in the form in which a voter can run it. */
-export interface RelayedRequest<Output> {
+export interface ProxiedRequest<Output> {
   /** See `RelayCallRequest.form`. */
   readonly form: string;
   readonly request: Uint8Array;
@@ -27,14 +27,14 @@ export interface RelayedRequest<Output> {
 }
 
 /** What the proxy needs to know about a unary call. */
-export interface RelayedCall extends Partial<TraceHeaders> {
+export interface ProxiedCall extends Partial<TraceHeaders> {
   readonly deadline: number;
   readonly signal?: AbortSignal | undefined;
   isClosed(): boolean;
 }
 
 /** Proxies the calls of clients to a voter, with their identity, while this node is not a voter (G2). */
-export class Relay {
+export class VoterProxy {
   readonly registration: Registration;
   /** The number of calls proxied since the node started. */
   calls = 0;
@@ -43,7 +43,7 @@ export class Relay {
   /** The calls that may block for long. They are cancelled when the node stops. */
   readonly #blocking = new Set<UnaryCall<unknown>>();
   /** The latest session of each client. */
-  readonly #sessions = new WeakMap<Caller, RelaySession>();
+  readonly #sessions = new WeakMap<Caller, ProxySession>();
   #pending = 0;
   #isDraining = false;
 
@@ -59,24 +59,26 @@ export class Relay {
   }
 
   /** Runs an operation of a session or an embedded client on a voter. Rejects with a ServiceError. */
-  operate(caller: Caller, operation: SessionOperation, call: RelayedCall): Promise<SessionAnswer> {
+  operate(caller: Caller, operation: SessionOperation, call: ProxiedCall): Promise<SessionAnswer> {
     const { deadline } = call;
     const attempt = (callee: Callee): Promise<SessionAnswer> => {
       let session = this.#sessions.get(caller);
       if (session?.isOpen !== true || session.callee.connection !== callee.connection) {
-        session = new RelaySession(callee, this.#metadataFor(caller));
+        session = new ProxySession(callee, this.#metadataFor(caller));
         this.#sessions.set(caller, session);
       }
-      const answer = session.operate(operation, deadline, traceMetadata(call));
-      return sessionReads.has(operation.kind) ? answer.catch(rejectAsRead) : answer;
+      const response = session.operate(operation, deadline, traceMetadata(call));
+      return sessionReads.has(operation.kind) ? response.catch(throwReadError) : response;
     };
-    return this.#counted(caller, () => this.#voters.run({ deadline, isCancelled: () => call.isClosed(), attempt }));
+    return this.#runWithinLimit(caller, () =>
+      this.#voters.run({ deadline, isCancelled: () => call.isClosed(), attempt }),
+    );
   }
 
   /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
-  async call<Output>(caller: Caller, relayed: RelayedRequest<Output>, call: RelayedCall): Promise<Output> {
-    const { form, request, isRead } = relayed;
-    if (request.length > requestBytesMax) throw tooLarge(request.length);
+  async call<Output>(caller: Caller, proxied: ProxiedRequest<Output>, call: ProxiedCall): Promise<Output> {
+    const { form, request, isRead } = proxied;
+    if (request.length > requestBytesMax) throw requestTooLargeError(request.length);
     const { deadline, signal } = call;
     const metadata = { ...this.#metadataFor(caller), ...traceMetadata(call) };
     const attempt = async (callee: Callee): Promise<Buffer> => {
@@ -87,14 +89,16 @@ export class Relay {
       try {
         return (await sent.response).response;
       } catch (error) {
-        throw isRead ? asRead(error) : error;
+        throw isRead ? toReadError(error) : error;
       } finally {
         signal?.removeEventListener("abort", sent.cancel);
         this.#blocking.delete(sent);
       }
     };
     const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
-    return relayed.decode(await this.#counted(caller, () => this.#voters.run({ deadline, isCancelled, attempt })));
+    return proxied.decode(
+      await this.#runWithinLimit(caller, () => this.#voters.run({ deadline, isCancelled, attempt })),
+    );
   }
 
   /** Runs a streaming RPC on a voter, until either side ends it. Rejects with a ServiceError. */
@@ -107,10 +111,10 @@ export class Relay {
       pipeStream(callee, { path, timeoutMs: endsAt - clock.now(), metadata }, client, () => {
         hasStarted = true;
       }).catch((error: unknown) => {
-        throw isRead ? asRead(error) : error;
+        throw isRead ? toReadError(error) : error;
       });
     const deadline = Math.min(endsAt, clock.now() + requestTimeoutMs);
-    await this.#counted(caller, () =>
+    await this.#runWithinLimit(caller, () =>
       this.#voters.run({ deadline, isCancelled: () => client.signal.aborted, attempt, mayRepeat: () => !hasStarted }),
     );
   }
@@ -140,16 +144,16 @@ export class Relay {
   }
 
   #metadataFor(caller: Caller): Metadata {
-    return relayMetadata(this.#node.access(), caller);
+    return proxyMetadata(this.#node.access(), caller);
   }
 
-  async #counted<Result>(caller: Caller, run: () => Promise<Result>): Promise<Result> {
+  async #runWithinLimit<Result>(caller: Caller, run: () => Promise<Result>): Promise<Result> {
     // A call takes at most one hop, so nodes that disagree about their roles cannot pass it around.
-    if (caller instanceof RelayedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
+    if (caller instanceof ProxiedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
     if (this.#isDraining) throw new ServiceError("DRAINING", `${this.#node.name} is shutting down`);
-    if (this.#pending >= relayedCallsMax) {
-      const message = `${this.#node.name} is already relaying ${relayedCallsMax} calls; send fewer at a time`;
-      throw new ServiceError("OVERLOADED", message, { limit: String(relayedCallsMax) });
+    if (this.#pending >= proxiedCallsMax) {
+      const message = `${this.#node.name} is already relaying ${proxiedCallsMax} calls; send fewer at a time`;
+      throw new ServiceError("OVERLOADED", message, { limit: String(proxiedCallsMax) });
     }
     this.calls++;
     this.#pending++;
@@ -165,13 +169,13 @@ export class Relay {
  * Converts an unknown outcome to a retryable error. A read without a response has changed nothing, so it may move to
  * another voter.
  */
-function asRead(error: unknown): unknown {
+function toReadError(error: unknown): unknown {
   const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
   return isLost ? new ServiceError("NO_QUORUM", error.message) : error;
 }
 
-function rejectAsRead(error: unknown): never {
-  throw asRead(error);
+function throwReadError(error: unknown): never {
+  throw toReadError(error);
 }
 
 /**

@@ -3,7 +3,7 @@ import { hashOf } from "../auth/caller.ts";
 import type { ClusterView } from "../directory/local-role.ts";
 import { memberNamed } from "../testing/memory-node.test-support.ts";
 import { StandbyCluster } from "../testing/standby-cluster.test-support.ts";
-import { askAboutRetirement, mayErase } from "./retirement.ts";
+import { queryRetirement, mayErase } from "./retirement.ts";
 import { viewOf } from "./view.ts";
 
 const members = (names: string) => names.split("").map((name) => memberNamed(name, name));
@@ -37,40 +37,40 @@ it.each<[string, boolean, Record<string, ClusterView>]>([
 });
 
 it("only an invited member may return as a standby with its own token after its removal", async () => {
-  const bed = await StandbyCluster.of(["a", "b", "c"]);
-  const { directory, replica } = bed.node("a");
+  const testbed = await StandbyCluster.of(["a", "b", "c"]);
+  const { directory, replica } = testbed.node("a");
   const invited = viewOf("", replica().status().configuration!).members.at(1);
-  await bed.enableAuthentication("a");
+  await testbed.enableAuthentication("a");
   for (const name of ["b", "c"]) {
-    const { store } = bed.node(name).replica().status();
-    bed.node(name).access.pass = `the-own-token-of-${name}`;
+    const { store } = testbed.node(name).replica().status();
+    testbed.node(name).access.pass = `the-own-token-of-${name}`;
     await directory.register({ name, url: name, store, tokenHash: hashOf(`the-own-token-of-${name}`) }, Infinity);
   }
   await directory.invite(invited!, Number.POSITIVE_INFINITY);
-  await bed.cluster.reconfigure("a", ["a"]);
-  const ask = async (name: string) => {
-    const node = bed.node(name);
-    await bed.cluster.until(() => node.replica().status().stage.kind === "retired");
+  await testbed.cluster.reconfigure("a", ["a"]);
+  const queryAs = async (name: string) => {
+    const node = testbed.node(name);
+    await testbed.cluster.until(() => node.replica().status().stage.kind === "retired");
     const { store, cluster = "", configuration } = node.replica().status();
-    return await askAboutRetirement(
+    return await queryRetirement(
       node.relay.registration,
       { store, token: node.access.pass },
       viewOf(cluster, configuration!),
     );
   };
-  expect(await ask("b")).toMatchObject({ isInvited: true, mayErase: true });
-  expect(await ask("c")).toMatchObject({ isInvited: false, isRejected: true, mayErase: false });
+  expect(await queryAs("b")).toMatchObject({ isInvited: true, mayErase: true });
+  expect(await queryAs("c")).toMatchObject({ isInvited: false, isRejected: true, mayErase: false });
 });
 
 it("a promoted standby that knows of a removal only from a heartbeat does not count toward erasing the store", async () => {
-  const bed = await StandbyCluster.of(["a", "b", "c"]);
-  const standby = await bed.standby("s", "a");
-  const { store, cluster = "", configuration } = bed.node("c").replica().status();
+  const testbed = await StandbyCluster.of(["a", "b", "c"]);
+  const standby = await testbed.startStandby("s", "a");
+  const { store, cluster = "", configuration } = testbed.node("c").replica().status();
   const before = viewOf(cluster, configuration!);
   const promoted = { ...memberNamed("s", "s"), address: "s", store: standby.replica().status().store };
   const after = { ...before, epoch: before.epoch + 2, members: [promoted] };
   // As from a heartbeat, which can arrive before the standby's store adopts the configuration.
   standby.role.learn(after);
-  const retirement = await askAboutRetirement(bed.node("c").relay.registration, { store, token: undefined }, after);
+  const retirement = await queryRetirement(testbed.node("c").relay.registration, { store, token: undefined }, after);
   expect(retirement.mayErase).toBe(false);
 });

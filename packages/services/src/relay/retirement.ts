@@ -3,7 +3,7 @@ import { majority } from "@quorate/synod";
 import type { ServiceError } from "../base/error.ts";
 import type { ClusterView } from "../directory/local-role.ts";
 import type { Registration } from "./registration.ts";
-import { viewIn } from "./view.ts";
+import { fromWireView } from "./view.ts";
 
 /** A member's own report of its configuration. */
 export interface Report {
@@ -39,7 +39,7 @@ export interface Retirement {
  * Queries the members that remained after a removal, and their successors. `removal` is the last view of the removed
  * store.
  */
-export async function askAboutRetirement(
+export async function queryRetirement(
   registration: Pick<Registration, "ask">,
   self: { readonly store: string; readonly token: string | undefined },
   removal: ClusterView,
@@ -47,15 +47,15 @@ export async function askAboutRetirement(
 ): Promise<Retirement> {
   const request = { storeId: self.store, token: self.token ?? "" };
   const reports: (Report & { readonly invited: boolean })[] = [];
-  const asked = new Set<string>();
+  const queried = new Set<string>();
   let isRejected = false;
   let view = removal;
-  const ask = async (url: string): Promise<void> => {
-    asked.add(url);
+  const queryMember = async (url: string): Promise<void> => {
+    queried.add(url);
     try {
       const response = await registration.ask(url, services.Standby.Heartbeat, request);
       if (response.view?.clusterId !== removal.cluster) return;
-      const report = { ...response, store: response.storeId, view: viewIn(response.view) };
+      const report = { ...response, store: response.storeId, view: fromWireView(response.view) };
       reports.push(report);
       if (report.view.epoch > view.epoch) view = report.view;
     } catch (error) {
@@ -63,9 +63,9 @@ export async function askAboutRetirement(
     }
   };
   for (;;) {
-    const urls = new Set([...view.members.map(({ address }) => address), ...seeds].filter((url) => !asked.has(url)));
+    const urls = new Set([...view.members.map(({ address }) => address), ...seeds].filter((url) => !queried.has(url)));
     if (urls.size === 0) break;
-    await Promise.all([...urls].map(ask));
+    await Promise.all([...urls].map(queryMember));
   }
   const isInvited = reports.some(({ invited }) => invited);
   return { isInvited, isRejected, mayErase: mayErase(self.store, removal, reports), view };

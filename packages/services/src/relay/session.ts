@@ -8,7 +8,14 @@ import {
 } from "@quorate/protos/codecs";
 import type { ServiceError } from "../base/error.ts";
 import type { ClientCall, Ending, Metadata } from "./port.ts";
-import { type Callee, errorOf, lost, marginMs, requestBytesMax, tooLarge } from "./unary.ts";
+import {
+  type Callee,
+  toCallError,
+  outcomeUnknownError,
+  marginMs,
+  requestBytesMax,
+  requestTooLargeError,
+} from "./unary.ts";
 
 /**
  * A message is sent once it reaches this size, or else at the end of the event loop tick. Together with the largest
@@ -19,7 +26,7 @@ const messageBytesMax = 32 * 1024;
 const idleMs = 1_000;
 
 interface Pending {
-  readonly resolve: (answer: SessionAnswer) => void;
+  readonly resolve: (response: SessionAnswer) => void;
   readonly reject: (error: ServiceError) => void;
   readonly cancelTimer: () => void;
 }
@@ -28,7 +35,7 @@ interface Pending {
  * One `Session.Operate` stream to a voter, for the operations of one client. It batches them, which costs several times
  * less CPU than one call for each.
  */
-export class RelaySession {
+export class ProxySession {
   readonly callee: Callee;
   /** Whether it accepts further operations. */
   isOpen = true;
@@ -45,8 +52,8 @@ export class RelaySession {
     this.callee = callee;
     const events = {
       message: (bytes: Buffer) => this.#receive(bytes),
-      drained: () => this.#relieve(),
-      ended: (how: Ending) => this.#ended(how),
+      drained: () => this.#clearCongestion(),
+      ended: (how: Ending) => this.#onEnded(how),
     };
     this.#call = callee.connection.call(operatePath, undefined, events, metadata);
     this.#endWhenIdle(this.#nextId);
@@ -56,7 +63,7 @@ export class RelaySession {
   operate(operation: SessionOperation, deadline: number, trace: Metadata | undefined): Promise<SessionAnswer> {
     const { clock, name } = this.callee;
     const timeoutMs = Math.floor(deadline - clock.now());
-    if (!this.isOpen || timeoutMs < 1) return Promise.reject(errorOf({ kind: "unsent" }, name));
+    if (!this.isOpen || timeoutMs < 1) return Promise.reject(toCallError({ kind: "unsent" }, name));
     if (this.#congestion !== undefined) return this.#congestion.then(() => this.operate(operation, deadline, trace));
     return new Promise((resolve, reject) => {
       const id = this.#nextId++;
@@ -67,10 +74,10 @@ export class RelaySession {
       if (bytes > requestBytesMax) {
         // The voter would end the stream, which leaves the outcomes of all its operations unknown.
         this.#flush(start);
-        return reject(tooLarge(bytes));
+        return reject(requestTooLargeError(bytes));
       }
       const cancelTimer = clock.after(timeoutMs + marginMs, () => {
-        this.#take(id)?.reject(lost(name, "the request timed out"));
+        this.#takePending(id)?.reject(outcomeUnknownError(name, "the request timed out"));
         // Operations that wait for a stalled stream move to a new one.
         if (this.#congestion !== undefined) this.#end();
       });
@@ -88,7 +95,7 @@ export class RelaySession {
     });
   }
 
-  #relieve(): void {
+  #clearCongestion(): void {
     this.#endCongestion();
     this.#congestion = undefined;
   }
@@ -96,15 +103,16 @@ export class RelaySession {
   #receive(message: Buffer): void {
     const { responses, draining } = readResponses(message);
     for (const { id, result } of responses) {
-      const pending = this.#take(id);
-      if (result === undefined) pending?.reject(lost(this.callee.name, "its result is of an unknown kind"));
-      else if (result.kind === "error") pending?.reject(errorOf(result, this.callee.name));
+      const pending = this.#takePending(id);
+      if (result === undefined)
+        pending?.reject(outcomeUnknownError(this.callee.name, "its result is of an unknown kind"));
+      else if (result.kind === "error") pending?.reject(toCallError(result, this.callee.name));
       else pending?.resolve(result);
     }
     if (draining) this.#end();
   }
 
-  #take(id: number): Pending | undefined {
+  #takePending(id: number): Pending | undefined {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
     pending?.cancelTimer();
@@ -129,14 +137,14 @@ export class RelaySession {
   #close(): void {
     this.isOpen = false;
     this.#cancelIdleTimer();
-    this.#relieve();
+    this.#clearCongestion();
   }
 
-  #ended(how: Ending): void {
+  #onEnded(how: Ending): void {
     this.#writer.reset();
     this.#close();
     // A voter that ends a session with OK has responded to every operation that it started.
-    const error = errorOf(how.kind === "ok" ? { kind: "unsent" } : how, this.callee.name);
-    for (const id of this.#pending.keys()) this.#take(id)?.reject(error);
+    const error = toCallError(how.kind === "ok" ? { kind: "unsent" } : how, this.callee.name);
+    for (const id of this.#pending.keys()) this.#takePending(id)?.reject(error);
   }
 }

@@ -1,6 +1,6 @@
 import type { ServiceError } from "../base/error.ts";
 import type { ClientCall, Metadata } from "./port.ts";
-import { type Callee, errorOf } from "./unary.ts";
+import { type Callee, toCallError } from "./unary.ts";
 
 /** The voter's stream is paused while this many responses wait for the client. */
 const unsentMax = 4;
@@ -62,7 +62,7 @@ export function pipeStream(
         ended(how) {
           signal.removeEventListener("abort", cancel);
           if (how.kind === "ok") resolve();
-          else reject(errorOf(how, name));
+          else reject(toCallError(how, name));
         },
       },
       metadata,

@@ -43,15 +43,15 @@ export function callUnary<Request, Response>(
     let received: Response | undefined;
     const cancelTimer = clock.after(Math.max(0, timeoutMs) + marginMs, () => {
       // A connection that has stalled may not deliver the end of a cancelled call.
-      reject(lost(name, "the request timed out"));
+      reject(outcomeUnknownError(name, "the request timed out"));
       call?.cancel();
     });
     const events = {
       message: (bytes: Buffer) => void (received = method.responseDeserialize(bytes)),
       ended(how: Ending) {
         cancelTimer();
-        if (how.kind !== "ok") reject(errorOf(how, name));
-        else if (received === undefined) reject(lost(name, "the call ended without a response"));
+        if (how.kind !== "ok") reject(toCallError(how, name));
+        else if (received === undefined) reject(outcomeUnknownError(name, "the call ended without a response"));
         else resolve(received);
       },
     };
@@ -77,14 +77,14 @@ export async function connectWithin(
 const unimplemented = 12;
 
 /** The error for a call to the node `name` that did not end with OK. */
-export function errorOf(how: Exclude<Ending, { readonly kind: "ok" }>, name: string): ServiceError {
+export function toCallError(how: Exclude<Ending, { readonly kind: "ok" }>, name: string): ServiceError {
   if (how.kind === "unsent") return new ServiceError("NOT_READY", `the connection to ${name} is closed`);
   const { code, reason, message, metadata, outcome } = how;
   if (reason === "" && code === unimplemented) {
     const next = "update all members, then run `quorate upgrade`";
     return new ServiceError("MEMBER_OUTDATED", `${name} runs a release that does not support this call; ${next}`);
   }
-  if (reason === "") return lost(name, message);
+  if (reason === "") return outcomeUnknownError(name, message);
   const known = outcome === "applied" || outcome === "not-applied" ? outcome : "unknown";
   // A newer release may have reasons that this one cannot encode.
   if (!Object.hasOwn(wireStatus, reason)) return new ServiceError("INTERNAL", `${reason}: ${message}`, metadata, known);
@@ -92,12 +92,12 @@ export function errorOf(how: Exclude<Ending, { readonly kind: "ok" }>, name: str
 }
 
 /** The error for a request that exceeds {@link requestBytesMax}. */
-export function tooLarge(bytes: number): ServiceError {
+export function requestTooLargeError(bytes: number): ServiceError {
   const message = `a relayed request must be at most ${requestBytesMax} bytes, got ${bytes}; send it to a voter`;
   return new ServiceError("VALUE_TOO_LARGE", message, { limit: String(requestBytesMax) });
 }
 
 /** The error for a call that may have run. */
-export function lost(name: string, cause: string): ServiceError {
+export function outcomeUnknownError(name: string, cause: string): ServiceError {
   return new ServiceError("OUTCOME_UNKNOWN", `${name} did not respond to the relayed call: ${cause}`, {}, "unknown");
 }

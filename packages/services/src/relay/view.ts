@@ -10,17 +10,17 @@ export function viewOf(cluster: string, configuration: Configuration): ClusterVi
     : { ...common, members: configuration.old, joining: configuration.new };
 }
 
-export function wireView({ cluster, epoch, level, members, joining }: ClusterView): WireView {
-  const wire = (member: Member) => ({
+export function toWireView({ cluster, epoch, level, members, joining }: ClusterView): WireView {
+  const toWireMember = (member: Member) => ({
     name: member.node,
     storeId: member.store,
     peerUrl: member.address,
     role: roleOf(member),
   });
-  return { clusterId: cluster, epoch, level, members: members.map(wire), joining: joining.map(wire) };
+  return { clusterId: cluster, epoch, level, members: members.map(toWireMember), joining: joining.map(toWireMember) };
 }
 
-export function viewIn({ clusterId, epoch, level, members, joining }: ClusterViewReceived): ClusterView {
+export function fromWireView({ clusterId, epoch, level, members, joining }: ClusterViewReceived): ClusterView {
   const member = ({ name, storeId, peerUrl, role }: MemberReceived): Member =>
     ({ node: name, store: storeId, address: peerUrl, ...roleFields(role as Role) }) as Member;
   return {

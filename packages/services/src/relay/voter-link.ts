@@ -13,22 +13,22 @@ const retryMs = 250;
 const slowMs = 500;
 
 /** What a voter connection needs from its owner. */
-export interface LinkOwner extends Pick<BaseContext, "clock" | "requestTimeoutMs"> {
+export interface ConnectionOwner extends Pick<BaseContext, "clock" | "requestTimeoutMs"> {
   readonly connect: Connect;
   heartbeat(): { readonly request: HeartbeatRequest; readonly metadata: Metadata };
   /** Returns whether the response comes from this node's cluster, and accepts this node as one of its own. */
-  heard(response: HeartbeatResponseReceived): boolean;
-  failed(error: ServiceError): void;
+  onHeartbeatResponse(response: HeartbeatResponseReceived): boolean;
+  onFailure(error: ServiceError): void;
   /** Called after each heartbeat, when the state of the connection may have changed. */
-  changed(): void;
+  onChange(): void;
 }
 
 /** The connection to one voter, which heartbeats keep open and verify. */
-export class VoterLink {
+export class VoterConnection {
   readonly member: Member;
   /** Whether a voter that reaches a quorum responded promptly to the last heartbeat, and no call has failed since. */
   isServing = false;
-  readonly #owner: LinkOwner;
+  readonly #owner: ConnectionOwner;
   #connection: NodeConnection | undefined;
   /**
    * A client's credentials go only to a node that has responded to a heartbeat on this connection. Another program at
@@ -38,10 +38,10 @@ export class VoterLink {
   #cancel: () => void = () => {};
   #isClosed = false;
 
-  constructor(owner: LinkOwner, member: Member) {
+  constructor(owner: ConnectionOwner, member: Member) {
     this.#owner = owner;
     this.member = member;
-    void this.#beat();
+    void this.#runHeartbeat();
   }
 
   /** Undefined unless the connection can carry a call. */
@@ -59,7 +59,7 @@ export class VoterLink {
     else this.#connection?.retire();
   }
 
-  async #beat(): Promise<void> {
+  async #runHeartbeat(): Promise<void> {
     const owner = this.#owner;
     const { clock, requestTimeoutMs } = owner;
     if (this.#connection?.isOpen !== true) {
@@ -71,13 +71,13 @@ export class VoterLink {
       this.#connection = await connectWithin(clock, attempt, requestTimeoutMs);
     }
     if (this.#isClosed) return this.#connection?.retire();
-    if (this.#connection !== undefined) await this.#exchange(this.#connection);
+    if (this.#connection !== undefined) await this.#sendHeartbeat(this.#connection);
     if (this.#isClosed) return;
-    this.#cancel = clock.after(this.isServing ? heartbeatMs : retryMs, () => void this.#beat());
-    owner.changed();
+    this.#cancel = clock.after(this.isServing ? heartbeatMs : retryMs, () => void this.#runHeartbeat());
+    owner.onChange();
   }
 
-  async #exchange(connection: NodeConnection): Promise<void> {
+  async #sendHeartbeat(connection: NodeConnection): Promise<void> {
     const owner = this.#owner;
     const { clock, requestTimeoutMs } = owner;
     const { request, metadata } = owner.heartbeat();
@@ -87,14 +87,14 @@ export class VoterLink {
       const call = callUnary(callee, services.Standby.Heartbeat, request, requestTimeoutMs, metadata);
       const response = await call.response;
       if (this.#isClosed) return;
-      this.#isVerified = owner.heard(response) && response.storeId === this.member.store;
+      this.#isVerified = owner.onHeartbeatResponse(response) && response.storeId === this.member.store;
       this.isServing = this.#isVerified && response.serving;
     } catch (error) {
       this.isServing = false;
       // Closing the connection also ends the watches and lock waits on an unresponsive voter, so that their clients can
       // move.
       if ((error as ServiceError).outcome === "unknown") connection.destroy();
-      else owner.failed(error as ServiceError);
+      else owner.onFailure(error as ServiceError);
     } finally {
       cancelTimer();
     }

@@ -10,8 +10,8 @@ import type { ClusterView, LocalRole } from "../directory/local-role.ts";
 import { ownMetadata } from "./identity.ts";
 import type { Connect } from "./port.ts";
 import { type Callee, callUnary } from "./unary.ts";
-import { viewIn, viewOf } from "./view.ts";
-import { type LinkOwner, VoterLink } from "./voter-link.ts";
+import { fromWireView, viewOf } from "./view.ts";
+import { type ConnectionOwner, VoterConnection } from "./voter-link.ts";
 
 /** The pause before a call goes to a voter that has already rejected it. */
 const pauseMs = 50;
@@ -20,7 +20,7 @@ const pauseMs = 50;
 const unavailable: ReadonlySet<string> = new Set(["NOT_READY", "NO_QUORUM", "DRAINING", "NOT_A_MEMBER"]);
 
 /** The dependencies of a node that proxies calls. */
-export interface RelayContext extends BaseContext {
+export interface ProxyContext extends BaseContext {
   readonly access: () => Access;
   readonly role: LocalRole;
   readonly directory: Directory;
@@ -28,7 +28,7 @@ export interface RelayContext extends BaseContext {
 }
 
 /** A call that may go to several voters in turn. */
-export interface Attempts<Result> {
+export interface RetryableCall<Result> {
   readonly deadline: number;
   /** Whether the caller has stopped waiting. */
   isCancelled(): boolean;
@@ -42,24 +42,24 @@ export interface Attempts<Result> {
 export class Voters {
   /** Called when the directory needs this node's registration, or no voter responds. */
   onUnregistered: () => void = () => {};
-  readonly #node: RelayContext;
-  readonly #owner: LinkOwner;
+  readonly #node: ProxyContext;
+  readonly #owner: ConnectionOwner;
   /** By store and URL. */
-  readonly #links = new Map<string, VoterLink>();
+  readonly #connections = new Map<string, VoterConnection>();
   /** Calls stay with one voter while it serves, which keeps its promises and list snapshots usable. */
-  #current: VoterLink | undefined;
+  #current: VoterConnection | undefined;
   readonly #waiters = new Set<() => void>();
   #users: Current | undefined;
   #isStopped = false;
 
-  constructor(node: RelayContext) {
+  constructor(node: ProxyContext) {
     this.#node = node;
     this.#owner = {
       ...node,
-      heartbeat: () => ({ request: this.#heartbeat(), metadata: ownMetadata(node.access()) }),
-      heard: (response) => this.#heard(response),
-      failed: ({ reason }) => void (reason === "UNAUTHENTICATED" && this.onUnregistered()),
-      changed: () => {
+      heartbeat: () => ({ request: this.#buildHeartbeat(), metadata: ownMetadata(node.access()) }),
+      onHeartbeatResponse: (response) => this.#handleHeartbeatResponse(response),
+      onFailure: ({ reason }) => void (reason === "UNAUTHENTICATED" && this.onUnregistered()),
+      onChange: () => {
         this.follow();
         if (!this.isConnected) this.onUnregistered();
         this.#wake();
@@ -73,28 +73,28 @@ export class Voters {
 
   /** Whether any voter responds, with or without a quorum. */
   get isConnected(): boolean {
-    return [...this.#links.values()].some((link) => link.callee !== undefined);
+    return [...this.#connections.values()].some((voter) => voter.callee !== undefined);
   }
 
   /**
    * Adopts `received` or the local configuration if it is newer, and connects to its voters while this node proxies.
    */
-  follow(heard?: ClusterView): void {
+  follow(received?: ClusterView): void {
     const { role, replica } = this.#node;
     const { cluster, configuration, store, stage } = replica().status();
     const isMember = stage.kind === "member" && cluster !== undefined && configuration !== undefined;
-    if (heard !== undefined) role.learn(heard);
+    if (received !== undefined) role.learn(received);
     if (isMember && role.relays) role.learn(viewOf(cluster, configuration));
     const { members = [], joining = [] } = (role.relays && !this.#isStopped ? role.view : undefined) ?? {};
     const voters = [...members, ...joining].filter((member) => member.role !== "witness" && member.store !== store);
     const wanted = new Map(voters.map((member) => [`${member.store} ${member.address}`, member]));
-    for (const [key, link] of this.#links) {
+    for (const [key, voter] of this.#connections) {
       if (wanted.has(key) || this.#isStopped) continue;
-      link.close();
-      this.#links.delete(key);
+      voter.close();
+      this.#connections.delete(key);
     }
     for (const [key, member] of wanted) {
-      if (!this.#links.has(key)) this.#links.set(key, new VoterLink(this.#owner, member));
+      if (!this.#connections.has(key)) this.#connections.set(key, new VoterConnection(this.#owner, member));
     }
   }
 
@@ -102,32 +102,32 @@ export class Voters {
    * Runs a call on one voter after another, until one does not reject it or the deadline passes. A call whose outcome is
    * unknown is never repeated (G2, R16).
    */
-  async run<Result>(call: Attempts<Result>): Promise<Result> {
+  async run<Result>(call: RetryableCall<Result>): Promise<Result> {
     const { clock, name, role } = this.#node;
-    const tried = new Set<VoterLink>();
+    const tried = new Set<VoterConnection>();
     let last: ServiceError | undefined;
     while (clock.now() < call.deadline && !call.isCancelled()) {
       if (this.#isStopped) throw new ServiceError("DRAINING", `${name} is shutting down`);
       if (!role.relays) throw new ServiceError("NOT_READY", `the role of ${name} has just changed; retry the request`);
-      const link = this.#choose(tried);
-      const callee = link?.callee;
-      if (link === undefined || callee === undefined) {
+      const voter = this.#chooseVoter(tried);
+      const callee = voter?.callee;
+      if (voter === undefined || callee === undefined) {
         if (last?.reason === "MACHINE_OUTDATED") break;
         tried.clear();
         await this.#pause(Math.min(last === undefined ? call.deadline : clock.now() + pauseMs, call.deadline));
         continue;
       }
-      tried.add(link);
+      tried.add(voter);
       try {
         return await call.attempt(callee);
       } catch (error) {
         if (!(error instanceof ServiceError) || call.isCancelled()) throw error;
-        if (unavailable.has(error.reason)) link.isServing = false;
-        if (!mayMove(error) || call.mayRepeat?.() === false) throw this.#own(error);
+        if (unavailable.has(error.reason)) voter.isServing = false;
+        if (!canRetryElsewhere(error) || call.mayRepeat?.() === false) throw this.#translateVoterError(error);
         last = error;
       }
     }
-    if (last !== undefined) throw this.#own(last);
+    if (last !== undefined) throw this.#translateVoterError(last);
     const names = (role.view?.members ?? []).filter(isVoter).map(({ node }) => node);
     if (names.length === 0) throw new ServiceError("NOT_READY", `${name} has not registered with a cluster yet`);
     throw new ServiceError("NO_QUORUM", `${name} cannot reach any of the voters ${names.join(", ")}`);
@@ -137,14 +137,15 @@ export class Voters {
   async readUsers(deadline: number): Promise<Current | undefined> {
     const { clock, access } = this.#node;
     const attempt = async (callee: Callee): Promise<void> => {
-      const request = { ...this.#heartbeat(), readUsers: true, usersVersion: this.#users?.version ?? 0 };
+      const request = { ...this.#buildHeartbeat(), readUsers: true, usersVersion: this.#users?.version ?? 0 };
       const timeoutMs = deadline - clock.now();
       const { response } = callUnary(callee, services.Standby.Heartbeat, request, timeoutMs, ownMetadata(access()));
-      const answer = await response.catch((error: ServiceError) => {
+      const heartbeatResponse = await response.catch((error: ServiceError) => {
         throw new ServiceError(error.reason === "NO_QUORUM" ? "NO_QUORUM" : "NOT_READY", error.message);
       });
-      if (!this.#heard(answer)) throw new ServiceError("NOT_READY", `${callee.name} does not recognize this node`);
-      const { users } = answer;
+      if (!this.#handleHeartbeatResponse(heartbeatResponse))
+        throw new ServiceError("NOT_READY", `${callee.name} does not recognize this node`);
+      const { users } = heartbeatResponse;
       if (users === null || Number(users.version) <= (this.#users?.version ?? 0)) return;
       this.#users = { payload: users.payload, version: Number(users.version), revision: "" };
     };
@@ -155,27 +156,27 @@ export class Voters {
   /** Rejects new calls. Those in progress continue, unless `abortsCalls` is set. */
   stop(abortsCalls = false): void {
     this.#isStopped = true;
-    for (const link of this.#links.values()) link.close(abortsCalls);
+    for (const voter of this.#connections.values()) voter.close(abortsCalls);
     this.#wake();
   }
 
   /**
    * Rewrites a voter's error, so that the client does not conclude that this node is stopping or has left the cluster.
    */
-  #own(error: ServiceError): ServiceError {
+  #translateVoterError(error: ServiceError): ServiceError {
     if (error.reason !== "DRAINING" && error.reason !== "NOT_A_MEMBER") return error;
     return new ServiceError("NOT_READY", error.message, error.metadata, error.outcome);
   }
 
-  #heartbeat(): HeartbeatRequest {
+  #buildHeartbeat(): HeartbeatRequest {
     const { replica, access, directory } = this.#node;
     return { storeId: replica().status().store, token: access().pass ?? "", directoryVersion: directory.version };
   }
 
-  #heard({ view, directory: copy, registered }: HeartbeatResponseReceived): boolean {
+  #handleHeartbeatResponse({ view, directory: copy, registered }: HeartbeatResponseReceived): boolean {
     const { role, directory } = this.#node;
     if (view === null || view.clusterId !== role.view?.cluster) return false;
-    this.follow(viewIn(view));
+    this.follow(fromWireView(view));
     if (copy !== null && copy.payload.length > 0) {
       directory.learn(decodeDirectory(copy.payload, view.clusterId), Number(copy.version));
     }
@@ -187,17 +188,17 @@ export class Voters {
    * Chooses a voter, preferring one that is serving and in this node's zone. One without a quorum can still serve a
    * status request.
    */
-  #choose(tried: ReadonlySet<VoterLink>): VoterLink | undefined {
-    const isUsable = (link: VoterLink): boolean => !tried.has(link) && link.callee !== undefined;
+  #chooseVoter(tried: ReadonlySet<VoterConnection>): VoterConnection | undefined {
+    const isUsable = (voter: VoterConnection): boolean => !tried.has(voter) && voter.callee !== undefined;
     const current = this.#current;
     if (current?.isServing === true && isUsable(current)) return current;
     const { random, role, directory } = this.#node;
-    const usable = [...this.#links.values()].filter(isUsable);
-    const serving = usable.filter((link) => link.isServing);
+    const usable = [...this.#connections.values()].filter(isUsable);
+    const serving = usable.filter((voter) => voter.isServing);
     const near = serving.filter(
       ({ member }) => role.zone !== undefined && directory.zoneOf(member.store) === role.zone,
     );
-    const best = [near, serving, usable].find((links) => links.length > 0);
+    const best = [near, serving, usable].find((connections) => connections.length > 0);
     this.#current = best?.[random.uint32() % best.length];
     return this.#current;
   }
@@ -222,7 +223,7 @@ export class Voters {
 }
 
 /** Whether another voter may receive a call that one has rejected. */
-function mayMove({ reason, outcome }: ServiceError): boolean {
+function canRetryElsewhere({ reason, outcome }: ServiceError): boolean {
   return outcome === "not-applied" && (unavailable.has(reason) || reason === "MACHINE_OUTDATED");
 }
 

@@ -3,7 +3,7 @@ import { type NodeId, defaultReplicaLimits, openReplica } from "@quorate/replica
 import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
-import { travellingMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../transitions/inline.test-support.ts";
 import { realClock as clock, realRandom as random, silentLog as log } from "./platform.test-support.ts";
 
 /** The members of a cluster in this process, each for a caller without credentials. */
@@ -16,14 +16,17 @@ export interface MemoryCluster {
 export const farDeadline = (): number => clock.now() + 50_000;
 
 /** Starts the services on real replicas with in-memory stores and an in-memory network. */
-export async function memoryCluster(size: number, definitions: readonly AnyMachine[] = []): Promise<MemoryCluster> {
+export async function startMemoryCluster(
+  size: number,
+  definitions: readonly AnyMachine[] = [],
+): Promise<MemoryCluster> {
   const network = createMemoryNetwork({ clock });
   const target = Array.from({ length: size }, (_, index) => ({
     node: `n${index + 1}` as NodeId,
     address: `memory://n${index + 1}`,
   }));
   const opening = target.map(async ({ node, address }) => {
-    const machines = travellingMachines(definitions);
+    const machines = forwardableMachines(definitions);
     const services = createServices({ name: node, clock, random, log, machines, requestTimeoutMs: 50_000 });
     const replica = await openReplica({
       ...services.replicaOptions,

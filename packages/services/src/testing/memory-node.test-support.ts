@@ -13,7 +13,7 @@ import { Access } from "../auth/access.ts";
 import { accessRegister } from "../auth/content.ts";
 import { Autopilot } from "../autopilot/autopilot.ts";
 import { Directory } from "../directory/directory.ts";
-import { travellingMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { notifyLockFollowers } from "../leases/lock-events.ts";
@@ -35,7 +35,7 @@ export function memberNamed(
 }
 
 /** The stable configuration of these members. */
-export function stableOf(names: readonly string[], epoch = 1): Configuration {
+export function stableConfigurationOf(names: readonly string[], epoch = 1): Configuration {
   const first = initialConfiguration(memberNamed("n1"), "c1" as Configuration["id"]);
   const parent = epoch === 1 ? undefined : ("c0" as Configuration["id"]);
   return { ...first, epoch, parent, members: names.map((name) => memberNamed(name)), joined: names.map(() => 1) };
@@ -45,7 +45,7 @@ export function stableOf(names: readonly string[], epoch = 1): Configuration {
 export function stubReconfigure(replica: MemoryReplica): Mock<Replica["reconfigure"]> {
   const stub = vi.fn<Replica["reconfigure"]>(async (request, onProgress) => {
     const target = request.target.map(({ node }) => node);
-    const configuration = stableOf(target, 3);
+    const configuration = stableConfigurationOf(target, 3);
     onProgress({ phase: "PROBING", epoch: 1, keysDone: 0, keysTotal: 0, bytesDone: 0, target });
     onProgress({ phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target });
     replica.overrides.configuration = configuration;
@@ -82,7 +82,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
     clock: realClock,
     random: realRandom,
     log: silentLog,
-    machines: travellingMachines([...(machines?.values() ?? [])]),
+    machines: forwardableMachines([...(machines?.values() ?? [])]),
     requestTimeoutMs: 30_000,
     reconfigTimeoutMs: 2_000,
     valueBytesMax: 1024,

@@ -25,7 +25,7 @@ const address = "http://127.0.0.1:4049";
  */
 const clock: Clock = { ...realClock, defer: (task) => queueMicrotask(() => process.nextTick(task)) };
 
-function openOn(disk: MemoryDisk, stored: WriteSubscription["stored"]): Promise<Replica> {
+function openReplicaOnDisk(disk: MemoryDisk, stored: WriteSubscription["stored"]): Promise<Replica> {
   return openReplica({
     node: "n1" as NodeId,
     address,
@@ -44,7 +44,7 @@ function openOn(disk: MemoryDisk, stored: WriteSubscription["stored"]): Promise<
 
 // The cluster is bootstrapped once. Each test opens a copy of its disk, so the status is known before the copy is open.
 const bootstrappedDisk = createMemoryDisk();
-const bootstrapped = await openOn(bootstrappedDisk, () => {});
+const bootstrapped = await openReplicaOnDisk(bootstrappedDisk, () => {});
 await bootstrapped.form();
 /** The status of every new {@link MemoryReplica}. */
 export const initialStatus: ReplicaStatus = bootstrapped.status();
@@ -67,7 +67,7 @@ export class MemoryReplica implements Replica {
   #opened: Replica | undefined;
 
   constructor() {
-    this.#opening = openOn(bootstrappedDisk.clone(), (key, current, isOwn) => {
+    this.#opening = openReplicaOnDisk(bootstrappedDisk.clone(), (key, current, isOwn) => {
       if (current === undefined) this.#registers.delete(key);
       else this.#registers.set(key, current);
       if (this.attention !== undefined && key.startsWith(this.attention.prefix)) {

@@ -11,7 +11,7 @@ import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quora
 import { streamOf } from "@quorate/simulator/services";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
-import { travellingMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../transitions/inline.test-support.ts";
 import { silentLog as log } from "./platform.test-support.ts";
 
 /** A clock that jumps to the next timer whenever nothing else can run. */
@@ -60,7 +60,7 @@ export interface RoutedCluster {
 const latencyMs = 0.5;
 
 /** Starts a cluster. It needs no cleanup, because nothing runs unless its clock is advanced. */
-export async function routedCluster({
+export async function startRoutedCluster({
   machines = [],
   firstLevel,
 }: {
@@ -78,7 +78,7 @@ export async function routedCluster({
       clock,
       random,
       log,
-      machines: travellingMachines(machines),
+      machines: forwardableMachines(machines),
     });
     const replica = await openReplica({
       ...services.replicaOptions,
@@ -88,7 +88,7 @@ export async function routedCluster({
       clock,
       random,
       store: createMemoryStore(createMemoryDisk()),
-      transport: intercepted(network.transport(address), (frame, deliver) => {
+      transport: interceptTransport(network.transport(address), (frame, deliver) => {
         clock.after(latencyMs, () => routing.route(frame, deliver));
       }),
       limits: defaultReplicaLimits,
@@ -111,7 +111,7 @@ export async function routedCluster({
   return Object.assign(routing, { clock, nodes: [sorted.at(0)!, sorted.at(1)!, sorted.at(2)!] as const });
 }
 
-function intercepted(transport: Transport, route: RoutedCluster["route"]): Transport {
+function interceptTransport(transport: Transport, route: RoutedCluster["route"]): Transport {
   const listen = transport.listen.bind(transport);
   transport.listen = (receive) => listen((frame, link) => route(frame, () => receive(frame, link)));
   return transport;

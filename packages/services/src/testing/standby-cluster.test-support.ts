@@ -18,9 +18,9 @@ export const connectionDropped: SessionFailure = {
 /** Voters and standbys in virtual time, which call each other in process. */
 export class StandbyCluster {
   /** The nodes that have received a proxied operation, in order. */
-  readonly relayedTo: string[] = [];
+  readonly proxiedTo: string[] = [];
   /** The links that are down, as `FROM TO`. */
-  readonly cut: Set<string> = new Set();
+  readonly downLinks: Set<string> = new Set();
   /** Replaces the final status of a proxied operation that has run. */
   replaceEnding: (() => SessionFailure | undefined) | undefined;
   /** Whether the next response of a proxied session is lost with its connection. */
@@ -35,17 +35,17 @@ export class StandbyCluster {
     voters: readonly [string, ...string[]],
     options: VirtualClusterOptions = {},
   ): Promise<StandbyCluster> {
-    const made = new StandbyCluster();
-    made.cluster = await VirtualCluster.of(voters, {
+    const testbed = new StandbyCluster();
+    testbed.cluster = await VirtualCluster.of(voters, {
       ...options,
       optionsOf: (name) => ({
         ...options.optionsOf?.(name),
-        token: made.token,
-        connect: (url) => ({ ready: Promise.resolve(made.#connect(name, url)), cancel: () => {} }),
+        token: testbed.token,
+        connect: (url) => ({ ready: Promise.resolve(testbed.#connect(name, url)), cancel: () => {} }),
       }),
     });
-    await made.cluster.until(() => voters.every((name) => made.node(name).role.isServing));
-    return made;
+    await testbed.cluster.until(() => voters.every((name) => testbed.node(name).role.isServing));
+    return testbed;
   }
 
   node(name: string): RequestContext {
@@ -53,7 +53,7 @@ export class StandbyCluster {
   }
 
   /** Starts a standby, without waiting for its registration. */
-  async begin(name: string, seed: string, url = `http://${name}:1`): Promise<RequestContext> {
+  async launchStandby(name: string, seed: string, url = `http://${name}:1`): Promise<RequestContext> {
     await this.cluster.start(name);
     const node = this.node(name);
     node.access.pass = `the-own-token-of-${name}`;
@@ -62,13 +62,13 @@ export class StandbyCluster {
   }
 
   /** Starts a standby, and resolves when it serves. */
-  async standby(name: string, seed: string): Promise<RequestContext> {
-    const node = await this.begin(name, seed);
+  async startStandby(name: string, seed: string): Promise<RequestContext> {
+    const node = await this.launchStandby(name, seed);
     await this.cluster.until(() => node.role.isServing);
     return node;
   }
 
-  listed(at: string): string[] {
+  listedStandbys(at: string): string[] {
     return this.node(at)
       .directory.standbys()
       .map(({ name }) => name);
@@ -104,8 +104,8 @@ export class StandbyCluster {
 
   #connect(from: string, url: string): NodeConnection | undefined {
     const to = url.replace(/^http:\/\/(.*):\d+$/, "$1");
-    const target = this.#running(to);
-    const isUp = (): boolean => !this.cut.has(`${from} ${to}`) && this.#running(to) === target;
+    const target = this.#nodeIfRunning(to);
+    const isUp = (): boolean => !this.downLinks.has(`${from} ${to}`) && this.#nodeIfRunning(to) === target;
     if (target === undefined || !isUp()) return undefined;
     const inner = inProcessConnection(this.hasCertificates ? withNodeCertificate(target) : new RpcServer(target));
     return {
@@ -124,14 +124,14 @@ export class StandbyCluster {
           return inner.call(path, timeoutMs, { ...events, message }, metadata);
         }
         if (path !== services.Standby.Call.path) return inner.call(path, timeoutMs, events, metadata);
-        this.relayedTo.push(to);
+        this.proxiedTo.push(to);
         const ended: typeof events.ended = (how) => events.ended(this.replaceEnding?.() ?? how);
         return inner.call(path, timeoutMs, { ...events, ended }, metadata);
       },
     };
   }
 
-  #running(name: string): RequestContext | undefined {
+  #nodeIfRunning(name: string): RequestContext | undefined {
     try {
       return this.node(name);
     } catch {

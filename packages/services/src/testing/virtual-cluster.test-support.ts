@@ -21,7 +21,7 @@ import { onTestFinished } from "vitest";
 import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
 import { payloadLimits } from "../base/limits.ts";
-import { MovedClock } from "../base/manual-clock.test-support.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { silentLog as log } from "./platform.test-support.ts";
 
 /** The virtual time that passes in one turn of the event loop. */
@@ -46,7 +46,7 @@ export interface VirtualClusterOptions {
 
 /** The services on real replicas in virtual time, which passes while the test waits. It is closed with the test. */
 export class VirtualCluster {
-  readonly #clock = new MovedClock();
+  readonly #clock = new ManualClock();
   readonly network: MemoryNetwork = createMemoryNetwork({ clock: this.#clock });
   readonly #random: Stream = streamOf(1);
   readonly #hosts = new Map<string, Host>();
@@ -154,7 +154,7 @@ export class VirtualCluster {
   async #run(): Promise<void> {
     while (!this.#isClosed) {
       await setImmediate();
-      await this.#clock.move(stepMs);
+      await this.#clock.advance(stepMs);
     }
   }
 }

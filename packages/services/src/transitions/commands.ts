@@ -10,7 +10,7 @@ import {
 import { type AlarmDue, unlessAlarmDue } from "./due-alarm.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
-import type { Ran } from "./transition-result.ts";
+import type { TransitionResult } from "./transition-result.ts";
 
 type Forwarded = readonly [fingerprint: string, name: string, id: string, ...Step];
 
@@ -20,7 +20,7 @@ export function transitionCommand(
   id: string,
   step: Step,
   dueBy?: number,
-): Command<Ran | AlarmDue> {
+): Command<TransitionResult | AlarmDue> {
   return {
     encode: () =>
       dueBy === undefined
@@ -33,15 +33,16 @@ export function transitionCommand(
 /** Executes the transitions that other nodes forward. */
 export function transitionCommands(machines: Machines, host?: TransitionHost): CommandHandlers {
   return {
-    [commandKind.transition]: (content) => transitionOf(machines, host, decodeJson<Forwarded>(content), undefined),
+    [commandKind.transition]: (content) =>
+      forwardedTransitionChange(machines, host, decodeJson<Forwarded>(content), undefined),
     [commandKind.transitionAfterAlarms]: (content) => {
       const [dueBy, ...forwarded] = decodeJson<readonly [number, ...Forwarded]>(content);
-      return transitionOf(machines, host, forwarded, dueBy);
+      return forwardedTransitionChange(machines, host, forwarded, dueBy);
     },
   };
 }
 
-function transitionOf(
+function forwardedTransitionChange(
   machines: Machines,
   host: TransitionHost | undefined,
   [fingerprint, name, id, ...step]: Forwarded,

@@ -1,7 +1,7 @@
 import { runTransition } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
-import { commandsOf } from "../assembly/services.ts";
-import { actor, actorNode, runStep, to } from "../machines/actor.test-support.ts";
+import { createCommandHandler } from "../assembly/services.ts";
+import { actor, createActorNode, executeStep, messageTo } from "../machines/actor.test-support.ts";
 import { farDeadline } from "../testing/memory-cluster.test-support.ts";
 import { initialStatus } from "../testing/memory-node.test-support.ts";
 import { transitionCommand } from "./commands.ts";
@@ -12,18 +12,18 @@ import { parseTag } from "./tag.ts";
 
 const mail = { type: "email" };
 const stepOf = (result: object): Step => ["run", JSON.stringify(result), 1, 1];
-const many = (count: number) => Array.from({ length: count }, (_, index) => to(`${index}`));
+const many = (count: number) => Array.from({ length: count }, (_, index) => messageTo(`${index}`));
 
 describe("the result of a transition", () => {
   it("is stored in one write that keeps the pending work it does not change", async () => {
-    const { run, tag } = actorNode();
+    const { run, tag } = createActorNode();
     const alarms = { ring: { at: 8e15, transition: "context" } };
-    const first = await run({ send: [to("b")], effects: { one: mail, two: mail, three: mail }, alarms });
+    const first = await run({ send: [messageTo("b")], effects: { one: mail, two: mail, three: mail }, alarms });
     expect(first.version).toBe(1);
     const before = await tag();
     await run({ state: 5 });
     expect(await tag()).toEqual(before);
-    await run({ send: [to("c")], effects: { one: mail, two: null } });
+    await run({ send: [messageTo("c")], effects: { one: mail, two: null } });
     const after = await tag();
     expect(after.alarms).toEqual(before.alarms);
     expect(after.outbox?.map(({ id }) => id)).toEqual(["b", "c"]);
@@ -32,8 +32,8 @@ describe("the result of a transition", () => {
   });
 
   it("gets unique message keys and effect ids when a client replays the same time and seed, even after a deletion", async () => {
-    const { txn, tag, replica } = actorNode();
-    const step = runStep({ send: [to("b"), to("b")], effects: { mail } }, "1700000000000.7");
+    const { txn, tag, replica } = createActorNode();
+    const step = executeStep({ send: [messageTo("b"), messageTo("b")], effects: { mail } }, "1700000000000.7");
     const ids: string[] = [];
     for (const steps of [[step], [step], [step, step]]) {
       await txn(steps);
@@ -45,20 +45,20 @@ describe("the result of a transition", () => {
   });
 
   it("stores nothing in a preview", async () => {
-    const { txn, replica } = actorNode();
-    await txn([runStep({ send: [to("b")] })], { preview: true });
+    const { txn, replica } = createActorNode();
+    await txn([executeStep({ send: [messageTo("b")] })], { preview: true });
     expect(replica.registers.has("machine/actor/a")).toBe(false);
   });
 
   it("is stored with its work by the node that a transition is forwarded to", () => {
-    const { node } = actorNode();
-    const command = transitionCommand(node.machines.get("actor")!, "a", stepOf({ send: [to("b")] }));
-    const decision = commandsOf(node.machines, node)(command.encode())?.(undefined);
+    const { node } = createActorNode();
+    const command = transitionCommand(node.machines.get("actor")!, "a", stepOf({ send: [messageTo("b")] }));
+    const decision = createCommandHandler(node.machines, node)(command.encode())?.(undefined);
     expect(decision?.kind === "write" && parseTag(decision.tag).outbox).toMatchObject([{ id: "b", at: 1 }]);
   });
 
   it("starts from the initial state after a deletion in the same batch", async () => {
-    const { node, replica, tag } = actorNode();
+    const { node, replica, tag } = createActorNode();
     let batches = 0;
     const run: Run = async ({ state: start }, steps) => {
       batches++;
@@ -70,7 +70,11 @@ describe("the result of a transition", () => {
       });
     };
     const evaluator = { run, isForwarded: false, version: 1, fingerprint: "f" };
-    const results = [{ state: 7, effects: { mail } }, { delete: true, send: [to("b")] }, { send: [to("c")] }];
+    const results = [
+      { state: 7, effects: { mail } },
+      { delete: true, send: [messageTo("b")] },
+      { send: [messageTo("c")] },
+    ];
     await Promise.all(
       results.map((result) =>
         replica.change("machine/actor/a", remoteChange(evaluator, stepOf(result), node), farDeadline()),
@@ -84,10 +88,10 @@ describe("the result of a transition", () => {
     expect(batches).toBe(1);
   });
 
-  it.each([{ send: [to("b")] }, { effects: { mail } }, { delete: true }])(
+  it.each([{ send: [messageTo("b")] }, { effects: { mail } }, { delete: true }])(
     "needs format level 4 for %j",
     async (result) => {
-      const { run, replica } = actorNode();
+      const { run, replica } = createActorNode();
       replica.overrides.configuration = { ...initialStatus.configuration!, level: 3 };
       await run({ state: 1, send: [], effects: { mail: null } });
       await expect(run(result)).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
@@ -98,18 +102,18 @@ describe("the result of a transition", () => {
 
   it.each([
     [{ machine: "nobody", id: "b", transition: "run" }, '"nobody", which is not loaded'],
-    [to("é".repeat(513)), "1 to 1024 bytes, got 1026"],
+    [messageTo("é".repeat(513)), "1 to 1024 bytes, got 1026"],
   ])("fails for a receiver that cannot exist", async (message, text) => {
     const failure = { reason: "TRANSITION_FAILED", message: expect.stringContaining(text) };
-    await expect(actorNode().run({ send: [message] })).rejects.toMatchObject(failure);
+    await expect(createActorNode().run({ send: [message] })).rejects.toMatchObject(failure);
   });
 });
 
 describe("the pending work of an instance", () => {
   it("holds 1,000 messages, and then rejects as overloaded only transitions that add more", async () => {
-    const { run, txn, deliver } = actorNode();
-    const send = many(1_000).map(() => to(crypto.randomUUID(), { count: 100_000, order: "o-123456" }));
-    await txn([runStep({ state: "x".repeat(500_000), send }), { kind: "put", key: "k", value: Buffer.from("v") }]);
+    const { run, txn, deliver } = createActorNode();
+    const send = many(1_000).map(() => messageTo(crypto.randomUUID(), { count: 100_000, order: "o-123456" }));
+    await txn([executeStep({ state: "x".repeat(500_000), send }), { kind: "put", key: "k", value: Buffer.from("v") }]);
     await expect(run({ send: many(1) })).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
     await run({ state: 1 });
     await deliver();
@@ -119,10 +123,10 @@ describe("the pending work of an instance", () => {
   it.each([
     [{ send: many(1_001) }, "1001 undelivered messages"],
     [{ effects: Object.fromEntries(many(101).map((_, index) => [`e${index}`, mail])) }, "101 pending effects"],
-    [{ send: [to("b", "é".repeat(140_000))] }, "at most 262144"],
-    [{ state: "x".repeat(900_000), send: [to("b", "x".repeat(140_000))] }, "at most 1032192"],
+    [{ send: [messageTo("b", "é".repeat(140_000))] }, "at most 262144"],
+    [{ state: "x".repeat(900_000), send: [messageTo("b", "x".repeat(140_000))] }, "at most 1032192"],
   ])("fails a transition whose result could never fit (%#)", async (result, text) => {
-    const { node } = actorNode();
+    const { node } = createActorNode();
     const decision = node.machines.get("actor")!.change("a", stepOf(result), node)(undefined);
     expect(decision).toMatchObject({
       kind: "keep",
@@ -131,8 +135,8 @@ describe("the pending work of an instance", () => {
   });
 
   it("rejects a large state as overloaded until pending messages are delivered", async () => {
-    const { run, deliver } = actorNode();
-    await run({ send: [to("b", "x".repeat(200_000))] });
+    const { run, deliver } = createActorNode();
+    await run({ send: [messageTo("b", "x".repeat(200_000))] });
     const large = { state: "x".repeat(900_000) };
     await expect(run(large)).rejects.toMatchObject({ reason: "OVERLOADED" });
     await deliver();
@@ -144,7 +148,7 @@ describe("a call from an alarm, message or effect result", () => {
   const call = { machine: "actor", id: "a", code: "other", at: Date.now() };
 
   it("may run an internal transition, and passes the source effect to it", async () => {
-    const { node } = actorNode();
+    const { node } = createActorNode();
     const decide = async (fields: { transition: string; input?: string; effect?: { name: string; id: string } }) => {
       const prepared = await prepareCall(node, { ...call, ...fields }, farDeadline());
       return prepared.kind === "ready" ? prepared.change(undefined) : prepared;
@@ -156,7 +160,7 @@ describe("a call from an alarm, message or effect result", () => {
   });
 
   it("waits for an unknown transition only while a rollout of other code may be in progress", async () => {
-    const { node } = actorNode();
+    const { node } = createActorNode();
     const prepare = (fields: object) => prepareCall(node, { ...call, transition: "new", ...fields }, farDeadline());
     const failed = { kind: "failed", reason: "UNKNOWN_TRANSITION" };
     expect(await prepare({})).toMatchObject({ kind: "later" });

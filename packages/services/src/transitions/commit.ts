@@ -6,10 +6,25 @@ import { keyBytesMax } from "../base/context.ts";
 import { randomId } from "../base/random.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import { type Step, authorOf, nameOf } from "./job.ts";
-import { type InstanceWrite, type PendingEffect, type Tag, deleted, encodeTag, isStateless, parseTag } from "./tag.ts";
-import { type Ran, type RunnerResult, levelTooLow } from "./transition-result.ts";
-import { alarmExcess, hasWork, instanceBytes, sizeExcess, workExcess, workLevel } from "./work-limits.ts";
+import { type Step, authorOf, operationIdOf } from "./job.ts";
+import {
+  type InstanceWrite,
+  type PendingEffect,
+  type Tag,
+  deletionWrite,
+  encodeTag,
+  isStateless,
+  parseTag,
+} from "./tag.ts";
+import { type TransitionResult, type RunnerResult, levelTooLow } from "./transition-result.ts";
+import {
+  describeAlarmExcess,
+  hasWork,
+  instanceBytes,
+  describeSizeExcess,
+  describeWorkExcess,
+  workLevel,
+} from "./work-limits.ts";
 
 type Applied = TransitionRun & { readonly kind: "applied" };
 type Stored = Pick<Current, "payload" | "tag">;
@@ -31,12 +46,12 @@ export function payloadOf(result: RunnerResult): Uint8Array | undefined {
  * Converts the result of a transition to a decision that stores its state, alarms, messages and effects in one write.
  * `payload` comes from {@link payloadOf}. Rejects the transition if the result exceeds a limit.
  */
-export function commit(
+export function toDecision(
   result: RunnerResult,
   payload: Uint8Array | undefined,
   current: Stored | undefined,
   writer: Writer,
-): Decision<Ran> {
+): Decision<TransitionResult> {
   if (result.kind === "rejected") return { kind: "keep", output: result };
   const output = { kind: "applied", output: result.output } as const;
   if (payload === undefined && result.isDeleted !== true) {
@@ -48,17 +63,17 @@ export function commit(
     return { kind: "write", payload, output };
   }
   const addsWork = (result.send?.length ?? 0) > 0 || Object.values(result.effects ?? {}).some((each) => each !== null);
-  const refusal = addsWork || payload === undefined ? unsupported(result, hostOf(writer)) : undefined;
-  if (refusal !== undefined) return { kind: "keep", output: refusal };
+  const rejection = addsWork || payload === undefined ? rejectUnsupportedWork(result, hostOf(writer)) : undefined;
+  if (rejection !== undefined) return { kind: "keep", output: rejection };
 
   const before = parseTag(current?.tag);
-  const added = addsWork ? createdWork(result, current, writer) : {};
+  const added = addsWork ? createPendingWork(result, current, writer) : {};
   const tag = nextTag(before, result, added, writer);
-  const alarms = result.alarms === undefined ? undefined : alarmExcess(tag);
-  if (alarms !== undefined) return { kind: "keep", output: mistake(`the instance would have ${alarms}`) };
+  const alarms = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
+  if (alarms !== undefined) return { kind: "keep", output: transitionFailure(`the instance would have ${alarms}`) };
   const text = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
-  const write = payload === undefined ? deleted(tag) : ({ kind: "write", payload, tag: text } as const);
-  const excess = hasWork(tag) ? overLimit(write, current, tag, added, hostOf(writer)) : undefined;
+  const write = payload === undefined ? deletionWrite(tag) : ({ kind: "write", payload, tag: text } as const);
+  const excess = hasWork(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
   if (excess !== undefined) return { kind: "keep", output: excess };
   if (payload !== undefined) return { ...write, output };
   const absent = { ...output, isAbsent: true } as const;
@@ -73,7 +88,7 @@ function hostOf({ host }: Writer): TransitionHost {
 }
 
 /** Whether the cluster's format level allows messages, effects and deletion by a transition. */
-export function allowsWork({ replica }: Pick<TransitionHost, "replica">): boolean {
+export function supportsPendingWork({ replica }: Pick<TransitionHost, "replica">): boolean {
   if (upgraded.has(replica())) return true;
   const { configuration } = replica().status();
   if (configuration === undefined || levelOf(configuration) < workLevel) return false;
@@ -87,15 +102,15 @@ export function allowsWork({ replica }: Pick<TransitionHost, "replica">): boolea
  */
 const upgraded = new WeakSet<object>();
 
-function unsupported({ send = [] }: Applied, host: TransitionHost): Ran | undefined {
+function rejectUnsupportedWork({ send = [] }: Applied, host: TransitionHost): TransitionResult | undefined {
   for (const message of send) {
-    const problem = receiverProblem(message, host);
-    if (problem !== undefined) return mistake(problem);
+    const problem = validateReceiver(message, host);
+    if (problem !== undefined) return transitionFailure(problem);
   }
-  return allowsWork(host) ? undefined : levelTooLow;
+  return supportsPendingWork(host) ? undefined : levelTooLow;
 }
 
-function receiverProblem({ machine, id }: SentMessage, { machines }: TransitionHost): string | undefined {
+function validateReceiver({ machine, id }: SentMessage, { machines }: TransitionHost): string | undefined {
   if (!machines.has(machine)) {
     return `cannot send a message to state machine ${JSON.stringify(machine)}, which is not loaded on this node`;
   }
@@ -112,7 +127,7 @@ const nonces = new WeakMap<Writer, string>();
  * which a client may replay, or from the revision, which is tentative. The nonce separates operations. The rest of the
  * hash separates the attempts of one operation, because a store may hold an attempt that was not chosen.
  */
-function createdWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
+function createPendingWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
   const nonce = nonces.get(writer) ?? randomId(hostOf(writer).random, 16);
   nonces.set(writer, nonce);
   const base = createHash("sha256")
@@ -136,12 +151,12 @@ function nextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag 
   const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
   if (result.isDeleted === true) return { outbox };
   const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
-  const alarms = result.alarms === undefined ? (before.alarms ?? {}) : changedAlarms(before, result.alarms, writer);
+  const alarms = result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer);
   return { version: writer.machine.version, alarms, outbox, effects: [...kept, ...(added.effects ?? [])] };
 }
 
-function changedAlarms(before: Tag, changes: AlarmChanges, { step, machine }: Writer): NonNullable<Tag["alarms"]> {
-  const origin = { code: encodeStamp(machine), set: nameOf(step), ...authorOf(step) };
+function applyAlarmChanges(before: Tag, changes: AlarmChanges, { step, machine }: Writer): NonNullable<Tag["alarms"]> {
+  const origin = { code: encodeStamp(machine), set: operationIdOf(step), ...authorOf(step) };
   const alarms = new Map(Object.entries(before.alarms ?? {}));
   for (const [name, alarm] of Object.entries(changes)) {
     alarms.delete(name);
@@ -154,28 +169,28 @@ function changedAlarms(before: Tag, changes: AlarmChanges, { step, machine }: Wr
  * Returns a rejection if the result does not fit. It is permanent if the result would not fit even after all earlier
  * work has finished.
  */
-function overLimit(
+function rejectIfOverLimit(
   write: InstanceWrite,
   current: Stored | undefined,
   tag: Tag,
   added: Tag,
   { valueBytesMax }: TransitionHost,
-): Ran | undefined {
+): TransitionResult | undefined {
   const bytes = instanceBytes(write.payload, write.tag);
   const tagBytes = bytes - (write.payload?.length ?? 0);
-  const oversize = sizeExcess(bytes, valueBytesMax);
+  const oversize = describeSizeExcess(bytes, valueBytesMax);
   // A transition that does not grow the instance must run, or an instance above the limit could not finish its work.
   const growth = oversize !== undefined && bytes > instanceBytes(current?.payload, current?.tag) ? oversize : undefined;
-  const excess = (hasWork(added) ? workExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
+  const excess = (hasWork(added) ? describeWorkExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
   if (excess === undefined) return undefined;
   const alone = instanceBytes(write.payload, encodeTag({ ...tag, outbox: [], effects: [], ...added }));
   if (hasWork(added) || (write.payload?.length ?? 0) > valueBytesMax) {
-    const permanent = workExcess(added, valueBytesMax) ?? sizeExcess(alone, valueBytesMax);
-    if (permanent !== undefined) return mistake(`the instance would have ${permanent}`);
+    const permanent = describeWorkExcess(added, valueBytesMax) ?? describeSizeExcess(alone, valueBytesMax);
+    if (permanent !== undefined) return transitionFailure(`the instance would have ${permanent}`);
   }
   return { kind: "rejected", message: `the instance would have ${excess}`, isFull: true };
 }
 
-function mistake(message: string): Ran {
+function transitionFailure(message: string): TransitionResult {
   return { kind: "rejected", message, isMistake: true };
 }

@@ -6,7 +6,7 @@ import {
   type Tag,
   isSameAlarm,
   parseTag,
-  retagged,
+  writeWithTag,
 } from "./tag.ts";
 
 // Removes an alarm, message or effect from its instance, in the same write as its consequence. Pure.
@@ -57,7 +57,7 @@ export function consumeWork<Output>(
     if (current instanceof PendingDecision) return change(current);
     const remaining = remove(parseTag(current?.tag));
     if (current === undefined || remaining === undefined) return { kind: "keep", output: { kind: "ended" } };
-    const removal = retagged(current, remaining);
+    const removal = writeWithTag(current, remaining);
     const { payload, revision, version } = current;
     const decision = change({ payload, revision, version, tag: removal.tag });
     if (decision instanceof PendingDecision || decision.kind !== "keep" || !isFinished(decision.output))

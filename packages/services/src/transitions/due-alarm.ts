@@ -1,6 +1,6 @@
 import { type Change, type Current, PendingDecision } from "@quorate/replica";
-import type { Ran } from "./transition-result.ts";
-import { alarmsIn, type NamedAlarm } from "./tag.ts";
+import type { TransitionResult } from "./transition-result.ts";
+import { parseAlarms, type NamedAlarm } from "./tag.ts";
 
 // Defers a transition while its instance has an alarm that is due (R24). Pure.
 
@@ -12,7 +12,7 @@ export interface AlarmDue {
 
 /** The alarms in a tag, earliest first. */
 export function alarmsInOrder(tag: string | undefined): readonly NamedAlarm[] {
-  return Object.entries(alarmsIn(tag))
+  return Object.entries(parseAlarms(tag))
     .map(([name, alarm]) => ({ name, ...alarm }))
     .toSorted((a, b) => a.at - b.at);
 }
@@ -25,7 +25,10 @@ export function dueAlarmOf(current: Current | undefined, dueBy: number | undefin
 }
 
 /** The transition, unless an alarm is due at `dueBy`. The check is part of the change, so it costs no read. */
-export function unlessAlarmDue(change: Change<Ran>, dueBy: number | undefined): Change<Ran | AlarmDue> {
+export function unlessAlarmDue(
+  change: Change<TransitionResult>,
+  dueBy: number | undefined,
+): Change<TransitionResult | AlarmDue> {
   return (current) => {
     const alarm = current instanceof PendingDecision ? undefined : dueAlarmOf(current, dueBy);
     return alarm === undefined ? change(current) : { kind: "keep", output: { kind: "alarm-due", alarm } };

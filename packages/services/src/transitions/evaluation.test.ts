@@ -6,7 +6,7 @@ import { type Run, remoteChange } from "./evaluation.ts";
 const run: Run = async ({ state = "0" }, steps) =>
   steps.map(() => ({ kind: "applied", state: String(Number(state) + 1), output: "null" }));
 
-function holding(state: string): Current {
+function registerWith(state: string): Current {
   return { payload: Buffer.from(state), revision: "r", version: 1 };
 }
 
@@ -17,10 +17,10 @@ describe("a transition that a runner evaluates", () => {
       ["1", "2"],
       ["5", "6"],
     ] as const) {
-      const unready = change(holding(state));
-      expect(unready).toBeInstanceOf(PendingDecision);
-      await (unready as PendingDecision).ready;
-      expect(change(holding(state))).toMatchObject({ kind: "write", payload: Buffer.from(next) });
+      const pending = change(registerWith(state));
+      expect(pending).toBeInstanceOf(PendingDecision);
+      await (pending as PendingDecision).ready;
+      expect(change(registerWith(state))).toMatchObject({ kind: "write", payload: Buffer.from(next) });
     }
   });
 
@@ -28,13 +28,13 @@ describe("a transition that a runner evaluates", () => {
     const [first, second, third] = [0, 1, 2].map(() =>
       remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]),
     ) as [Change<unknown>, Change<unknown>, Change<unknown>];
-    const made = first(holding("1")) as PendingDecision;
-    await made.ready;
+    const evaluated = first(registerWith("1")) as PendingDecision;
+    await evaluated.ready;
     for (const follower of [second, third]) {
-      const unready = follower(made);
-      expect(unready).toBeInstanceOf(PendingDecision);
-      await (unready as PendingDecision).ready;
-      expect(follower(holding("2"))).toMatchObject({ kind: "write", payload: Buffer.from("3") });
+      const pending = follower(evaluated);
+      expect(pending).toBeInstanceOf(PendingDecision);
+      await (pending as PendingDecision).ready;
+      expect(follower(registerWith("2"))).toMatchObject({ kind: "write", payload: Buffer.from("3") });
     }
   });
 });

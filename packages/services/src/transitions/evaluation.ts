@@ -1,9 +1,9 @@
 import { type Change, type Current, type Decision, PendingDecision } from "@quorate/replica";
-import { type Writer, commit, payloadOf } from "./commit.ts";
+import { type Writer, toDecision, payloadOf } from "./commit.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
-import { type Ran, outdated, type RunnerResult, type Start } from "./transition-result.ts";
-import { versionIn, withState } from "./tag.ts";
+import { type TransitionResult, outdatedRejection, type RunnerResult, type Start } from "./transition-result.ts";
+import { parseMachineVersion, unlessStateless } from "./tag.ts";
 
 /** Runs transitions in sequence, the first on `start`. Returns the results of as many as there was time for. */
 export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly RunnerResult[]>;
@@ -27,7 +27,7 @@ interface Content {
 }
 
 /** The cached result for one content. With `isFinal` it applies to every content. */
-interface Made extends Content {
+interface CachedResult extends Content {
   readonly result: RunnerResult;
   /** The state that the result stores. */
   readonly next: Uint8Array | undefined;
@@ -38,18 +38,18 @@ interface Made extends Content {
  * A transition as a change of a register, evaluated asynchronously by a runner. A transition depends only on the state,
  * so its result is reused while the register has exactly that state, and is evaluated again for any other.
  */
-export function remoteChange(evaluator: Evaluator, step: Step, host?: TransitionHost): Change<Ran> {
-  const remote = new Remote(evaluator, step, host);
+export function remoteChange(evaluator: Evaluator, step: Step, host?: TransitionHost): Change<TransitionResult> {
+  const remote = new RemoteTransition(evaluator, step, host);
   return (current) => remote.decide(current);
 }
 
-class Remote implements Writer {
+class RemoteTransition implements Writer {
   readonly machine: Evaluator;
   readonly step: Step;
   readonly host: TransitionHost | undefined;
-  #made: Made | undefined;
+  #cached: CachedResult | undefined;
   /** The evaluation in progress. */
-  #ahead: Ahead | undefined;
+  #pending: PendingState | undefined;
 
   constructor(evaluator: Evaluator, step: Step, host: TransitionHost | undefined) {
     this.machine = evaluator;
@@ -57,43 +57,43 @@ class Remote implements Writer {
     this.step = step;
   }
 
-  decide(current: Current | undefined): Decision<Ran> {
-    if (current instanceof PendingDecision) return this.#after(current);
+  decide(current: Current | undefined): Decision<TransitionResult> {
+    if (current instanceof PendingDecision) return this.#evaluateAfter(current);
     const { version } = this.machine;
-    const content = { payload: withState(current)?.payload, version: versionIn(current?.tag) };
-    if (content.version > version) return { kind: "keep", output: outdated(content.version, version) };
-    if (this.#made !== undefined && (this.#made.isFinal || isSame(this.#made, content))) {
-      return commit(this.#made.result, this.#made.next, current, this);
+    const content = { payload: unlessStateless(current)?.payload, version: parseMachineVersion(current?.tag) };
+    if (content.version > version) return { kind: "keep", output: outdatedRejection(content.version, version) };
+    if (this.#cached !== undefined && (this.#cached.isFinal || isSameContent(this.#cached, content))) {
+      return toDecision(this.#cached.result, this.#cached.next, current, this);
     }
-    if (this.#ahead?.evaluation.beginsWith(this, content) === true) return this.#ahead;
-    this.#ahead = new Evaluation(this.machine, content).add(this, undefined);
-    return this.#ahead;
+    if (this.#pending?.evaluation.beginsWith(this, content) === true) return this.#pending;
+    this.#pending = new Evaluation(this.machine, content).add(this, undefined);
+    return this.#pending;
   }
 
   /** Records the result; undefined if the transition did not run. Ignored if a newer evaluation has started. */
-  end(ahead: Ahead, made: Made | undefined): void {
-    if (this.#ahead !== ahead) return;
-    this.#ahead = undefined;
-    this.#made = made;
+  end(pending: PendingState, cached: CachedResult | undefined): void {
+    if (this.#pending !== pending) return;
+    this.#pending = undefined;
+    this.#cached = cached;
   }
 
   /** Evaluates this transition speculatively on the result of the previous one. */
-  #after(before: PendingDecision): PendingDecision<Ran> {
-    if (!(before instanceof Ahead)) return new PendingDecision(Promise.resolve());
-    if (this.#ahead === undefined || this.#ahead.before !== before)
-      this.#ahead = before.evaluation.follow(before, this);
-    return this.#ahead;
+  #evaluateAfter(before: PendingDecision): PendingDecision<TransitionResult> {
+    if (!(before instanceof PendingState)) return new PendingDecision(Promise.resolve());
+    if (this.#pending === undefined || this.#pending.before !== before)
+      this.#pending = before.evaluation.appendAfter(before, this);
+    return this.#pending;
   }
 }
 
 /** A placeholder for the state that a transition in an evaluation will produce. */
-class Ahead extends PendingDecision<Ran> {
+class PendingState extends PendingDecision<TransitionResult> {
   readonly evaluation: Evaluation;
-  readonly remote: Remote;
+  readonly remote: RemoteTransition;
   /** Cleared when the evaluation ends, so that the chain of predecessors can be garbage collected. */
-  before: Ahead | undefined;
+  before: PendingState | undefined;
 
-  constructor(evaluation: Evaluation, remote: Remote, before: Ahead | undefined) {
+  constructor(evaluation: Evaluation, remote: RemoteTransition, before: PendingState | undefined) {
     super(evaluation.ready);
     this.evaluation = evaluation;
     this.remote = remote;
@@ -106,7 +106,7 @@ class Evaluation {
   /** Resolves when the batch has ended, whether or not its transitions ran. */
   readonly ready: Promise<void>;
   readonly #evaluator: Evaluator;
-  #parts: Ahead[] = [];
+  #parts: PendingState[] = [];
   #isOpen = true;
   /** The state that the first transition runs on, once it is known. */
   #start: Content | undefined;
@@ -118,60 +118,61 @@ class Evaluation {
     this.#evaluator = evaluator;
     if (!(start instanceof Promise)) this.#start = start;
     // Start in a microtask, after the round has added all of its transitions.
-    this.#end = Promise.resolve(start).then((content) => this.#make(content));
+    this.#end = Promise.resolve(start).then((content) => this.#evaluate(content));
     this.ready = this.#end.then(() => undefined);
   }
 
-  beginsWith(remote: Remote, content: Content): boolean {
-    return this.#parts[0]?.remote === remote && this.#start !== undefined && isSame(this.#start, content);
+  beginsWith(remote: RemoteTransition, content: Content): boolean {
+    return this.#parts[0]?.remote === remote && this.#start !== undefined && isSameContent(this.#start, content);
   }
 
-  add(remote: Remote, before: Ahead | undefined): Ahead {
-    const ahead = new Ahead(this, remote, before);
-    this.#parts.push(ahead);
-    return ahead;
+  add(remote: RemoteTransition, before: PendingState | undefined): PendingState {
+    const pending = new PendingState(this, remote, before);
+    this.#parts.push(pending);
+    return pending;
   }
 
   /**
    * Appends a transition after `before`: to this batch if it has not started, otherwise to a batch that continues from
    * it. A continuation that has already started is replaced, because a transition added to it would never run.
    */
-  follow(before: Ahead, remote: Remote): Ahead {
-    if (this.#takes(remote)) return this.add(remote, before);
-    if (this.#next === undefined || !this.#next.#takes(remote)) this.#next = new Evaluation(remote.machine, this.#end);
+  appendAfter(before: PendingState, remote: RemoteTransition): PendingState {
+    if (this.#canAccept(remote)) return this.add(remote, before);
+    if (this.#next === undefined || !this.#next.#canAccept(remote))
+      this.#next = new Evaluation(remote.machine, this.#end);
     return this.#next.add(remote, before);
   }
 
-  #takes({ machine }: Remote): boolean {
+  #canAccept({ machine }: RemoteTransition): boolean {
     const { isForwarded, fingerprint } = this.#evaluator;
     // `quorate dev` replaces the code while operations are pending.
     return this.#isOpen && machine.isForwarded === isForwarded && machine.fingerprint === fingerprint;
   }
 
-  async #make(start: Content | undefined): Promise<Content | undefined> {
+  async #evaluate(start: Content | undefined): Promise<Content | undefined> {
     this.#isOpen = false;
     this.#start = start;
-    const results = start === undefined ? [] : await this.#results(start);
+    const batchResults = start === undefined ? [] : await this.#runBatch(start);
     const parts = this.#parts;
     this.#parts = [];
     let at = start;
-    for (const [index, ahead] of parts.entries()) {
-      ahead.before = undefined;
-      const result = results[index];
+    for (const [index, pending] of parts.entries()) {
+      pending.before = undefined;
+      const result = batchResults[index];
       if (result === undefined || at === undefined) {
-        ahead.remote.end(ahead, undefined);
+        pending.remote.end(pending, undefined);
         at = undefined;
         continue;
       }
       const next = payloadOf(result);
-      ahead.remote.end(ahead, { ...at, result, next, isFinal: "isFinal" in result });
+      pending.remote.end(pending, { ...at, result, next, isFinal: "isFinal" in result });
       if (next !== undefined) at = { payload: next, version: this.#evaluator.version };
       else if (result.kind === "applied" && result.isDeleted === true) at = { payload: undefined, version: 1 };
     }
     return at;
   }
 
-  async #results({ payload, version }: Content): Promise<readonly RunnerResult[]> {
+  async #runBatch({ payload, version }: Content): Promise<readonly RunnerResult[]> {
     let state: string | undefined;
     try {
       state = payload && new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(payload);
@@ -186,7 +187,7 @@ class Evaluation {
   }
 }
 
-function isSame(one: Content, other: Content): boolean {
+function isSameContent(one: Content, other: Content): boolean {
   if (one.payload === undefined || other.payload === undefined) return one.payload === other.payload;
   return one.version === other.version && Buffer.compare(one.payload, other.payload) === 0;
 }

@@ -3,18 +3,18 @@ import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 
 /** The minimum interval between two log entries for the same failure. */
-const silenceMs = 60_000;
+const repeatIntervalMs = 60_000;
 const failuresMax = 1_000;
 
 /** The transition and instance that failed. */
-export interface Place {
+export interface TransitionSite {
   readonly machine: string;
   readonly transition: string;
   readonly id: string;
 }
 
 /** The message of a failed transition, for both the log and the client. */
-export function failureOf({ machine, transition }: Place, message: string): string {
+export function formatTransitionFailure({ machine, transition }: TransitionSite, message: string): string {
   return `${machine}.${transition} failed: ${message}`;
 }
 
@@ -38,26 +38,26 @@ export class FailureLog {
   }
 
   /** Logs a failed transition. A deliberate rejection is not logged. */
-  report(place: Place, { message, code, isMistake, stack }: Rejection): void {
+  report(site: TransitionSite, { message, code, isMistake, stack }: Rejection): void {
     if (code !== undefined) return;
-    const name = `${place.machine}.${place.transition}`;
-    const facts = stack === undefined ? place : { ...place, err: Object.assign(new Error(message), { stack }) };
-    if (isMistake === true) return this.error(facts, failureOf(place, message));
+    const name = `${site.machine}.${site.transition}`;
+    const fields = stack === undefined ? site : { ...site, err: Object.assign(new Error(message), { stack }) };
+    if (isMistake === true) return this.error(fields, formatTransitionFailure(site, message));
     // A thrown error counts as a rejection for compatibility, but it may be a bug in the machine, so it is logged once.
     if (this.#throwing.has(name)) return;
     this.#throwing.add(name);
     const advice = "treated as a rejection; use reject(code) if that is intended";
-    this.#log.warn(facts, `${name} threw an error: ${message} (${advice})`);
+    this.#log.warn(fields, `${name} threw an error: ${message} (${advice})`);
   }
 
   /** Logs an error, unless the same message was logged within the last minute. */
-  error(facts: object, message: string): void {
+  error(fields: object, message: string): void {
     const now = this.#clock.now();
-    if (now - (this.#loggedAt.get(message) ?? -silenceMs) < silenceMs) return;
+    if (now - (this.#loggedAt.get(message) ?? -repeatIntervalMs) < repeatIntervalMs) return;
     this.#loggedAt.delete(message);
     this.#loggedAt.set(message, now);
     const [oldest] = this.#loggedAt.keys();
     if (this.#loggedAt.size > failuresMax && oldest !== undefined) this.#loggedAt.delete(oldest);
-    this.#log.error(facts, message);
+    this.#log.error(fields, message);
   }
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { AnyMachine } from "@quorate/machine";
 
 /** Incremented when a release changes how the same machine file behaves. */
-const semantics = 5;
+const semanticsVersion = 5;
 
 const known = new WeakMap<AnyMachine, string>();
 
@@ -12,7 +12,7 @@ const known = new WeakMap<AnyMachine, string>();
  * little of a schema.
  */
 export function fingerprintOf(machine: AnyMachine): string {
-  const found = known.get(machine) ?? digest([machine.name, JSON.stringify(machine.initial), textOf(machine)]);
+  const found = known.get(machine) ?? digest([machine.name, JSON.stringify(machine.initial), sourceTextOf(machine)]);
   known.set(machine, found);
   return found;
 }
@@ -68,7 +68,7 @@ export class Sources {
   }
 }
 
-function textOf({ transitions }: AnyMachine): string {
+function sourceTextOf({ transitions }: AnyMachine): string {
   const texts = Object.entries(transitions).map(([name, { apply, input }]) => [name, String(apply), schemaText(input)]);
   return JSON.stringify(texts);
 }
@@ -78,7 +78,7 @@ function schemaText(schema: AnyMachine["transitions"][string]["input"]): string 
 }
 
 function digest(parts: readonly (string | Uint8Array)[]): string {
-  const hash = createHash("sha256").update(String(semantics));
+  const hash = createHash("sha256").update(String(semanticsVersion));
   for (const part of parts) hash.update(`\n${part.length}\n`).update(part);
   return hash.digest("base64url").slice(0, 22);
 }

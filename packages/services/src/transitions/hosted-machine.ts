@@ -1,7 +1,7 @@
 import type { Change } from "@quorate/replica";
 import type { KvContext } from "../kv/kv.ts";
 import type { CheckedText, MachineFacts, Step } from "./job.ts";
-import type { RunnerRejection, Ran, RunnerResult, Start } from "./transition-result.ts";
+import type { RunnerRejection, TransitionResult, RunnerResult, Start } from "./transition-result.ts";
 
 /** What a transition needs from its node to store messages and effects, or to delete its instance. */
 export interface TransitionHost extends Pick<KvContext, "replica" | "random" | "valueBytesMax"> {
@@ -16,11 +16,11 @@ export interface HostedMachine extends MachineFacts {
    */
   check(id: string, transition: string, input: unknown, inputVersion?: number): Promise<CheckedText | RunnerRejection>;
   /** The transition as a change of the instance's register. The input must be the one that `check` returned. */
-  change(id: string, step: Step, host?: TransitionHost): Change<Ran>;
+  change(id: string, step: Step, host?: TransitionHost): Change<TransitionResult>;
   /** Whether the transition may be forwarded to another node. */
   mayTravel(id: string, step: Step): boolean;
   /** The change for a transition that another node forwarded; undefined to decline it. */
-  forwardedChange(id: string, step: Step, host?: TransitionHost): Change<Ran> | undefined;
+  forwardedChange(id: string, step: Step, host?: TransitionHost): Change<TransitionResult> | undefined;
   /** Migrates a state that an earlier machine version wrote. */
   migrated(id: string, start: Start): Promise<RunnerResult | undefined>;
 }

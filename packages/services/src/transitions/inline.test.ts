@@ -10,14 +10,17 @@ const machine = defineMachine({
   migrate: (state) => ({ total: state as number }),
   transitions: { add: { apply: ({ total }) => ({ state: { total: total + 1 }, output: total + 1 }) } },
 });
-const holding = (state: string, tag?: string) => ({ payload: Buffer.from(state), revision: "r", version: 1, tag });
+const registerWith = (state: string, tag?: string) => ({ payload: Buffer.from(state), revision: "r", version: 1, tag });
 const add = inlineChange(machine, stepOf("add", undefined, { now: 1, seed: 1 }));
 
 it("R30: migrates a state that an earlier version wrote, and does not change one that a newer version wrote", () => {
   const second = { kind: "write", payload: Buffer.from('{"total":6}'), tag: '{"version":2}' };
-  expect(add(holding("5"))).toMatchObject(second);
-  expect(add(holding('{"total":5}', '{"version":2}'))).toMatchObject(second);
-  expect(add(holding('{"items":[]}', '{"version":3}'))).toMatchObject({ kind: "keep", output: { isOutdated: true } });
+  expect(add(registerWith("5"))).toMatchObject(second);
+  expect(add(registerWith('{"total":5}', '{"version":2}'))).toMatchObject(second);
+  expect(add(registerWith('{"items":[]}', '{"version":3}'))).toMatchObject({
+    kind: "keep",
+    output: { isOutdated: true },
+  });
 });
 
 it("returns a rejection instead of throwing if the migrate function throws", async () => {

@@ -1,24 +1,25 @@
 import { type AnyMachine, checkTransition, migrated, runTransition, versionOf } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
-import { commit, payloadOf } from "./commit.ts";
+import { toDecision, payloadOf } from "./commit.ts";
 import { fingerprintOf } from "./fingerprint.ts";
-import { type Ran, outdated } from "./transition-result.ts";
-import { type Step, checkedText, factsOf, momentOf } from "./job.ts";
+import { type TransitionResult, outdatedRejection } from "./transition-result.ts";
+import { type Step, serializeCheckResult, describeMachine, momentOf } from "./job.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
-import { isStateless, versionIn } from "./tag.ts";
+import { isStateless, parseMachineVersion } from "./tag.ts";
 
 /**
  * Runs machines in this process, without the CPU and memory limits of a sandbox (R30). Their transitions are never
  * forwarded, because their functions may capture variables that differ between nodes without changing the fingerprint.
  */
 export function inlineMachines(definitions: Iterable<AnyMachine>): Machines {
-  return new Map([...definitions].map((machine) => [machine.name, hosted(machine)]));
+  return new Map([...definitions].map((machine) => [machine.name, hostInline(machine)]));
 }
 
-function hosted(machine: AnyMachine): HostedMachine {
+function hostInline(machine: AnyMachine): HostedMachine {
   return {
-    ...factsOf(machine),
-    check: async (_, transition, input, version) => checkedText(checkTransition(machine, transition, input, version)),
+    ...describeMachine(machine),
+    check: async (_, transition, input, version) =>
+      serializeCheckResult(checkTransition(machine, transition, input, version)),
     change: (id, step, host) => inlineChange(machine, step, id, host),
     mayTravel: () => false,
     forwardedChange: () => undefined,
@@ -27,15 +28,20 @@ function hosted(machine: AnyMachine): HostedMachine {
 }
 
 /** A transition as a change of its register, evaluated synchronously. */
-export function inlineChange(machine: AnyMachine, step: Step, id = "", host?: TransitionHost): Change<Ran> {
+export function inlineChange(
+  machine: AnyMachine,
+  step: Step,
+  id = "",
+  host?: TransitionHost,
+): Change<TransitionResult> {
   const [transition, input] = step;
   const version = versionOf(machine);
   const writer = { step, machine: { version, fingerprint: fingerprintOf(machine) }, host };
   return (current) => {
-    const written = versionIn(current?.tag);
-    if (written > version) return { kind: "keep", output: outdated(written, version) };
+    const written = parseMachineVersion(current?.tag);
+    if (written > version) return { kind: "keep", output: outdatedRejection(written, version) };
     const state = current === undefined || isStateless(current) ? undefined : Buffer.from(current.payload).toString();
     const result = runTransition(machine, transition, state, input ?? undefined, momentOf(step, id), written);
-    return commit(result, payloadOf(result), current, writer);
+    return toDecision(result, payloadOf(result), current, writer);
   };
 }

@@ -3,7 +3,7 @@ import type { ServicesOptions } from "../assembly/services.ts";
 import { system } from "../auth/caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { poll } from "../effects/poll.ts";
-import { callsOn, due, job } from "../failures/failures.test-support.ts";
+import { createTestClient, dueAlarm, job } from "../failures/failures.test-support.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { inlineMachines } from "./inline.ts";
 
@@ -14,7 +14,7 @@ async function start(names: readonly [string, ...string[]], options: (name: stri
     optionsOf: (name) => ({ machines: inlineMachines([job]), ...options(name) }),
   });
   const node = (name = "a") => withCaller(cluster.node(name), system);
-  const calls = (name = "a") => callsOn(node(name));
+  const calls = (name = "a") => createTestClient(node(name));
   /** Starts the only attempt of an effect, which then times out. */
   const abandon = async (onError: string, timeoutMs: number) => {
     await calls().run("do", { effects: { mail: { type: "mail", onError, timeoutMs, retry: { attempts: 1 } } } });
@@ -42,7 +42,7 @@ describe("R35: pending work whose transition makes the state too large", () => {
 
   it("becomes a failure if it is an alarm, which then no longer blocks its instance", async () => {
     const { calls, failures } = await almostFull();
-    await calls().run("do", { alarms: { wake: due("double") } });
+    await calls().run("do", { alarms: { wake: dueAlarm("double") } });
     await calls().run("note", "next");
     expect(await failures()).toMatchObject([{ work: { kind: "alarm" }, cause }]);
   });

@@ -1,14 +1,14 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { agreedTime, momentAt } from "../base/agreed-time.ts";
+import { clusterTime, sampleMoment } from "../base/agreed-time.ts";
 import { ServiceError } from "../base/error.ts";
 import { instanceRegister } from "../base/instance-register.ts";
 import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
-import { allowsWork } from "./commit.ts";
+import { supportsPendingWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
 import { stepOf } from "./job.ts";
 import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
 import type { EffectSource } from "./tag.ts";
-import type { Ran } from "./transition-result.ts";
+import type { TransitionResult } from "./transition-result.ts";
 
 /** A transition that an alarm, a message or the result of an effect calls. It may be internal. */
 export interface InternalCall {
@@ -33,7 +33,7 @@ export interface InternalCall {
 
 /** The transition as a change of its instance, a delay before the next try, or the reason why it can never run. */
 export type PreparedCall =
-  | { readonly kind: "ready"; readonly change: Change<Ran> }
+  | { readonly kind: "ready"; readonly change: Change<TransitionResult> }
   | { readonly kind: "later"; readonly retryMs: number }
   | {
       readonly kind: "failed";
@@ -67,27 +67,33 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
   const stamp = decodeStamp(call.code, node.machines.get(call.sender ?? name), machine);
-  const newer = newerVersion(node, call.sender ?? name, stamp.version) ?? newerVersion(node, name, stamp.inputVersion);
+  const newer =
+    describeVersionMismatch(node, call.sender ?? name, stamp.version) ??
+    describeVersionMismatch(node, name, stamp.inputVersion);
   if (newer !== undefined) {
-    return rolloutLeftMs(node, call.at) > 0
+    return remainingRolloutMs(node, call.at) > 0
       ? { kind: "later", retryMs: outdatedRetryMs }
       : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
   }
   const isIgnored = effect !== undefined && machine.transitions[transition] === false;
   const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
   const inputVersion = stamp.inputVersion < machine.version && !isIgnored ? stamp.inputVersion : undefined;
-  const check = await node.deadlines.within(deadline, machine.check(id, transition, input, inputVersion), tooBusy);
+  const check = await node.deadlines.within(
+    deadline,
+    machine.check(id, transition, input, inputVersion),
+    runnerBusyError,
+  );
   if (check.kind === "ok") {
-    const moment = await momentAt(node, deadline);
+    const moment = await sampleMoment(node, deadline);
     const source = effect && stamp.version < machine.version ? { ...effect, version: stamp.version } : effect;
     const step = stepOf(transition, check.input, source === undefined ? moment : { ...moment, effect: source }, by);
-    return { kind: "ready", change: bounded(machine.change(id, step, node), node.valueBytesMax) };
+    return { kind: "ready", change: withStateSizeLimit(machine.change(id, step, node), node.valueBytesMax) };
   }
   if (check.kind === "rejected") {
     if (check.isUntried) return { kind: "later", retryMs: untriedRetryMs };
     return { kind: "failed", reason: "TRANSITION_FAILED", message: `${name}.${transition} failed: ${check.message}` };
   }
-  return unlessElsewhere(
+  return failOrAwaitRollout(
     node,
     call,
     stamp,
@@ -106,24 +112,28 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
 }
 
 /** Describes why this node must not run work of this version of a machine (R30); undefined if it may. */
-export function newerVersion({ machines }: MachineContext, name: string, version: number): string | undefined {
+export function describeVersionMismatch(
+  { machines }: MachineContext,
+  name: string,
+  version: number,
+): string | undefined {
   const loaded = machines.get(name)?.version ?? version;
   if (loaded >= version) return undefined;
   return `the work needs version ${version} of state machine ${name}, but this node runs version ${loaded}; deploy that version and retry`;
 }
 
 /** How much longer work that became due at `at` waits for a node with newer code, before it becomes a failure. */
-export function rolloutLeftMs(node: MachineContext, at: number): number {
+export function remainingRolloutMs(node: MachineContext, at: number): number {
   // Below the format level of failures, the work would be dropped.
-  if (!allowsWork(node)) return rolloutMsMax;
-  return node.isSoleCode === true ? 0 : at + rolloutMsMax - agreedTime(node);
+  if (!supportsPendingWork(node)) return rolloutMsMax;
+  return node.isSoleCode === true ? 0 : at + rolloutMsMax - clusterTime(node);
 }
 
 /**
  * Wraps a change to reject a state above the size limit. The replica would otherwise throw an error, which the caller
  * would retry forever.
  */
-function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
+function withStateSizeLimit(change: Change<TransitionResult>, bytesMax: number): Change<TransitionResult> {
   return (current) => {
     const decision = change(current);
     if (decision instanceof PendingDecision || decision.kind !== "write" || decision.payload.length <= bytesMax)
@@ -137,7 +147,7 @@ function bounded(change: Change<Ran>, bytesMax: number): Change<Ran> {
  * Returns the failure, or a retry delay if another node may have the code that created the call, as during a rolling
  * update. The creator of a message may be another machine than its receiver, so any loaded machine may match.
  */
-function unlessElsewhere(
+function failOrAwaitRollout(
   node: MachineContext,
   call: InternalCall,
   stamp: CodeStamp,
@@ -150,10 +160,10 @@ function unlessElsewhere(
 }
 
 function isRollingOut(node: MachineContext, { at }: InternalCall): boolean {
-  return agreedTime(node) < at + rolloutMsMax;
+  return clusterTime(node) < at + rolloutMsMax;
 }
 
-function tooBusy(): ServiceError {
+function runnerBusyError(): ServiceError {
   return new ServiceError(
     "OVERLOADED",
     "timed out running an alarm, message or effect result, because the process that runs state machines is overloaded",

@@ -80,7 +80,7 @@ export function momentOf([, , now, seed, , effect]: Step, id: string): Moment | 
 }
 
 /** Identifies the operation that a step belongs to. */
-export function nameOf([, , now, seed]: Step): string {
+export function operationIdOf([, , now, seed]: Step): string {
   return `${now ?? 0}.${seed ?? 0}`;
 }
 
@@ -90,13 +90,13 @@ export function authorOf([, , , , by]: Step): { readonly by?: string } {
 }
 
 /** Serializes the validated input. */
-export function checkedText(check: CheckedTransition): CheckedText {
+export function serializeCheckResult(check: CheckedTransition): CheckedText {
   if (check.kind !== "ok") return check;
   return { kind: "ok", input: check.input === undefined ? undefined : JSON.stringify(check.input) };
 }
 
 /** Describes a machine without running it. */
-export function factsOf(machine: AnyMachine): MachineFacts {
+export function describeMachine(machine: AnyMachine): MachineFacts {
   const { name, initial, transitions } = machine;
   const inputs = Object.entries(transitions).map(([transition, { input }]) => [transition, input !== undefined]);
   return {

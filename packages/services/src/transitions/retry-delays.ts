@@ -1,4 +1,4 @@
-import type { Ran } from "./transition-result.ts";
+import type { TransitionResult } from "./transition-result.ts";
 
 // When an alarm, message or effect result that cannot run yet is retried. Pure.
 
@@ -12,7 +12,7 @@ export const outdatedRetryMs = 10_000;
 export const rolloutMsMax: number = 60 * 60_000;
 
 /** The retry delay if a transition was rejected only for now; undefined if its result is final. */
-export function retryMsOf(ran: Ran): number | undefined {
+export function retryMsOf(ran: TransitionResult): number | undefined {
   if ("isOutdated" in ran) return outdatedRetryMs;
   if ("isFull" in ran) return fullRetryMs;
   return "isUntried" in ran && ran.isUntried ? untriedRetryMs : undefined;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { instanceFilter } from "../watch/instance-filter.ts";
 import { alarmsInOrder } from "./due-alarm.ts";
-import { deleted, parseTag } from "./tag.ts";
+import { deletionWrite, parseTag } from "./tag.ts";
 
 describe("R26: a malformed tag that release 0.2.0 stored", () => {
   const payload = Buffer.from("[]");
@@ -15,7 +15,7 @@ describe("R26: a malformed tag that release 0.2.0 stored", () => {
     '{"alarms":null,"version":null}',
     '"text"',
   ])("is treated as having no pending work: %s", (tag) => {
-    expect(deleted(parseTag(tag))).toEqual({ kind: "delete" });
+    expect(deletionWrite(parseTag(tag))).toEqual({ kind: "delete" });
     expect(alarmsInOrder(tag)).toEqual([]);
     expect(instanceFilter.isRepeat({ payload, tag }, { payload, tag: undefined })).toBe(false);
   });

@@ -80,13 +80,13 @@ const recentMax = 4;
 export function parseTag(text: string | undefined): Tag {
   if (text === undefined) return emptyTag;
   for (const entry of recent) if (entry.text === text) return entry.tag;
-  const tag = wellFormed(JSON.parse(text));
+  const tag = dropMalformedFields(JSON.parse(text));
   if (recent.unshift({ text, tag }) > recentMax) recent.pop();
   return tag;
 }
 
 /** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
-function wellFormed(parsed: unknown): Tag {
+function dropMalformedFields(parsed: unknown): Tag {
   if (!isObject(parsed)) return emptyTag;
   const { version, alarms, outbox, effects } = parsed;
   return {
@@ -97,12 +97,12 @@ function wellFormed(parsed: unknown): Tag {
   } as Tag;
 }
 
-const isAlarm = workWith("transition");
-const isMessage = workWith("machine", "id", "transition", "key");
-const isEffect = workWith("name", "id", "type");
+const isAlarm = hasWorkFields("transition");
+const isMessage = hasWorkFields("machine", "id", "transition", "key");
+const isEffect = hasWorkFields("name", "id", "type");
 
 /** Returns a predicate for an object with a time and these string fields. */
-function workWith(...fields: readonly string[]): (value: unknown) => boolean {
+function hasWorkFields(...fields: readonly string[]): (value: unknown) => boolean {
   return (value) =>
     isObject(value) && typeof value["at"] === "number" && fields.every((field) => typeof value[field] === "string");
 }
@@ -129,13 +129,15 @@ export function isStateless(current: Pick<Current, "payload"> | undefined): bool
 }
 
 /** The register of an instance as clients see it: a stateless register is absent. */
-export function withState<Stored extends Pick<Current, "payload">>(current: Stored | undefined): Stored | undefined {
+export function unlessStateless<Stored extends Pick<Current, "payload">>(
+  current: Stored | undefined,
+): Stored | undefined {
   return isStateless(current) ? undefined : current;
 }
 
 /** Like {@link withState}, for a register that may also be a key, whose value can be empty. */
 export function visibleContent(register: string, current: Current | undefined): Current | undefined {
-  return register.startsWith(machinePrefix) ? withState(current) : current;
+  return register.startsWith(machinePrefix) ? unlessStateless(current) : current;
 }
 
 /** A decision for the register of an instance, without its output. */
@@ -144,28 +146,28 @@ export type InstanceWrite =
   | { readonly kind: "delete"; readonly payload?: undefined; readonly tag?: undefined };
 
 /** Replaces the tag and keeps the state. Deletes a stateless register whose outbox is now empty. */
-export function retagged(current: Pick<Current, "payload">, tag: Tag): InstanceWrite {
-  return isStateless(current) ? deleted(tag) : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
+export function writeWithTag(current: Pick<Current, "payload">, tag: Tag): InstanceWrite {
+  return isStateless(current) ? deletionWrite(tag) : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
 }
 
 /** Deletes the state, alarms and effects of an instance. Its undelivered messages stay in a stateless register. */
-export function deleted({ outbox = [] }: Tag): InstanceWrite {
+export function deletionWrite({ outbox = [] }: Tag): InstanceWrite {
   if (outbox.length === 0) return { kind: "delete" };
   return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox }) };
 }
 
 /** The alarms of an instance by their names. */
-export function alarmsIn(tag: string | undefined): Readonly<Record<string, PendingAlarm>> {
+export function parseAlarms(tag: string | undefined): Readonly<Record<string, PendingAlarm>> {
   return parseTag(tag).alarms ?? none;
 }
 
 /** The version of the machine that wrote a state. */
-export function versionIn(tag: string | undefined): number {
+export function parseMachineVersion(tag: string | undefined): number {
   return parseTag(tag).version ?? 1;
 }
 
 /** The tag with all of its alarms, messages and effects attributed to this user. */
-export function attributedTo({ alarms = none, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
+export function attributeToUser({ alarms = none, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
   return {
     ...others,
     alarms: Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, by }])),

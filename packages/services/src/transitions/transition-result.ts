@@ -1,7 +1,7 @@
 import type { Rejection, TransitionRun } from "@quorate/machine";
 
 /** The result of a transition: its output as JSON, or the reason that it was not applied. */
-export type Ran = Committed | Rejection | RunnerRejection | Outdated | Full;
+export type TransitionResult = Committed | Rejection | RunnerRejection | Outdated | Full;
 
 interface Committed {
   readonly kind: "applied";
@@ -36,7 +36,7 @@ export const levelTooLow: Outdated = {
   isLevel: true,
 };
 
-export function outdated(written: number, here: number): Outdated {
+export function outdatedRejection(written: number, here: number): Outdated {
   const message = `the state was written by version ${written} of the machine, but this node runs version ${here}`;
   return { kind: "rejected", message, isOutdated: true };
 }

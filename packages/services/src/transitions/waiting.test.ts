@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { completeEffect } from "../effects/results.ts";
-import { callsOn, due, job } from "../failures/failures.test-support.ts";
+import { createTestClient, dueAlarm, job } from "../failures/failures.test-support.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { withCaller } from "../auth/context.ts";
 import { system } from "../auth/caller.ts";
@@ -13,9 +13,9 @@ const optionsOf = () => ({ machines: inlineMachines([job]) });
 const effects = Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`e${n}`, { type: "t", onDone: "do" }]));
 const more = { effects: { x: { type: "t" }, y: { type: "t" } } };
 const send = [{ machine: "job", id: "a", transition: "do", input: more }];
-const alarms = { wake: due("do", more) };
+const alarms = { wake: dueAlarm("do", more) };
 
-type Calls = ReturnType<typeof callsOn>;
+type Calls = ReturnType<typeof createTestClient>;
 
 describe("pending work of a full instance", () => {
   it.each<[string, (calls: Calls, cluster: VirtualCluster) => Promise<unknown>]>([
@@ -31,7 +31,7 @@ describe("pending work of a full instance", () => {
     ],
   ])("%s causes no writes while it waits, and runs when there is space", async (_, start) => {
     const cluster = await VirtualCluster.of(names, { optionsOf });
-    const calls = callsOn(cluster.node("n1"));
+    const calls = createTestClient(cluster.node("n1"));
     await calls.run("do", { effects });
     await start(calls, cluster);
     // Each voter makes one attempt.

@@ -16,7 +16,7 @@ const workBytesMax = 256 * 1024;
 const reservedBytes = 16 * 1024;
 
 /** Describes the limit that these alarms exceed, if any. */
-export function alarmExcess({ alarms = {} }: Tag): string | undefined {
+export function describeAlarmExcess({ alarms = {} }: Tag): string | undefined {
   const count = Object.keys(alarms).length;
   if (count > alarmsMax) return `${count} alarms; at most ${alarmsMax} are allowed`;
   const { length } = JSON.stringify(alarms);
@@ -25,7 +25,7 @@ export function alarmExcess({ alarms = {} }: Tag): string | undefined {
 }
 
 /** Describes the limit that these messages and effects exceed, if any. `tagBytes`, if known, saves encoding them. */
-export function workExcess(
+export function describeWorkExcess(
   { outbox = [], effects = [] }: Tag,
   valueBytesMax: number,
   tagBytes: number = Number.POSITIVE_INFINITY,
@@ -50,7 +50,7 @@ export function instanceBytes(payload: Uint8Array | undefined, tag: string | und
 }
 
 /** Describes the excess if an instance with pending work is too large for the transactions that remove that work. */
-export function sizeExcess(bytes: number, valueBytesMax: number): string | undefined {
+export function describeSizeExcess(bytes: number, valueBytesMax: number): string | undefined {
   const bytesMax = valueBytesMax - Math.min(reservedBytes, Math.floor(valueBytesMax / 4));
   if (bytes <= bytesMax) return undefined;
   return `a state and pending work of ${bytes} bytes in total; at most ${bytesMax} are allowed`;

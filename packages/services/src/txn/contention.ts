@@ -13,8 +13,8 @@ const registersMax = 4_096;
 const candidatesMax = 16;
 
 /** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */
-export function isAnyContended(registers: readonly string[], relay: Observations, nowMs: number): boolean {
-  return registers.some((register) => relay.isContended(register, nowMs - contentionWindowMs(relay)));
+export function isAnyContended(registers: readonly string[], peers: Observations, nowMs: number): boolean {
+  return registers.some((register) => peers.isContended(register, nowMs - contentionWindowMs(peers)));
 }
 
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
@@ -24,30 +24,30 @@ export class HotRegisters {
   #lastHotAtMs = Number.NEGATIVE_INFINITY;
 
   /** Whether this node, or the coordinator, has recently seen contention on any of the registers. */
-  hasAny(registers: readonly string[], relay: Observations, nowMs: number): boolean {
-    return registers.some((register) => this.#has(register, relay, nowMs));
+  hasAny(registers: readonly string[], peers: Observations, nowMs: number): boolean {
+    return registers.some((register) => this.#isHot(register, peers, nowMs));
   }
 
   /** Whether a transaction of this node has recently used a hot register. */
-  wasAnyHot(relay: Observations, nowMs: number): boolean {
-    return nowMs - this.#lastHotAtMs < contentionWindowMs(relay);
+  wasAnyHot(peers: Observations, nowMs: number): boolean {
+    return nowMs - this.#lastHotAtMs < contentionWindowMs(peers);
   }
 
   /**
    * Records that the coordinator found some of these registers shared with other nodes. If that made all of them hot,
    * one hot register would spread until all transactions are forwarded, so the others must recur soon.
    */
-  renew(registers: readonly string[], relay: Observations, nowMs: number): void {
+  renew(registers: readonly string[], peers: Observations, nowMs: number): void {
     for (const register of registers) {
-      if (this.#candidates.delete(register) || this.#has(register, relay, nowMs))
-        remember(this.#sharedAtMs, register, nowMs);
-      else remember(this.#candidates, register, true, candidatesMax);
+      if (this.#candidates.delete(register) || this.#isHot(register, peers, nowMs))
+        setWithEviction(this.#sharedAtMs, register, nowMs);
+      else setWithEviction(this.#candidates, register, true, candidatesMax);
     }
   }
 
-  #has(register: string, relay: Observations, nowMs: number): boolean {
-    const sinceMs = nowMs - contentionWindowMs(relay);
-    const isHot = (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs);
+  #isHot(register: string, peers: Observations, nowMs: number): boolean {
+    const sinceMs = nowMs - contentionWindowMs(peers);
+    const isHot = (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || peers.isContended(register, sinceMs);
     if (isHot) this.#lastHotAtMs = nowMs;
     return isHot;
   }
@@ -60,25 +60,25 @@ export class RegisterUsers {
   /** Records a forwarded transaction, and returns whether another node used one of its registers within the window. */
   relayed(registers: readonly string[], origin: string, nowMs: number, windowMs: number): boolean {
     let isShared = false;
-    for (const register of registers) if (nowMs - this.#use(register, origin, nowMs) < windowMs) isShared = true;
+    for (const register of registers) if (nowMs - this.#recordUse(register, origin, nowMs) < windowMs) isShared = true;
     return isShared;
   }
 
   /** Records a transaction of this node's own clients. */
   local(registers: readonly string[], nowMs: number): void {
-    for (const register of registers) if (this.#last.has(register)) this.#use(register, "", nowMs);
+    for (const register of registers) if (this.#last.has(register)) this.#recordUse(register, "", nowMs);
   }
 
   /** Returns when a different node last used the register. */
-  #use(register: string, user: string, atMs: number): number {
+  #recordUse(register: string, user: string, atMs: number): number {
     const last = this.#last.get(register);
     const otherAtMs = (last?.user === user ? last.otherAtMs : last?.atMs) ?? Number.NEGATIVE_INFINITY;
-    remember(this.#last, register, { user, atMs, otherAtMs });
+    setWithEviction(this.#last, register, { user, atMs, otherAtMs });
     return otherAtMs;
   }
 }
 
-function remember<Value>(map: Map<string, Value>, register: string, value: Value, sizeMax = registersMax): void {
+function setWithEviction<Value>(map: Map<string, Value>, register: string, value: Value, sizeMax = registersMax): void {
   map.delete(register);
   map.set(register, value);
   if (map.size > sizeMax) map.delete(map.keys().next().value as string);

@@ -1,7 +1,7 @@
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
 import { putKey } from "../kv/kv.ts";
-import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { runTxn } from "../writes/write.ts";
 
 const keys = ["a", "b"];
@@ -17,7 +17,7 @@ function txnOf(version: number, failure = gets): Txn<TxnStep> {
 
 /** A cluster in which both keys have version 1. Transactions are sent to its second node. */
 async function start() {
-  const cluster = await routedCluster();
+  const cluster = await startRoutedCluster();
   const { clock } = cluster;
   const [coordinator, node] = cluster.nodes;
   for (const key of keys) await clock.run(putKey(node, key, value, clock.now() + 5_000));

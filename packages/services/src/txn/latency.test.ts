@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { RelayLatency } from "./latency.ts";
+import { ForwardingLatency } from "./latency.ts";
 
 /** A node whose local transactions take 3 ms. */
 function setUp() {
-  const latency = new RelayLatency();
+  const latency = new ForwardingLatency();
   latency.local(0, 3);
   let nowMs = 3;
   return {

@@ -22,10 +22,10 @@ const backoffMin = 4;
 const suspendedMsMax = 30_000;
 
 /** Compares the latency of this node's forwarded and local transactions. */
-export class RelayLatency {
+export class ForwardingLatency {
   #localMs: number | undefined;
   #window: { startedAtMs: number; totalMs: number; count: number } | undefined;
-  #relayedAtMs = Number.NEGATIVE_INFINITY;
+  #forwardedAtMs = Number.NEGATIVE_INFINITY;
   #backoff = backoffMin;
   #suspendedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -33,7 +33,7 @@ export class RelayLatency {
   local(startedAtMs: number, nowMs: number): void {
     // The sample is skipped while the coordinator carries most of the load, because it would understate the latency of
     // running everything locally.
-    if (nowMs - this.#relayedAtMs < windowMs && !this.isSlow(nowMs)) return;
+    if (nowMs - this.#forwardedAtMs < windowMs && !this.isSlow(nowMs)) return;
     const tookMs = nowMs - startedAtMs;
     const meanMs = this.#localMs ?? tookMs;
     this.#localMs = meanMs + localWeight * (tookMs - meanMs);
@@ -43,9 +43,9 @@ export class RelayLatency {
   relayed(startedAtMs: number, nowMs: number): void {
     if (this.isSlow(nowMs)) return;
     // A window continues after a gap, because a slow coordinator can itself keep this node from being busy.
-    const gapMs = startedAtMs - this.#relayedAtMs;
+    const gapMs = startedAtMs - this.#forwardedAtMs;
     if (this.#window !== undefined && gapMs >= windowMs) this.#window.startedAtMs += gapMs;
-    this.#relayedAtMs = nowMs;
+    this.#forwardedAtMs = nowMs;
     const window = (this.#window ??= { startedAtMs, totalMs: 0, count: 0 });
     window.totalMs += nowMs - startedAtMs;
     window.count++;

@@ -25,7 +25,7 @@ export class OwnLoad {
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** Records a transaction, and returns whether the node is busy. */
-  started(nowMs: number): boolean {
+  recordStart(nowMs: number): boolean {
     const oldestMs = this.#startedAtMs[this.#oldest] as number;
     this.#startedAtMs[this.#oldest] = nowMs;
     this.#oldest = (this.#oldest + 1) % transactionsMin;
@@ -33,7 +33,7 @@ export class OwnLoad {
   }
 
   /** Records whether the coordinator that ran a transaction knew of no other busy node. */
-  relayed(isAlone: boolean, nowMs: number): void {
+  recordForwarded(isAlone: boolean, nowMs: number): void {
     this.#alone = isAlone ? this.#alone + 1 : 0;
     if (this.#alone >= aloneMax) this.pause(nowMs);
   }

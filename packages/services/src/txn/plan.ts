@@ -3,18 +3,18 @@ import { type Moment, decodeState } from "@quorate/machine";
 import { type Current, type Decision, PendingDecision } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
-import { deleted, parseTag, withState } from "../transitions/tag.ts";
-import type { Ran } from "../transitions/transition-result.ts";
-import { type ServiceError, invalid } from "../base/error.ts";
-import { checkText, checkedValue, registerOfKey } from "../kv/kv.ts";
+import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
+import { type ServiceError, invalidArgument } from "../base/error.ts";
+import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
 import {
-  type Prepared,
-  machineNamed,
+  type PreparedTransition,
+  requireMachine,
   parseInput,
-  prepare,
-  presentPayload,
-  registerOf,
-  rejected,
+  prepareTransition,
+  migratedPayload,
+  registerOfInstance,
+  toTransitionError,
 } from "../machines/execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
@@ -23,8 +23,8 @@ import {
   type LeaseTarget,
   type LeaseChanges,
   pruneLease,
-  storedExpiry,
-  leaseFull,
+  resolveExpiry,
+  leaseFullError,
 } from "../leases/attach.ts";
 import type { Reservations } from "./reservations.ts";
 import type { Router } from "./router.ts";
@@ -62,11 +62,14 @@ export interface Operation {
   readonly mayChange: boolean;
   /** The lease that a put attaches its key to. The transaction must include its register. */
   readonly lease?: LeaseTarget | undefined;
-  readonly make: (current: Current | undefined, leases: LeaseChanges) => Made | Refusal | Promise<Made | Refusal>;
+  readonly evaluate: (
+    current: Current | undefined,
+    leases: LeaseChanges,
+  ) => StepOutcome | DeferredError | Promise<StepOutcome | DeferredError>;
 }
 
 /** The result of one operation. */
-export interface Made {
+export interface StepOutcome {
   readonly answer: TxnStepAnswer;
   /** The new payload, which is undefined for a delete. Without `write` the register is unchanged. */
   readonly write?: { readonly payload: Uint8Array | undefined; readonly tag?: string | undefined };
@@ -75,23 +78,27 @@ export interface Made {
 /**
  * Creates the error of a rejected transaction. It is called only once the reads behind it are known to be consistent.
  */
-export type Refusal = () => ServiceError;
+export type DeferredError = () => ServiceError;
 
 /** Validates everything that does not depend on stored values. Throws a ServiceError. */
-export async function planOf(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+export async function planTransaction(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
   const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
   for (const [name, parts] of lists) {
     if (parts.length <= partsMax) continue;
-    const facts = { limit: String(partsMax), actual: String(parts.length) };
+    const metadata = { limit: String(partsMax), actual: String(parts.length) };
     const hint =
       name === "compare" ? "; a transaction function needs one for each key and machine instance that it reads" : "";
-    throw invalid(name, `"${name}" must have at most ${partsMax} entries, got ${parts.length}${hint}`, facts);
+    throw invalidArgument(
+      name,
+      `"${name}" must have at most ${partsMax} entries, got ${parts.length}${hint}`,
+      metadata,
+    );
   }
   if (txn.retry !== undefined) checkText("retry.id", txn.retry.id, retryIdBytesMax);
-  const compare = txn.compare.map((comparison) => comparisonOf(node, comparison));
-  const checked = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
-    Promise.all(steps.map((step) => operationOf(node, step, deadline, txn.preview)));
-  const [success, failure] = await Promise.all([checked(txn.success), checked(txn.failure)]);
+  const compare = txn.compare.map((comparison) => planComparison(node, comparison));
+  const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
+    Promise.all(steps.map((step) => planOperation(node, step, deadline, txn.preview)));
+  const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
   await Promise.all([success, failure].map((operations) => pruneLeases(node, operations, deadline)));
   return { txn, compare, success, failure };
 }
@@ -118,18 +125,18 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
   );
 }
 
-function comparisonOf(node: TxnContext, comparison: TxnComparison): Comparison {
-  const { register, holds } = registerComparison(node, comparison);
-  return { register, holds: comparison.key === "" ? (current) => holds(withState(current)) : holds };
+function planComparison(node: TxnContext, comparison: TxnComparison): Comparison {
+  const { register, holds } = compareRegister(node, comparison);
+  return { register, holds: comparison.key === "" ? (current) => holds(unlessStateless(current)) : holds };
 }
 
-function registerComparison(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
+function compareRegister(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
   if ((key === "") === (machine === "" && id === "")) {
-    throw invalid("compare", "a comparison must name either a key, or a state machine and an instance id");
+    throw invalidArgument("compare", "a comparison must name either a key, or a state machine and an instance id");
   }
-  const register = key === "" ? registerOf(machineNamed(node, machine), id) : registerOfKey(key);
+  const register = key === "" ? registerOfInstance(requireMachine(node, machine), id) : registerOfKey(key);
   if (result === undefined || target === undefined) {
-    throw invalid(
+    throw invalidArgument(
       "compare",
       "a comparison must set what to compare (such as the value or version) and an operator (`result`); one is missing or unknown to this release",
     );
@@ -137,21 +144,25 @@ function registerComparison(node: TxnContext, { key, machine, id, result, target
   const { kind } = target;
   if (kind === "revision" || kind === "absent") {
     if (result !== "EQUAL" && result !== "NOT_EQUAL") {
-      throw invalid("compare", `${kind} can only be compared with EQUAL or NOT_EQUAL, got ${result}`);
+      throw invalidArgument("compare", `${kind} can only be compared with EQUAL or NOT_EQUAL, got ${result}`);
     }
-    const isSo = (current: Current | undefined): boolean =>
+    const matches = (current: Current | undefined): boolean =>
       kind === "absent" ? current === undefined : current?.revision === target.revision;
-    return { register, holds: (current) => isSo(current) === (result === "EQUAL") };
+    return { register, holds: (current) => matches(current) === (result === "EQUAL") };
   }
   if (kind === "value" && key === "") {
-    throw invalid("compare", "a state machine instance cannot be compared by value; compare its revision or version");
+    throw invalidArgument(
+      "compare",
+      "a state machine instance cannot be compared by value; compare its revision or version",
+    );
   }
-  const stands = relations[result];
-  if (kind === "version") return { register, holds: (current) => stands((current?.version ?? 0) - target.version) };
-  const value = checkedValue(node, target.value);
+  const satisfiesOperator = relations[result];
+  if (kind === "version")
+    return { register, holds: (current) => satisfiesOperator((current?.version ?? 0) - target.version) };
+  const value = validateAndCopyValue(node, target.value);
   return {
     register,
-    holds: (current) => current !== undefined && stands(Buffer.compare(current.payload, value)),
+    holds: (current) => current !== undefined && satisfiesOperator(Buffer.compare(current.payload, value)),
   };
 }
 
@@ -163,7 +174,7 @@ const relations = {
   LESS: (difference: number) => difference < 0,
 };
 
-async function operationOf(
+async function planOperation(
   node: TxnContext,
   step: TxnStep | undefined,
   deadline: number,
@@ -171,41 +182,49 @@ async function operationOf(
 ): Promise<Operation> {
   switch (step?.kind) {
     case undefined:
-      throw invalid("operation", "the transaction has an operation that is empty or that this node does not support");
+      throw invalidArgument(
+        "operation",
+        "the transaction has an operation that is empty or that this node does not support",
+      );
     case "get":
-      return { register: registerOfKey(step.key), mayChange: false, make: (current) => ({ answer: got(current) }) };
+      return {
+        register: registerOfKey(step.key),
+        mayChange: false,
+        evaluate: (current) => ({ answer: toGetResult(current) }),
+      };
     case "put":
-      return putOf(node, step.key, step.value, undefined);
+      return planPut(node, step.key, step.value, undefined);
     case "expiringPut":
-      if (step.expiry === undefined) throw invalid("expiry", "`expiring_put` must set `lease` or `ttl_ms`");
-      return putOf(node, step.key, step.value, step.expiry);
+      if (step.expiry === undefined) throw invalidArgument("expiry", "`expiring_put` must set `lease` or `ttl_ms`");
+      return planPut(node, step.key, step.value, step.expiry);
     case "delete":
     case "deleteState": {
       if (step.ifRevision !== undefined) {
-        throw invalid(
+        throw invalidArgument(
           "ifRevision",
           "a delete in a transaction cannot have `if_revision`; add a comparison of the revision instead",
         );
       }
-      if (step.kind === "deleteState") return stateDeletion(registerOf(machineNamed(node, step.machine), step.id));
+      if (step.kind === "deleteState")
+        return planStateDeletion(registerOfInstance(requireMachine(node, step.machine), step.id));
       return {
         register: registerOfKey(step.key),
         mayChange: true,
-        make: (current) => ({
+        evaluate: (current) => ({
           answer: { kind: "delete", deleted: current === undefined ? 0 : 1 },
           write: { payload: undefined },
         }),
       };
     }
     case "readState": {
-      const machine = machineNamed(node, step.machine);
+      const machine = requireMachine(node, step.machine);
       return {
-        register: registerOf(machine, step.id),
+        register: registerOfInstance(machine, step.id),
         mayChange: false,
-        make: async (stored) => {
-          const current = withState(stored);
-          const { revision, version } = placeOf(current);
-          const payload = await presentPayload(node, machine, step.id, current);
+        evaluate: async (stored) => {
+          const current = unlessStateless(stored);
+          const { revision, version } = revisionAndVersionOf(current);
+          const payload = await migratedPayload(node, machine, step.id, current);
           const stateJson = JSON.stringify(decodeState(machine, payload));
           return { answer: { kind: "readState", stateJson, revision, version } };
         },
@@ -214,38 +233,42 @@ async function operationOf(
     case "execute": {
       const { machine, id, transition, inputJson } = step;
       const input = parseInput(node, inputJson);
-      const moment = step.moment === undefined ? undefined : momentIn(step.moment);
-      return transitionOf(node, await prepare(node, { machine, id, transition, input, moment }, deadline), isPreview);
+      const moment = step.moment === undefined ? undefined : parseMoment(step.moment);
+      return planTransition(
+        node,
+        await prepareTransition(node, { machine, id, transition, input, moment }, deadline),
+        isPreview,
+      );
     }
     default:
       return unreachable(step);
   }
 }
 
-function stateDeletion(register: string): Operation {
+function planStateDeletion(register: string): Operation {
   return {
     register,
     mayChange: true,
-    make: (stored) => {
-      const current = withState(stored);
+    evaluate: (stored) => {
+      const current = unlessStateless(stored);
       if (current === undefined) return { answer: { kind: "deleteState", deleted: 0 } };
-      const { payload, tag } = deleted(parseTag(current.tag));
+      const { payload, tag } = deletionWrite(parseTag(current.tag));
       return { answer: { kind: "deleteState", deleted: 1 }, write: { payload, tag } };
     },
   };
 }
 
-function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
-  const [register, payload] = [registerOfKey(key), checkedValue(node, value)];
-  const { lease, tag } = expiry === undefined ? {} : storedExpiry(node, key, expiry);
+function planPut(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
+  const [register, payload] = [registerOfKey(key), validateAndCopyValue(node, value)];
+  const { lease, tag } = expiry === undefined ? {} : resolveExpiry(node, key, expiry);
   return {
     register,
     mayChange: true,
     lease,
-    make: (current, leases) => {
-      const refusal = lease && leases.attach(node, lease, register);
-      if (lease !== undefined && refusal !== undefined)
-        return () => (refusal === "full" ? leaseFull(node, lease.id) : refusal);
+    evaluate: (current, leases) => {
+      const rejection = lease && leases.attach(node, lease, register);
+      if (lease !== undefined && rejection !== undefined)
+        return () => (rejection === "full" ? leaseFullError(node, lease.id) : rejection);
       const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
       return { answer, write: { payload, tag } };
     },
@@ -253,35 +276,39 @@ function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry 
 }
 
 /** Encodes the time and random seed of a previewed transition, so that the commit can replay them. */
-function textOf({ now, seed }: Moment): string {
+function formatMoment({ now, seed }: Moment): string {
   return `${now}.${seed}`;
 }
 
-function momentIn(text: string): Moment {
+function parseMoment(text: string): Moment {
   const [, now, seed] = /^(\d{1,15})\.(\d{1,10})$/.exec(text) ?? [];
   if (now === undefined)
-    throw invalid(
+    throw invalidArgument(
       "moment",
       "`moment` (the transition's timestamp and random seed) must be copied unchanged from the response to a preview (dry run)",
     );
   return { now: Number(now), seed: Number(seed) };
 }
 
-function transitionOf(node: TxnContext, { machine, register, place, step }: Prepared, isPreview: boolean): Operation {
+function planTransition(
+  node: TxnContext,
+  { machine, register, place, step }: PreparedTransition,
+  isPreview: boolean,
+): Operation {
   const change = machine.change(place.id, step, node);
   const moment = isPreview ? momentOf(step, place.id) : undefined;
-  const seen = moment === undefined ? {} : { moment: textOf(moment) };
+  const seen = moment === undefined ? {} : { moment: formatMoment(moment) };
   return {
     register,
     mayChange: true,
-    make: async (current) => {
-      const decision = await decided(change, current);
+    evaluate: async (current) => {
+      const decision = await awaitDecision(change, current);
       const { output } = decision;
-      if (output.kind === "rejected") return () => rejected(node, place, output);
+      if (output.kind === "rejected") return () => toTransitionError(node, place, output);
       const answer = {
         kind: "execute",
         outputJson: output.output,
-        ...placeOf(output.isAbsent === true ? undefined : current),
+        ...revisionAndVersionOf(output.isAbsent === true ? undefined : current),
         ...seen,
       } as const;
       if (decision.kind === "delete") return { answer, write: { payload: undefined } };
@@ -293,10 +320,10 @@ function transitionOf(node: TxnContext, { machine, register, place, step }: Prep
 }
 
 /** Waits until the change has a decision. */
-async function decided(
-  change: (current: Current | undefined) => Decision<Ran>,
+async function awaitDecision(
+  change: (current: Current | undefined) => Decision<TransitionResult>,
   current: Current | undefined,
-): Promise<Decision<Ran>> {
+): Promise<Decision<TransitionResult>> {
   for (;;) {
     const decision = change(current);
     if (!(decision instanceof PendingDecision)) return decision;
@@ -304,10 +331,10 @@ async function decided(
   }
 }
 
-function got(current: Current | undefined): TxnStepAnswer {
-  return { kind: "get", value: current?.payload, ...placeOf(current) };
+function toGetResult(current: Current | undefined): TxnStepAnswer {
+  return { kind: "get", value: current?.payload, ...revisionAndVersionOf(current) };
 }
 
-function placeOf(current: Current | undefined): { readonly revision: string; readonly version: number } {
+function revisionAndVersionOf(current: Current | undefined): { readonly revision: string; readonly version: number } {
   return { revision: current?.revision ?? "", version: current?.version ?? 0 };
 }

@@ -25,7 +25,7 @@ export interface RecordName {
 }
 
 /** Everything besides the transaction that the coordinator needs. The sender has already authorized the caller (R27). */
-export interface RelayHeader {
+export interface ForwardingHeader {
   /** Absent for a transaction that cannot write. */
   readonly slot?: Slot | undefined;
   /** The id of the user, which scheduled transitions record. */
@@ -39,7 +39,7 @@ export interface RelayHeader {
 const format = 1;
 
 /** The first byte of a response. `declined` and `unavailable` guarantee that the transaction had no effect, and never will. */
-export const relayStatus = {
+export const forwardingStatus = {
   /** A result follows. */
   done: 1,
   /** A result follows, and other nodes use the same registers. */
@@ -54,13 +54,15 @@ export const relayStatus = {
 
 /** Whether a result follows this status. */
 export function hasResult(status: number | undefined): boolean {
-  return status === relayStatus.done || status === relayStatus.doneShared || status === relayStatus.doneAlone;
+  return (
+    status === forwardingStatus.done || status === forwardingStatus.doneShared || status === forwardingStatus.doneAlone
+  );
 }
 
 /** The writer is shared, because each one allocates a large buffer. */
 const writer = new WireWriter();
 
-export function encodeRequest(header: RelayHeader, txn: Txn<TxnStep>): Buffer {
+export function encodeRequest(header: ForwardingHeader, txn: Txn<TxnStep>): Buffer {
   const json = encodeJson(header);
   const prefix = Buffer.of(format, 0, 0, 0, 0);
   prefix.writeUInt32BE(json.length, 1);
@@ -70,13 +72,13 @@ export function encodeRequest(header: RelayHeader, txn: Txn<TxnStep>): Buffer {
 }
 
 /** Throws if the request is malformed or has an unknown format. */
-export function decodeRequest(request: Uint8Array): RelayHeader & { readonly txn: Txn<TxnStep> } {
+export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonly txn: Txn<TxnStep> } {
   const bytes = bufferOf(request);
   if (bytes[0] !== format) throw new TypeError(`a relayed request must have format ${format}, got ${bytes[0]}`);
   const end = 5 + bytes.readUInt32BE(1);
   const txn = readRequests(bytes.subarray(end))[0]?.operation;
   if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
-  return { ...decodeJson<RelayHeader>(bytes.subarray(5, end)), txn };
+  return { ...decodeJson<ForwardingHeader>(bytes.subarray(5, end)), txn };
 }
 
 export function encodeResult(result: SessionResult): Buffer {

@@ -42,53 +42,53 @@ export const openSession: Change<undefined> = () => ({
  * Wraps the coordinator's transform. `resultOf` encodes an output, or returns undefined for a rejection, which has no
  * effect that the sender must know of. If the slot is closed or the result too large, the output is `declined`.
  */
-export function inSlot<Output>(
+export function recordInSlot<Output>(
   slot: Slot,
   transform: Transform<Output>,
   resultOf: (output: Output) => Buffer | undefined,
   declined: Output,
 ): Transform<Output> {
   return async (contents): Promise<Resolution<Output>> => {
-    const session = sessionIn(contents.get(slot.register));
-    if (session === undefined || !isOpen(session, slot)) return { writes: new Map(), output: declined };
+    const session = decodeSession(contents.get(slot.register));
+    if (session === undefined || !isSlotOpen(session, slot)) return { writes: new Map(), output: declined };
     const resolution = await transform(contents);
     const { writes, tags, output } = resolution;
     const result = writes.size === 0 ? undefined : resultOf(output);
     if (result === undefined) return resolution;
     if (result.length > resultBytesMax) return { writes: new Map(), output: declined };
-    const payload = filled(session, slot, result.toString("base64"));
+    const payload = encodeWithSlotResult(session, slot, result.toString("base64"));
     return { writes: new Map(writes).set(slot.register, payload), tags: new Map(tags).set(slot.register, tag), output };
   };
 }
 
 /** The status of a forwarded transaction: its result if it was applied. */
-export type Fate = Buffer | "not-applied" | "unknown";
+export type SlotStatus = Buffer | "not-applied" | "unknown";
 
 /** Closes a slot, unless it has a result. */
-export function closeSlot(slot: Slot): Change<Fate> {
+export function closeSlot(slot: Slot): Change<SlotStatus> {
   return (current) => {
-    const session = sessionIn(current);
+    const session = decodeSession(current);
     // The session has expired, together with any result.
     if (session === undefined) return { kind: "keep", output: "unknown" };
-    const result = resultIn(session, slot);
+    const result = slotResult(session, slot);
     if (typeof result === "string") return { kind: "keep", output: Buffer.from(result, "base64") };
-    return { kind: "write", payload: filled(session, slot, null), tag, output: "not-applied" };
+    return { kind: "write", payload: encodeWithSlotResult(session, slot, null), tag, output: "not-applied" };
   };
 }
 
-function sessionIn(current: Current | undefined): Session | undefined {
+function decodeSession(current: Current | undefined): Session | undefined {
   return current && decodeJson<Session>(current.payload);
 }
 
-function isOpen(session: Session, slot: Slot): boolean {
-  return slot.number >= session[0] && resultIn(session, slot) === undefined;
+function isSlotOpen(session: Session, slot: Slot): boolean {
+  return slot.number >= session[0] && slotResult(session, slot) === undefined;
 }
 
-function resultIn([, ...slots]: Session, slot: Slot): string | null | undefined {
+function slotResult([, ...slots]: Session, slot: Slot): string | null | undefined {
   return slots.find(([number]) => number === slot.number)?.[1];
 }
 
-function filled([known, ...slots]: Session, slot: Slot, result: string | null): Uint8Array {
+function encodeWithSlotResult([known, ...slots]: Session, slot: Slot, result: string | null): Uint8Array {
   const floor = Math.max(known, slot.floor);
   return encodeJson([floor, ...slots.filter(([number]) => number >= floor), [slot.number, result]] satisfies Session);
 }

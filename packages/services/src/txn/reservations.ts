@@ -29,7 +29,7 @@ const waitPhases = 25;
 /**
  * The number of Paxos phases allowed for the round trip of a forwarded retry between the coordinator and its sender.
  */
-const relayPhases = 2;
+const forwardingPhases = 2;
 
 /** Further retries run without a reservation. */
 const reservationsMax = 4_096;
@@ -69,15 +69,15 @@ export class Reservations {
     let keepMs = 0;
     try {
       for (;;) {
-        const older = this.#lastBefore(own?.beganAtMs ?? nowMs, written);
-        if (older === undefined || !(await this.#isReleased(older, untilMs))) break;
+        const older = this.#findYoungestBlocker(own?.beganAtMs ?? nowMs, written);
+        if (older === undefined || !(await this.#waitForRelease(older, untilMs))) break;
       }
       const result = await attempt();
       if (retry !== undefined && hasConflicted(result))
-        keepMs = Math.min(waitMsMax, retry.reserveMs) + relayPhases * phaseMs;
+        keepMs = Math.min(waitMsMax, retry.reserveMs) + forwardingPhases * phaseMs;
       return result;
     } finally {
-      if (own !== undefined) this.#keep(own, keepMs);
+      if (own !== undefined) this.#retainFor(own, keepMs);
     }
   }
 
@@ -120,7 +120,7 @@ export class Reservations {
    * Returns the youngest of the older reservations that block these registers. Waiting for that one means that a
    * release wakes few waiters.
    */
-  #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
+  #findYoungestBlocker(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
     let last: Reservation | undefined;
     for (const register of registers) {
       const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs);
@@ -129,7 +129,7 @@ export class Reservations {
     return last;
   }
 
-  #isReleased({ waiters }: Reservation, untilMs: number): Promise<boolean> {
+  #waitForRelease({ waiters }: Reservation, untilMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const wake = (): void => {
         cancel();
@@ -143,7 +143,7 @@ export class Reservations {
     });
   }
 
-  #keep(reservation: Reservation, forMs: number): void {
+  #retainFor(reservation: Reservation, forMs: number): void {
     // A concurrent attempt with the same id may have released it.
     if (this.#byId.get(reservation.id) !== reservation) return;
     if (forMs === 0) return this.#release(reservation);

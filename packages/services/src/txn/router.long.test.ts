@@ -4,14 +4,14 @@ import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { getKey } from "../kv/kv.ts";
 import { grantLease } from "../leases/lease.ts";
-import { type RoutedCluster, routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { type RoutedCluster, startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put, runTxn } from "../writes/write.ts";
 import { sessionTtlMs } from "./relay-session.ts";
 
 type Kind = Message["body"]["kind"];
 
 const value = Buffer.from("v");
-const has = ({ messages }: Frame, kind: Kind): boolean => messages.some(({ body }) => body.kind === kind);
+const hasMessage = ({ messages }: Frame, kind: Kind): boolean => messages.some(({ body }) => body.kind === kind);
 const storeOf = (node: RequestContext) => node.replica().status().store;
 const deadlineOf = ({ clock }: RequestContext): number => clock.now() + 5_000;
 const txnOf = (success: readonly TxnStep[], compare: readonly TxnComparison[] = []): Txn<TxnStep> => ({
@@ -26,14 +26,14 @@ const send = (node: RequestContext, txn = txnOf(putBoth), idempotencyKey?: strin
   runTxn(node, { txn, idempotencyKey }, deadlineOf(node));
 
 /** The number of times that each of the two keys was written. */
-async function writesOf({ clock }: RoutedCluster, node: RequestContext): Promise<readonly number[]> {
+async function countWrites({ clock }: RoutedCluster, node: RequestContext): Promise<readonly number[]> {
   const found = await clock.run(Promise.all(["a", "b"].map((key) => getKey(node, key, deadlineOf(node)))));
   return found.map((current) => current?.version ?? 0);
 }
 
 /** Starts a cluster whose second node forwards every transaction. */
-async function relaying(options?: Parameters<typeof routedCluster>[0]) {
-  const cluster = await routedCluster(options);
+async function startForwardingCluster(options?: Parameters<typeof startRoutedCluster>[0]) {
+  const cluster = await startRoutedCluster(options);
   const [coordinator, sender, other] = cluster.nodes;
   vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
   const ranLocally = vi.spyOn(sender.replica(), "transact");
@@ -42,20 +42,20 @@ async function relaying(options?: Parameters<typeof routedCluster>[0]) {
 
 /** Withholds the frames with this kind of message. Returns a function that delivers them, and waits for the effects. */
 function withhold(cluster: RoutedCluster, kind: Kind, isCopy = false): () => Promise<void> {
-  const held: (() => void)[] = [];
+  const withheld: (() => void)[] = [];
   cluster.route = (frame, deliver) => {
-    if (has(frame, kind)) held.push(deliver);
-    if (isCopy || !has(frame, kind)) deliver();
+    if (hasMessage(frame, kind)) withheld.push(deliver);
+    if (isCopy || !hasMessage(frame, kind)) deliver();
   };
   return async () => {
-    expect(held).not.toEqual([]);
-    for (const deliver of held) deliver();
+    expect(withheld).not.toEqual([]);
+    for (const deliver of withheld) deliver();
     await cluster.clock.run(cluster.clock.sleep(500));
   };
 }
 
 /** Runs callers on the nodes for a time, and returns the numbers of transactions and of forwarded requests. */
-async function load(
+async function runLoad(
   cluster: RoutedCluster,
   nodes: readonly RequestContext[],
   forMs: number,
@@ -77,22 +77,22 @@ async function load(
 
 describe("transaction routing", () => {
   it("sends contended transactions to one node, and stops when the contention ends", async () => {
-    const cluster = await routedCluster();
+    const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
-    const first = await load(cluster, [...nodes, ...nodes], 300);
-    const second = await load(cluster, [...nodes, ...nodes], 100);
+    const first = await runLoad(cluster, [...nodes, ...nodes], 300);
+    const second = await runLoad(cluster, [...nodes, ...nodes], 100);
     expect(second.relayed).toBeGreaterThan(second.done / 2);
-    expect(await writesOf(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
+    expect(await countWrites(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
     const slowly = (node: RequestContext) => send(node).then(() => clock.sleep(100));
-    await load(cluster, [nodes[1]], 2_500, slowly);
-    expect((await load(cluster, [nodes[1]], 300, slowly)).relayed).toBe(0);
+    await runLoad(cluster, [nodes[1]], 2_500, slowly);
+    expect((await runLoad(cluster, [nodes[1]], 300, slowly)).relayed).toBe(0);
   });
 
   it("keeps transactions on different keys local", async () => {
-    const cluster = await routedCluster();
+    const cluster = await startRoutedCluster();
     const apart = (node: RequestContext) =>
       send(node, txnOf(["a", "b"].map((key) => ({ kind: "put", key: node.name + key, value }))));
-    expect((await load(cluster, cluster.nodes, 100, apart)).relayed).toBe(0);
+    expect((await runLoad(cluster, cluster.nodes, 100, apart)).relayed).toBe(0);
   });
 
   /** Writes the next two of 400 keys, so that concurrent transactions never conflict. */
@@ -100,41 +100,41 @@ describe("transaction routing", () => {
     send(node, txnOf([0, 1].map((index) => ({ kind: "put", key: `k${(2 * count + index) % 400}`, value }))));
 
   it("sends transactions that do not conflict to one node while several nodes are busy with the same keys", async () => {
-    const cluster = await routedCluster();
+    const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
-    await load(cluster, [...nodes, ...nodes], 400, spread);
-    const busy = await load(cluster, [...nodes, ...nodes], 200, spread);
+    await runLoad(cluster, [...nodes, ...nodes], 400, spread);
+    const busy = await runLoad(cluster, [...nodes, ...nodes], 200, spread);
     expect(busy.relayed).toBeGreaterThan(busy.done / 3);
     await clock.run(clock.sleep(2_000));
     const slowly = (node: RequestContext, count: number) => spread(node, count).then(() => clock.sleep(100));
-    expect((await load(cluster, nodes, 2_000, slowly)).relayed).toBe(0);
+    expect((await runLoad(cluster, nodes, 2_000, slowly)).relayed).toBe(0);
   });
 
   it("stops forwarding the transactions of the only busy node", async () => {
-    const cluster = await routedCluster();
+    const cluster = await startRoutedCluster();
     const [, sender, other] = cluster.nodes;
-    await load(cluster, [other, other, other], 400, spread);
-    const alone = await load(cluster, [sender], 600, spread);
+    await runLoad(cluster, [other, other, other], 400, spread);
+    const alone = await runLoad(cluster, [sender], 600, spread);
     expect(alone.relayed).toBe(32);
     expect(alone.done).toBeGreaterThan(100);
   });
 
   it("forwards idempotent writes to one key, and applies each idempotency key once", async () => {
-    const cluster = await routedCluster();
+    const cluster = await startRoutedCluster();
     const write = (node: RequestContext, count: number) =>
       put(node, { key: "a", value, idempotencyKey: `key ${Math.floor(count / 2)}` }, deadlineOf(node));
-    const { done, relayed } = await load(cluster, [...cluster.nodes, ...cluster.nodes], 400, write);
+    const { done, relayed } = await runLoad(cluster, [...cluster.nodes, ...cluster.nodes], 400, write);
     expect(relayed).toBeGreaterThan(0);
-    expect(await writesOf(cluster, cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
+    expect(await countWrites(cluster, cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
   });
 
   it("forwards nothing below format level 4", async () => {
-    const cluster = await routedCluster({ firstLevel: 3 });
-    expect((await load(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
+    const cluster = await startRoutedCluster({ firstLevel: 3 });
+    expect((await runLoad(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
   });
 
   it("batches concurrent requests and their responses into one frame each", async () => {
-    const { cluster, clock, sender } = await relaying();
+    const { cluster, clock, sender } = await startForwardingCluster();
     await clock.run(send(sender));
     const batches: Partial<Record<Kind, number[]>> = { relay: [], relayed: [] };
     cluster.route = (frame, deliver) => {
@@ -148,10 +148,10 @@ describe("transaction routing", () => {
   });
 
   it("serves more concurrent writes than one session holds", async () => {
-    const { cluster, clock, sender, ranLocally } = await relaying();
+    const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
     await clock.run(Promise.all(Array.from({ length: 300 }, () => send(sender))));
     expect(ranLocally).not.toHaveBeenCalled();
-    expect(await writesOf(cluster, sender)).toEqual([300, 300]);
+    expect(await countWrites(cluster, sender)).toEqual([300, 300]);
   });
 });
 
@@ -160,7 +160,7 @@ describe("a retried transaction", () => {
   const exists = { key: "a", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
 
   it("makes a competing forwarded transaction wait at the coordinator beyond the peer timeout, without a takeover", async () => {
-    const { clock, coordinator, sender, ranLocally } = await relaying();
+    const { clock, coordinator, sender, ranLocally } = await startForwardingCluster();
     await clock.run(send(coordinator, { ...txnOf(putBoth, [exists]), retry }));
     const startedAt = clock.now();
     await clock.run(send(sender));
@@ -169,119 +169,119 @@ describe("a retried transaction", () => {
   });
 
   it("reserves no registers if it cannot write", async () => {
-    const { clock, coordinator } = await relaying();
+    const { clock, coordinator } = await startForwardingCluster();
     expect(await clock.run(send(coordinator, { ...txnOf([], [exists]), retry }))).toMatchObject({ succeeded: false });
     expect(coordinator.reservations.size).toBe(0);
   });
 
   it("counts as the same request as the first attempt for an idempotency key", async () => {
-    const { cluster, clock, coordinator } = await relaying();
+    const { cluster, clock, coordinator } = await startForwardingCluster();
     await clock.run(send(coordinator, txnOf(putBoth), "key"));
     expect(await clock.run(send(coordinator, { ...txnOf(putBoth), retry }, "key"))).toMatchObject({ succeeded: true });
-    expect(await writesOf(cluster, coordinator)).toEqual([1, 1]);
+    expect(await countWrites(cluster, coordinator)).toEqual([1, 1]);
   });
 });
 
 describe("a forwarded transaction", () => {
   it.each([undefined, "key"])("returns its result if the response is lost (idempotency key: %s)", async (key) => {
-    const { cluster, clock, sender, ranLocally } = await relaying();
+    const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
     withhold(cluster, "relayed");
-    const answer = await clock.run(send(sender, txnOf(putBoth), key));
-    expect(answer).toMatchObject({ succeeded: true, results: [{ created: true }, { created: true }] });
+    const result = await clock.run(send(sender, txnOf(putBoth), key));
+    expect(result).toMatchObject({ succeeded: true, results: [{ created: true }, { created: true }] });
     expect(ranLocally).not.toHaveBeenCalled();
-    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
   });
 
   it("is not applied again when its request arrives after the takeover", async () => {
-    const { cluster, clock, sender } = await relaying();
+    const { cluster, clock, sender } = await startForwardingCluster();
     const deliver = withhold(cluster, "relay");
     await clock.run(send(sender));
     await deliver();
-    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
   });
 
   it("is not applied again after its slot was dropped from the session", async () => {
-    const { cluster, clock, sender, coordinator } = await relaying();
+    const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(storeOf(coordinator));
     const deliver = withhold(cluster, "relay");
     await clock.run(send(sender));
     await clock.run(send(sender));
     await deliver();
-    expect(await writesOf(cluster, sender)).toEqual([2, 2]);
+    expect(await countWrites(cluster, sender)).toEqual([2, 2]);
   });
 
   it("is not applied again after its session has expired", async () => {
-    const { cluster, clock, sender, coordinator } = await relaying();
+    const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     const before = coordinator.replica().status().registers;
     const deliver = withhold(cluster, "relay");
     await clock.run(send(sender));
     await clock.run(clock.sleep(sessionTtlMs + 20_000));
     expect(coordinator.replica().status().registers).toBe(before + 2);
     await deliver();
-    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
   });
 
   it("does not succeed through a duplicate frame after its comparison failed", async () => {
-    const { cluster, clock, sender } = await relaying();
+    const { cluster, clock, sender } = await startForwardingCluster();
     const deliver = withhold(cluster, "relay", true);
     const exists = { key: "c", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
     expect(await clock.run(send(sender, txnOf(putBoth, [exists])))).toMatchObject({ succeeded: false });
     await clock.run(put(sender, { key: "c", value }, deadlineOf(sender)));
     await deliver();
-    expect(await writesOf(cluster, sender)).toEqual([0, 0]);
+    expect(await countWrites(cluster, sender)).toEqual([0, 0]);
   });
 
   it("has an unknown outcome if its sender is partitioned after sending it", async () => {
-    const { cluster, clock, sender, other } = await relaying();
+    const { cluster, clock, sender, other } = await startForwardingCluster();
     let isCutOff = false;
     cluster.route = (frame, deliver) => {
       if (!isCutOff || (frame.from.store !== storeOf(sender) && frame.to !== storeOf(sender))) deliver();
-      isCutOff ||= has(frame, "relay");
+      isCutOff ||= hasMessage(frame, "relay");
     };
     await expect(clock.run(send(sender))).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    expect(await writesOf(cluster, other)).toEqual([1, 1]);
+    expect(await countWrites(cluster, other)).toEqual([1, 1]);
   });
 
   it("is applied once and within a second, at whichever step its coordinator pauses", async () => {
-    const { cluster, clock, sender, coordinator } = await relaying();
+    const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     const frozen = storeOf(coordinator);
     vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(frozen);
     for (let step = 1; step <= 16; step++) {
-      const held: (() => void)[] = [];
+      const withheld: (() => void)[] = [];
       const startedAt = clock.now();
       cluster.route = (frame, deliver) => {
         const isFrozen = clock.now() >= startedAt + step / 2 && (frame.from.store === frozen || frame.to === frozen);
-        if (isFrozen) held.push(deliver);
+        if (isFrozen) withheld.push(deliver);
         else deliver();
       };
       await clock.run(send(sender));
       expect(clock.now() - startedAt).toBeLessThan(1_000);
       cluster.route = (_, deliver) => deliver();
-      for (const deliver of held) deliver();
+      for (const deliver of withheld) deliver();
       await clock.run(clock.sleep(1_500));
-      expect(await writesOf(cluster, sender)).toEqual([step, step]);
+      expect(await countWrites(cluster, sender)).toEqual([step, step]);
     }
   });
 
   it("goes to another coordinator while the first one drains", async () => {
-    const { cluster, clock, sender, coordinator } = await relaying();
+    const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     await clock.run(coordinator.replica().drain(clock.now() + 100));
     await clock.run(send(sender));
     expect(sender.replica().relay?.coordinator()).toBeUndefined();
-    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
   });
 
   it("runs locally, once, if its result is too large for the session", async () => {
-    const { cluster, clock, sender, ranLocally } = await relaying();
+    const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
     await clock.run(put(sender, { key: "c", value: Buffer.alloc(2_000) }, deadlineOf(sender)));
     const { results } = await clock.run(send(sender, txnOf([{ kind: "get", key: "c" }, ...putBoth])));
     expect(results[0]).toMatchObject({ value: { length: 2_000 } });
     expect(ranLocally).toHaveBeenCalledOnce();
-    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
   });
 
   it("stays local if it attaches a key to a lease, which needs the caller's permissions", async () => {
-    const { clock, sender, coordinator } = await relaying();
+    const { clock, sender, coordinator } = await startForwardingCluster();
     const ranThere = vi.spyOn(coordinator.replica(), "transact");
     await clock.run(grantLease(sender, { id: "l", ttlMs: 60_000 }, deadlineOf(sender)));
     await clock.run(

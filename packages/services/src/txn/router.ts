@@ -6,17 +6,17 @@ import { phaseMsOf } from "../base/deadline.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
-import { RelayLatency } from "./latency.ts";
+import { ForwardingLatency } from "./latency.ts";
 import { BusyNodes, OwnLoad } from "./load.ts";
-import { type RelayHeader, decodeResult, encodeRequest, hasResult, relayStatus } from "./relay-messages.ts";
+import { type ForwardingHeader, decodeResult, encodeRequest, hasResult, forwardingStatus } from "./relay-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./relay-session.ts";
 
-type Answer = TxnAnswer<TxnStepAnswer>;
+type TxnResult = TxnAnswer<TxnStepAnswer>;
 
 /** A transaction that is ready to be sent to the coordinator. */
-export interface Relayed {
+export interface ForwardedTxn {
   readonly txn: Txn<TxnStep>;
-  readonly header: Omit<RelayHeader, "slot">;
+  readonly header: Omit<ForwardingHeader, "slot">;
   readonly registers: readonly string[];
   readonly mayWrite: boolean;
 }
@@ -60,7 +60,7 @@ export class Router {
   readonly users: RegisterUsers = new RegisterUsers();
   /** Used while this node is the coordinator. */
   readonly busyNodes: BusyNodes = new BusyNodes();
-  readonly latency: RelayLatency = new RelayLatency();
+  readonly latency: ForwardingLatency = new ForwardingLatency();
   /** The number of transactions whose result came from a coordinator. */
   forwarded = 0;
   readonly #hot = new HotRegisters();
@@ -82,7 +82,7 @@ export class Router {
     const nowMs = node.clock.now();
     this.users.local(registers, nowMs);
     if (relay === undefined) return undefined;
-    const isBusy = gainsFromGroup && this.#load.started(nowMs);
+    const isBusy = gainsFromGroup && this.#load.recordStart(nowMs);
     const isHot = this.#hot.hasAny(registers, relay, nowMs);
     // On a slow network each conflict costs too much to learn of hot registers one by one.
     const expectsConflict = gainsFromGroup && phaseMsOf(node) > slowPhaseMs && this.#hot.wasAnyHot(relay, nowMs);
@@ -112,29 +112,40 @@ export class Router {
   }
 
   /** Runs a transaction on the coordinator. Resolves with undefined if it was not applied there, and never will be. */
-  async send(node: BaseContext, coordinator: StoreId, relayed: Relayed, deadline: number): Promise<Answer | undefined> {
-    if (!relayed.mayWrite) return await this.#ask(node, coordinator, relayed, undefined, deadline);
-    const session = this.#sessionWith(node, coordinator);
+  async send(
+    node: BaseContext,
+    coordinator: StoreId,
+    forwardedTxn: ForwardedTxn,
+    deadline: number,
+  ): Promise<TxnResult | undefined> {
+    if (!forwardedTxn.mayWrite) return await this.#sendRequest(node, coordinator, forwardedTxn, undefined, deadline);
+    const session = this.#sessionFor(node, coordinator);
     const { register, pending, opened } = session;
     const number = session.next++;
     pending.add(number);
     const startedAtMs = node.clock.now();
     try {
-      if (!session.isOpen && !(await node.deadlines.within(deadline, opened, noQuorum))) return undefined;
-      return await this.#ask(node, coordinator, relayed, { register, number, floor: floorOf(session) }, deadline);
+      if (!session.isOpen && !(await node.deadlines.within(deadline, opened, noQuorumError))) return undefined;
+      return await this.#sendRequest(
+        node,
+        coordinator,
+        forwardedTxn,
+        { register, number, floor: lowestPendingSlot(session) },
+        deadline,
+      );
     } finally {
       pending.delete(number);
       this.latency.relayed(startedAtMs, node.clock.now());
     }
   }
 
-  async #ask(
+  async #sendRequest(
     node: BaseContext,
     coordinator: StoreId,
-    { txn, header, registers }: Relayed,
+    { txn, header, registers }: ForwardedTxn,
     slot: Slot | undefined,
     deadline: number,
-  ): Promise<Answer | undefined> {
+  ): Promise<TxnResult | undefined> {
     const relay = node.replica().relay as PeerChannel;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
@@ -146,35 +157,36 @@ export class Router {
     const status = response?.[0];
     // A timeout at the coordinator shows a fault only if it had enough time, and completed no other request either.
     const isStalled = this.forwarded === forwardedBefore && timeoutMs >= transactionPhases * phaseMsOf(node);
-    if (status === relayStatus.unavailable && (node.clock.now() < deadline || isStalled)) relay.avoid(coordinator);
+    if (status === forwardingStatus.unavailable && (node.clock.now() < deadline || isStalled)) relay.avoid(coordinator);
     // The coordinator would probably decline the next transactions too, for example because their results are large.
-    if (status === relayStatus.declined) this.#load.pause(node.clock.now());
-    if (status === relayStatus.unavailable || status === relayStatus.declined) return undefined;
+    if (status === forwardingStatus.declined) this.#load.pause(node.clock.now());
+    if (status === forwardingStatus.unavailable || status === forwardingStatus.declined) return undefined;
     if (response === undefined || !hasResult(status)) {
       return slot && (await this.#takeOver(node, slot, deadline));
     }
-    if (isHot && status === relayStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
-    this.#load.relayed(status === relayStatus.doneAlone, node.clock.now());
+    if (isHot && status === forwardingStatus.doneShared) this.#hot.renew(registers, relay, node.clock.now());
+    this.#load.recordForwarded(status === forwardingStatus.doneAlone, node.clock.now());
     this.forwarded++;
-    return answerIn(response.subarray(1));
+    return parseResult(response.subarray(1));
   }
 
   /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */
-  async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<Answer | undefined> {
+  async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<TxnResult | undefined> {
     // The deadline is extended if necessary, because a late but definite outcome is better than an unknown one.
     const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseMsOf(node));
     const closing = node.replica().change(slot.register, closeSlot(slot), closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
-    const fate = await closing.then(({ output }) => output).catch(() => "unknown" as const);
-    if (fate === "unknown") throw outcomeUnknown();
-    return fate === "not-applied" ? undefined : answerIn(fate);
+    const status = await closing.then(({ output }) => output).catch(() => "unknown" as const);
+    if (status === "unknown") throw outcomeUnknownError();
+    return status === "not-applied" ? undefined : parseResult(status);
   }
 
-  #sessionWith(node: BaseContext, coordinator: StoreId): OpenSession {
+  #sessionFor(node: BaseContext, coordinator: StoreId): OpenSession {
     const { clock, random, replica, requestTimeoutMs } = node;
     const nowMs = clock.now();
     const known = this.#sessions.get(coordinator);
-    if (known !== undefined && nowMs < known.usableUntilMs && known.next - floorOf(known) < windowMax) return known;
+    if (known !== undefined && nowMs < known.usableUntilMs && known.next - lowestPendingSlot(known) < windowMax)
+      return known;
     for (const [store, { usableUntilMs }] of this.#sessions) if (usableUntilMs <= nowMs) this.#sessions.delete(store);
     const register = sessionPrefix + randomId(random, 12);
     const opened = replica()
@@ -193,23 +205,23 @@ export class Router {
   }
 }
 
-function floorOf({ pending, next }: OpenSession): number {
+function lowestPendingSlot({ pending, next }: OpenSession): number {
   return pending.values().next().value ?? next;
 }
 
 /** Decodes the result of a forwarded transaction. Throws its error if it was rejected. */
-function answerIn(bytes: Uint8Array): Answer {
+function parseResult(bytes: Uint8Array): TxnResult {
   const result = decodeResult(bytes);
   if (result?.kind === "txn") return result;
-  if (result?.kind !== "error") throw outcomeUnknown();
+  if (result?.kind !== "error") throw outcomeUnknownError();
   throw new ServiceError(result.reason as ErrorReason, result.message, result.metadata);
 }
 
-function noQuorum(): ServiceError {
+function noQuorumError(): ServiceError {
   return new ServiceError("NO_QUORUM", "no quorum answered in time; it is safe to try again");
 }
 
-function outcomeUnknown(): ServiceError {
+function outcomeUnknownError(): ServiceError {
   const detail =
     "the node that coordinates this transaction did not respond; read its keys to learn whether it committed";
   return new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");

@@ -2,7 +2,7 @@ import { defineMachine } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
-import { type RoutedCluster, routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { type RoutedCluster, startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { runTxn } from "../writes/write.ts";
 
 const counter = defineMachine({
@@ -18,8 +18,8 @@ const storeOf = (node: RequestContext) => node.replica().status().store;
  * Starts a cluster whose second node forwards transactions that do not conflict, because the third is busy with the
  * same keys.
  */
-async function busyCluster() {
-  const cluster = await routedCluster({ machines: [counter] });
+async function startBusyCluster() {
+  const cluster = await startRoutedCluster({ machines: [counter] });
   const { clock } = cluster;
   const [, sender, other] = cluster.nodes;
   let started = 0;
@@ -68,7 +68,7 @@ const faults: Record<string, (cluster: RoutedCluster) => () => void> = {
 
 describe("transactions that do not conflict", () => {
   it.each(Object.entries(faults))("avoid a coordinator that %s, until it recovers", async (_, begin) => {
-    const { cluster, sender, load } = await busyCluster();
+    const { cluster, sender, load } = await startBusyCluster();
     const end = begin(cluster);
     await load(2_000);
     expect(await load(400)).toBeLessThan(6);
@@ -80,7 +80,7 @@ describe("transactions that do not conflict", () => {
   });
 
   it("keep being forwarded to a healthy coordinator", async () => {
-    const { sender, load } = await busyCluster();
+    const { sender, load } = await startBusyCluster();
     await load(1_200);
     const before = sender.router.forwarded;
     await load(300);
@@ -88,14 +88,14 @@ describe("transactions that do not conflict", () => {
   });
 
   it("meet a short deadline when the coordinator dies", async () => {
-    const { cluster, load } = await busyCluster();
+    const { cluster, load } = await startBusyCluster();
     const dead = storeOf(cluster.nodes[0]);
     cluster.route = (frame, deliver) => void (frame.to === dead || frame.from.store === dead || deliver());
     expect(await load(200, 15)).toBeLessThan(6);
   });
 
   it("stay local if they run a transition, whose code could delay the others in a group", async () => {
-    const { sender, load } = await busyCluster();
+    const { sender, load } = await startBusyCluster();
     const before = sender.router.forwarded;
     await load(500, 5_000, (id) => [
       { kind: "execute", machine: "counter", id: `${id}`, transition: "add", inputJson: "" },

@@ -1,11 +1,11 @@
 import { readTxnDocument } from "@quorate/protos/calls";
 import { afterAll, describe, expect, it } from "vitest";
 import { getKey } from "../kv/kv.ts";
-import { grantLease, revokeLease, showLease } from "../leases/lease.ts";
-import { farDeadline as soon, memoryCluster } from "../testing/memory-cluster.test-support.ts";
+import { grantLease, revokeLease, readLeaseStatus } from "../leases/lease.ts";
+import { farDeadline as soon, startMemoryCluster } from "../testing/memory-cluster.test-support.ts";
 import { runTxn } from "../writes/write.ts";
 
-const { nodes, close } = await memoryCluster(1);
+const { nodes, close } = await startMemoryCluster(1);
 afterAll(close);
 const node = nodes.at(0)!;
 
@@ -20,7 +20,7 @@ describe("a put with an expiry in a transaction", () => {
     const lease = await newLease();
     const attached = ["a1", "a2", "a3", "a4"].map((key) => put(key, { lease }));
     await run({ then: [...attached, put("a3"), { delete: { key: "a4" } }] });
-    expect((await showLease(node, lease, soon())).keys).toEqual(["a1", "a2"]);
+    expect((await readLeaseStatus(node, lease, soon())).keys).toEqual(["a1", "a2"]);
     await revokeLease(node, lease, soon());
     expect(await Promise.all(["a1", "a2", "a3", "a4"].map(exists))).toEqual([false, false, true, false]);
   });

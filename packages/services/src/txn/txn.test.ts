@@ -99,8 +99,8 @@ describe("a transaction", () => {
 
   it("changes nothing if one of its transitions is rejected", async () => {
     const { run, get } = setUp();
-    const refused = run({ then: [{ put: { key: "a", value: "1" } }, take, take, take, take] });
-    await expect(refused).rejects.toMatchObject({
+    const rejected = run({ then: [{ put: { key: "a", value: "1" } }, take, take, take, take] });
+    await expect(rejected).rejects.toMatchObject({
       reason: "REJECTED_BY_TRANSITION",
       outcome: "not-applied",
       metadata: { code: "SOLD_OUT" },
@@ -180,13 +180,13 @@ describe("a transaction", () => {
       "INVALID_ARGUMENT",
       "revision or version",
     ],
-  ])("is rejected before any read if it has %s", async (_, part, reason, words) => {
+  ])("is rejected before any read if it has %s", async (_, part, reason, message) => {
     const { run, replica } = setUp();
-    const refused = run({ then: [put], ...part });
-    await expect(refused).rejects.toMatchObject({
+    const rejected = run({ then: [put], ...part });
+    await expect(rejected).rejects.toMatchObject({
       reason,
       outcome: "not-applied",
-      message: expect.stringContaining(words),
+      message: expect.stringContaining(message),
     });
     expect(replica.deadlines).toEqual([]);
   });

@@ -1,19 +1,26 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
-import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
+import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { phaseMsOf } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import { visibleContent } from "../transitions/tag.ts";
-import { type Operation, type Plan, type Refusal, type TxnContext, planOf, registersOf } from "./plan.ts";
-import type { RecordName, RelayHeader } from "./relay-messages.ts";
+import {
+  type Operation,
+  type Plan,
+  type DeferredError,
+  type TxnContext,
+  planTransaction,
+  registersOf,
+} from "./plan.ts";
+import type { RecordName, ForwardingHeader } from "./relay-messages.ts";
 import { leasePrefix } from "../leases/content.ts";
 import { LeaseChanges } from "../leases/attach.ts";
 
 /** The size limit of the results. Standard gRPC clients reject messages above 4 MiB. */
-const answerBytesMax = 3 * 1024 * 1024;
+const resultBytesMax = 3 * 1024 * 1024;
 
-export type Answer = TxnAnswer<TxnStepAnswer>;
+export type TxnResult = TxnAnswer<TxnStepAnswer>;
 
 /** Stores the result of a transaction atomically with its writes, and replays a result that is already stored. */
 export interface Recorder {
@@ -23,15 +30,15 @@ export interface Recorder {
   readonly record?: RecordName;
   /** Whether `around` neither stores nor replays the result of a transaction that writes nothing. */
   readonly recordsOnlyWrites?: boolean;
-  readonly around: (transform: Transform<Answer | Refusal>) => Transform<Answer | Refusal>;
+  readonly around: (transform: Transform<TxnResult | DeferredError>) => Transform<TxnResult | DeferredError>;
 }
 
 /**
  * Atomically runs one of two lists of operations, chosen by the comparisons (R23). All input is validated before
  * anything is read, and if one operation is rejected none is applied.
  */
-export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
-  return await runPlan(node, await planOf(node, txn, deadline), undefined, deadline);
+export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<TxnResult> {
+  return await runPlan(node, await planTransaction(node, txn, deadline), undefined, deadline);
 }
 
 /** Runs a validated transaction, through a recorder if there is one. The router may send it to the coordinator. */
@@ -40,7 +47,7 @@ export async function runPlan(
   plan: Plan,
   recorder: Recorder | undefined,
   deadline: number,
-): Promise<Answer> {
+): Promise<TxnResult> {
   const { txn } = plan;
   const registers = registersOf(plan);
   const mayWrite = !isReadOnly(plan, recorder);
@@ -52,27 +59,28 @@ export async function runPlan(
   const gainsFromGroup = takesLocks && txn !== undefined && ![...txn.success, ...txn.failure].some(namesMachine);
   let coordinator =
     txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers, gainsFromGroup, deadline);
-  const runHere = async (local: Plan): Promise<Answer> => {
+  const runOnThisNode = async (local: Plan): Promise<TxnResult> => {
     const startedAtMs = node.clock.now();
-    const answer = await runLocally(node, local, recorder, deadline);
+    const result = await runLocally(node, local, recorder, deadline);
     if (gainsFromGroup) node.router.latency.local(startedAtMs, node.clock.now());
-    return answer;
+    return result;
   };
   // Attaching a key to a lease needs the caller's permissions, which are not forwarded.
-  if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined)) return await runHere(plan);
+  if (txn === undefined || operationsOf(plan).some(({ lease }) => lease !== undefined))
+    return await runOnThisNode(plan);
   if (coordinator === undefined) {
     // Nodes that kept competing for the keys would preempt each other's ballots.
     const shouldYield = () => (coordinator = node.router.coordinatorIfContended(node, registers)) !== undefined;
     try {
-      return await runHere({ ...plan, shouldYield });
+      return await runOnThisNode({ ...plan, shouldYield });
     } catch (error) {
       const hasYielded = error instanceof OperationError && error.outcome === "not-applied";
       if (coordinator === undefined || !hasYielded) throw error;
     }
   }
-  const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
-  const answer = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
-  return answer ?? (await runHere(plan));
+  const header = { actor: node.caller.actor, record: recorder?.record, machines: machineFingerprintsOf(node, txn) };
+  const result = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
+  return result ?? (await runOnThisNode(plan));
 }
 
 /** Runs a validated transaction on this node, after the older retries that it would invalidate. */
@@ -81,18 +89,18 @@ export async function runLocally(
   plan: Plan,
   recorder: Recorder | undefined,
   deadline: number,
-): Promise<Answer> {
+): Promise<TxnResult> {
   const isReading = isReadOnly(plan, recorder);
-  const start = () => run(node, plan, isReading, deadline, recorder);
+  const start = () => runAfterAlarms(node, plan, isReading, deadline, recorder);
   const retry = plan.txn?.retry;
-  if (retry === undefined && node.reservations.size === 0) return answerOf(await start());
+  if (retry === undefined && node.reservations.size === 0) return unwrapResult(await start());
   const compared = plan.compare.map(({ register }) => register);
   const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };
   // A request that cannot write keeps no reservation, so that read permission is not enough to delay writers.
-  const hasConflicted = (outcome: Answer | Refusal) =>
+  const hasConflicted = (outcome: TxnResult | DeferredError) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
-  return answerOf(await node.reservations.run(footprint, retry, deadline, start, hasConflicted, phaseMsOf(node)));
+  return unwrapResult(await node.reservations.run(footprint, retry, deadline, start, hasConflicted, phaseMsOf(node)));
 }
 
 function operationsOf({ success, failure }: Plan): readonly Operation[] {
@@ -109,38 +117,41 @@ function namesMachine(step: TxnStep | undefined): step is Extract<TxnStep, { rea
 }
 
 /** The machines whose code a transaction runs. */
-function machinesOf({ machines }: TxnContext, { success, failure }: Txn<TxnStep>): RelayHeader["machines"] {
+function machineFingerprintsOf(
+  { machines }: TxnContext,
+  { success, failure }: Txn<TxnStep>,
+): ForwardingHeader["machines"] {
   const names = [...success, ...failure].filter(namesMachine).map(({ machine }) => machine);
   return [...new Set(names)].map((name) => [name, machines.get(name)?.fingerprint ?? ""]);
 }
 
 /** Returns the result of a transaction, or throws its error if it was rejected. */
-export function answerOf(outcome: Answer | Refusal): Answer {
+export function unwrapResult(outcome: TxnResult | DeferredError): TxnResult {
   if (typeof outcome === "function") throw outcome();
   return outcome;
 }
 
 /** Runs a plan. A transaction that may write, and its preview, see every instance after its due alarms (R24). */
-function run(
+function runAfterAlarms(
   node: TxnContext,
   plan: Plan,
   isReading: boolean,
   deadline: number,
   recorder?: Recorder,
-): Promise<Answer | Refusal> {
+): Promise<TxnResult | DeferredError> {
   const mayChange = [...plan.success, ...plan.failure].some((operation) => operation.mayChange);
-  if (!mayChange) return attempt(node, plan, isReading, deadline, () => undefined, recorder);
-  return afterDueAlarms(node, deadline, (dueBy) => attempt(node, plan, isReading, deadline, dueBy, recorder));
+  if (!mayChange) return runAttempt(node, plan, isReading, deadline, () => undefined, recorder);
+  return runAfterDueAlarms(node, deadline, (dueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder));
 }
 
-async function attempt(
+async function runAttempt(
   node: TxnContext,
   plan: Plan,
   isReading: boolean,
   deadline: number,
   dueBy: DueBy,
   recorder?: Recorder,
-): Promise<Answer | Refusal> {
+): Promise<TxnResult | DeferredError> {
   const operations = operationsOf(plan);
   const named = registersOf(plan);
   const registers = [...named, ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
@@ -150,10 +161,10 @@ async function attempt(
   const isLarge = bytes > smallBytes;
   if (isLarge) await node.answering.take(bytes, deadline);
   try {
-    const together = await readWithoutLocks(node, plan, isReading, registers, deadline, recorder);
-    if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
-    const transform = async (contents: Contents): Promise<Resolution<Answer | Refusal>> => {
-      const resolution = await resolve(plan, contents, dueBy);
+    const snapshot = await readWithoutLocks(node, plan, isReading, registers, deadline, recorder);
+    if (snapshot !== undefined) return (await evaluatePlan(plan, snapshot, dueBy)).output;
+    const transform = async (contents: Contents): Promise<Resolution<TxnResult | DeferredError>> => {
+      const resolution = await evaluatePlan(plan, contents, dueBy);
       return isReading ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
     };
     const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
@@ -184,41 +195,41 @@ async function readWithoutLocks(
   // A write of one register is an ordinary change, which takes no locks.
   if ((registers.length < 2 && recorder === undefined) || failure.some(({ mayChange }) => mayChange)) return undefined;
   const read = new Set([...compare, ...failure].map(({ register }) => register));
-  return await replica.readWithoutLocks?.([...read], deadline, (contents) => !holdsAll(compare, contents));
+  return await replica.readWithoutLocks?.([...read], deadline, (contents) => !allComparisonsHold(compare, contents));
 }
 
-function holdsAll(compare: Plan["compare"], contents: Contents): boolean {
+function allComparisonsHold(compare: Plan["compare"], contents: Contents): boolean {
   return compare.every(({ register, holds }) => holds(contents.get(register)));
 }
 
 /** Evaluates the transaction on these contents. Returns the final payload of each changed register, and the results. */
-async function resolve(
+async function evaluatePlan(
   { compare, success, failure }: Plan,
   contents: Contents,
   dueBy: DueBy,
-): Promise<Resolution<Answer | Refusal>> {
-  checkAlarms(contents, dueBy);
-  const succeeded = holdsAll(compare, contents);
+): Promise<Resolution<TxnResult | DeferredError>> {
+  throwIfAlarmsDue(contents, dueBy);
+  const succeeded = allComparisonsHold(compare, contents);
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();
   const leases = new LeaseChanges(contents);
   const results: TxnStepAnswer[] = [];
   let bytes = 0;
-  for (const { register, make } of succeeded ? success : failure) {
+  for (const { register, evaluate } of succeeded ? success : failure) {
     const before = contents.get(register);
-    const current = writes.has(register) ? written(before, writes.get(register), tags.get(register)) : before;
-    const made = await make(current, leases);
-    if (typeof made === "function") return { writes: new Map(), output: made };
-    if (made.write !== undefined) {
-      writes.set(register, made.write.payload);
+    const current = writes.has(register) ? pendingWrite(before, writes.get(register), tags.get(register)) : before;
+    const outcome = await evaluate(current, leases);
+    if (typeof outcome === "function") return { writes: new Map(), output: outcome };
+    if (outcome.write !== undefined) {
+      writes.set(register, outcome.write.payload);
       tags.delete(register);
-      if (made.write.tag !== undefined) tags.set(register, made.write.tag);
+      if (outcome.write.tag !== undefined) tags.set(register, outcome.write.tag);
     }
-    const after = made.write && visibleContent(register, written(before, made.write.payload, undefined));
-    const answer = after === undefined ? made.answer : { ...made.answer, revision: "", version: after.version };
-    results.push(answer);
-    bytes += answerBytes(answer);
-    if (bytes > answerBytesMax) return { writes: new Map(), output: tooMuch };
+    const after = outcome.write && visibleContent(register, pendingWrite(before, outcome.write.payload, undefined));
+    const result = after === undefined ? outcome.answer : { ...outcome.answer, revision: "", version: after.version };
+    results.push(result);
+    bytes += resultSizeOf(result);
+    if (bytes > resultBytesMax) return { writes: new Map(), output: resultsTooLargeError };
   }
   for (const [register, payload] of writes) {
     if (payload === undefined && contents.get(register) === undefined) writes.delete(register);
@@ -228,7 +239,7 @@ async function resolve(
 }
 
 /** An earlier write as later operations see it. It has no revision until the transaction commits. */
-function written(
+function pendingWrite(
   before: Current | undefined,
   payload: Uint8Array | undefined,
   tag: string | undefined,
@@ -237,14 +248,14 @@ function written(
 }
 
 /** The size of the part of a result that can be large. */
-function answerBytes(answer: TxnStepAnswer): number {
-  if (answer.kind === "get") return answer.value?.length ?? 0;
-  if (answer.kind === "execute") return answer.outputJson.length;
-  return answer.kind === "readState" ? answer.stateJson.length : 0;
+function resultSizeOf(result: TxnStepAnswer): number {
+  if (result.kind === "get") return result.value?.length ?? 0;
+  if (result.kind === "execute") return result.outputJson.length;
+  return result.kind === "readState" ? result.stateJson.length : 0;
 }
 
-function tooMuch(): ServiceError {
-  const limit = String(answerBytesMax);
+function resultsTooLargeError(): ServiceError {
+  const limit = String(resultBytesMax);
   return new ServiceError(
     "VALUE_TOO_LARGE",
     `the results of a transaction must total at most ${limit} bytes; read fewer keys per transaction`,

@@ -9,7 +9,7 @@ import {
 import { type Caller, hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
-import { RelayedWatch } from "./relayed-watch.ts";
+import { ProxiedWatch } from "./relayed-watch.ts";
 
 type Change = Extract<WatchNotification, { readonly kind: "put" | "delete" }>;
 
@@ -17,19 +17,19 @@ type Change = Extract<WatchNotification, { readonly kind: "put" | "delete" }>;
 const resetPosition = "reset";
 
 /** A separator that no position contains. */
-const markSeparator = "~";
+const suffixSeparator = "~";
 
 /** Starts a watch that reports only what the caller may currently read. It fails once the caller may read nothing. */
-export function watchFor(node: WatchContext, request: WatchRequest): Subscription {
-  if (node.role.relays) return new RelayedWatch(node, request);
-  return node.caller === system ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
+export function startAuthorizedWatch(node: WatchContext, request: WatchRequest): Subscription {
+  if (node.role.relays) return new ProxiedWatch(node, request);
+  return node.caller === system ? beginWatch(node, request) : new AuthorizedWatch(node, node.caller, request);
 }
 
-class BoundWatch implements Subscription {
+class AuthorizedWatch implements Subscription {
   readonly #node: WatchContext;
   readonly #caller: Caller;
   readonly #request: WatchRequest;
-  readonly #leave: () => void;
+  readonly #unsubscribe: () => void;
   #inner: Subscription | undefined;
   /** What the caller could read when the inner watch started. */
   #readable = "";
@@ -37,11 +37,11 @@ class BoundWatch implements Subscription {
    * Appended to each position unless the caller may read everything. Resuming with other permissions then causes a
    * reset.
    */
-  #mark = "";
+  #suffix = "";
   #after: string;
   /** The last readable change of an incomplete group. If no other follows, it must be sent without `more`. */
   #withheld: Change | undefined;
-  #isAsked = false;
+  #wantsProgress = false;
   #isClosed = false;
 
   constructor(node: WatchContext, caller: Caller, request: WatchRequest) {
@@ -49,7 +49,7 @@ class BoundWatch implements Subscription {
     this.#caller = caller;
     this.#request = request;
     this.#after = request.after;
-    this.#leave = node.access.onChange(() => this.#look());
+    this.#unsubscribe = node.access.onChange(() => this.#restartIfPermissionsChanged());
     try {
       if (node.access.isOff) this.#begin();
     } catch (error) {
@@ -75,75 +75,77 @@ class BoundWatch implements Subscription {
       // The node that proxies a watch can lose its rights without a change of the users. Filtering would then skip
       // changes.
       if (this.#caller.rights === undefined) this.#authorize();
-      const seen = this.#readableOf(events);
-      const mark = this.#mark;
+      const seen = this.#filterReadable(events);
+      const suffix = this.#suffix;
       if (seen.length > 0)
-        return mark === "" ? seen : seen.map((each) => ({ ...each, position: each.position + mark }));
+        return suffix === "" ? seen : seen.map((each) => ({ ...each, position: each.position + suffix }));
     }
     return undefined;
   }
 
   progress(): void {
-    this.#isAsked = true;
+    this.#wantsProgress = true;
     this.#inner?.progress();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#leave();
+    this.#unsubscribe();
     this.#inner?.close();
   }
 
   #authorize(): void {
     const { access } = this.#node;
-    if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
+    if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#requiredPermission() });
   }
 
   #begin(): Subscription {
-    this.#readable = this.#nowReadable();
-    this.#mark =
-      this.#readable === everythingIn(this.#place) ? "" : markSeparator + hashOf(this.#readable).slice(0, 12);
-    const [, position = "", mark = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
-    const after = position === "" || mark === this.#mark ? position : resetPosition;
+    this.#readable = this.#currentReadableRange();
+    this.#suffix =
+      this.#readable === fullReadableRange(this.#watchedPrefix)
+        ? ""
+        : suffixSeparator + hashOf(this.#readable).slice(0, 12);
+    const [, position = "", suffix = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
+    const after = position === "" || suffix === this.#suffix ? position : resetPosition;
     const inner = beginWatch(this.#node, { ...this.#request, after });
     this.#inner = inner;
     this.#withheld = undefined;
-    if (this.#isAsked) inner.progress();
+    if (this.#wantsProgress) inner.progress();
     return inner;
   }
 
   /**
    * Restarts the watch if the readable range has changed, so that the client learns of new keys and drops revoked ones.
    */
-  #look(): void {
-    if (this.#inner === undefined || this.#nowReadable() === this.#readable) return;
+  #restartIfPermissionsChanged(): void {
+    if (this.#inner === undefined || this.#currentReadableRange() === this.#readable) return;
     const old = this.#inner;
     this.#inner = undefined;
     this.#after = resetPosition;
     old.close();
   }
 
-  #nowReadable(): string {
-    return JSON.stringify(this.#caller.rights?.within("read", this.#place) ?? []);
+  #currentReadableRange(): string {
+    return JSON.stringify(this.#caller.rights?.within("read", this.#watchedPrefix) ?? []);
   }
 
-  get #place(): string {
-    return this.#room + (this.#request.name ?? this.#request.prefix);
+  get #watchedPrefix(): string {
+    return this.#namespace + (this.#request.name ?? this.#request.prefix);
   }
 
-  get #room(): string {
+  get #namespace(): string {
     const { machine } = this.#request;
     return machine === undefined ? "kv/" : instancePrefix(machine);
   }
 
-  #required(): RequiredPermission {
+  #requiredPermission(): RequiredPermission {
     const { machine, name, prefix } = this.#request;
     if (name === undefined) return rangePermission(machine, prefix);
     return machine === undefined ? keyPermission("read", name) : machinePermission("read", machine, name);
   }
 
   /** Drops the changes that the caller may not read, and ends each group at its last readable change (R32). */
-  #readableOf(events: readonly WatchNotification[]): readonly WatchNotification[] {
+  #filterReadable(events: readonly WatchNotification[]): readonly WatchNotification[] {
     const readable: WatchNotification[] = [];
     for (const event of events) {
       const isChange = event.kind === "put" || event.kind === "delete";
@@ -158,7 +160,7 @@ class BoundWatch implements Subscription {
   }
 
   #mayReport(event: Change): boolean {
-    return this.#caller.rights?.allows("read", this.#room + event.name) === true;
+    return this.#caller.rights?.allows("read", this.#namespace + event.name) === true;
   }
 }
 
@@ -168,6 +170,6 @@ function withoutMore(change: Change): Change {
 }
 
 /** The readable range of a caller that may read the whole prefix. */
-function everythingIn(place: string): string {
-  return JSON.stringify(allRights.within("read", place));
+function fullReadableRange(watchedPrefix: string): string {
+  return JSON.stringify(allRights.within("read", watchedPrefix));
 }

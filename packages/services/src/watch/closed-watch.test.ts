@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { withCaller } from "../auth/context.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
-import { watchFor } from "./authorized-watch.ts";
+import { startAuthorizedWatch } from "./authorized-watch.ts";
 
 it("does not start a watch that was closed while the node was refreshing its user index", async () => {
   const node = memoryNode(new MemoryReplica());
@@ -10,7 +10,7 @@ it("does not start a watch that was closed while the node was refreshing its use
   vi.spyOn(node.access, "refreshIfStale").mockReturnValueOnce(refresh.promise);
   const begin = vi.spyOn(node.watchers, "begin");
   const request = { machine: undefined, name: undefined, prefix: "", keysOnly: false, after: "" };
-  const watch = watchFor(withCaller(node, node.access.anonymous), request);
+  const watch = startAuthorizedWatch(withCaller(node, node.access.anonymous), request);
 
   const next = watch.next();
   watch.close();

@@ -6,25 +6,25 @@ import {
 } from "@quorate/protos/codecs";
 import type { Caller } from "../auth/caller.ts";
 import { ServiceError } from "../base/error.ts";
-import type { Relay } from "../relay/relay.ts";
+import type { VoterProxy } from "../relay/relay.ts";
 import type { Downstream } from "../relay/stream.ts";
-import { errorOf } from "../relay/unary.ts";
+import { toCallError } from "../relay/unary.ts";
 import type { Subscription, WatchNotification, WatchRequest } from "./watch.ts";
 import type { Watchers } from "./watchers.ts";
 
 const { Watch } = services.Watch;
 
 /** The dependencies of a watch on a node that is not a voter. */
-export interface RelayedWatchContext {
+export interface ProxiedWatchContext {
   readonly name: string;
   readonly caller: Caller;
-  readonly relay: Pick<Relay, "stream">;
+  readonly relay: Pick<VoterProxy, "stream">;
   readonly watchers: Watchers;
 }
 
 /** One watch that a voter serves, on a stream of its own. The voter checks the caller's permissions (G2). */
-export class RelayedWatch implements Subscription {
-  readonly #node: RelayedWatchContext;
+export class ProxiedWatch implements Subscription {
+  readonly #node: ProxiedWatchContext;
   readonly #request: WatchRequest;
   /** The proxy pauses the voter's stream while a few batches are unread. */
   readonly #batches: { readonly events: readonly WatchNotification[]; readonly onRead: () => void }[] = [];
@@ -34,14 +34,14 @@ export class RelayedWatch implements Subscription {
   #failure: Error | undefined;
   #wake: () => void = () => {};
 
-  constructor(node: RelayedWatchContext, request: WatchRequest) {
+  constructor(node: ProxiedWatchContext, request: WatchRequest) {
     this.#node = node;
     this.#request = request;
     node.watchers.begin();
     const interrupt = (error: Error): void => this.#end(error);
     node.relay
-      .stream(node.caller, Watch.path, this.#downstream(), true)
-      .then(() => interrupt(this.#moved()), interrupt);
+      .stream(node.caller, Watch.path, this.#createDownstream(), true)
+      .then(() => interrupt(this.#voterEndedError()), interrupt);
   }
 
   async next(): Promise<readonly WatchNotification[] | undefined> {
@@ -67,14 +67,14 @@ export class RelayedWatch implements Subscription {
     this.#end(undefined);
   }
 
-  #downstream(): Downstream {
+  #createDownstream(): Downstream {
     const { signal } = this.#ended;
     return {
       timeoutMs: Number.POSITIVE_INFINITY,
       request: undefined,
       read: (onRequest) => {
         this.#send = (message) => void (signal.aborted || onRequest(Watch.requestSerialize(message)));
-        this.#send({ create: createOf(this.#request) });
+        this.#send({ create: toCreateRequest(this.#request) });
         if (this.#wantsProgress) this.progress();
       },
       resume: () => {},
@@ -87,16 +87,16 @@ export class RelayedWatch implements Subscription {
     if (this.#ended.signal.aborted) return;
     const { watches, header } = Watch.responseDeserialize(response);
     const events = watches.flatMap((watch) =>
-      watch.events.map((event) => notificationOf(event, this.#request.keysOnly)),
+      watch.events.map((event) => toNotification(event, this.#request.keysOnly)),
     );
     if (events.length > 0) this.#batches.push({ events, onRead });
     else onRead();
     const error = watches.find((watch) => watch.error !== null)?.error;
-    if (error) this.#end(errorOf({ kind: "error", ...error }, header?.member ?? "the voter"));
+    if (error) this.#end(toCallError({ kind: "error", ...error }, header?.member ?? "the voter"));
     this.#wake();
   }
 
-  #moved(): ServiceError {
+  #voterEndedError(): ServiceError {
     return new ServiceError("NOT_READY", `the voter ended the watch that ${this.#node.name} relays; resume it`);
   }
 
@@ -109,7 +109,7 @@ export class RelayedWatch implements Subscription {
   }
 }
 
-function createOf({ machine, name, prefix, keysOnly, after }: WatchRequest): WatchCreate {
+function toCreateRequest({ machine, name, prefix, keysOnly, after }: WatchRequest): WatchCreate {
   if (machine !== undefined)
     return { keysOnly, after, machine: { name: machine, prefix, ...(name !== undefined && { id: name }) } };
   return { keysOnly, after, ...(name === undefined ? { prefix } : { key: name }) };
@@ -117,7 +117,7 @@ function createOf({ machine, name, prefix, keysOnly, after }: WatchRequest): Wat
 
 const kinds = { RESET: "reset", SYNCED: "synced", PROGRESS: "progress" } as const;
 
-function notificationOf(event: WatchEventReceived, keysOnly: boolean): WatchNotification {
+function toNotification(event: WatchEventReceived, keysOnly: boolean): WatchNotification {
   const { kind, key: name, value, revision, version, position } = event;
   if (kind !== "PUT" && kind !== "DELETE") return { kind: kinds[kind], position };
   const more = event.more ? ({ more: true } as const) : {};

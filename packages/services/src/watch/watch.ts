@@ -4,11 +4,11 @@ import { unreachable } from "@quorate/synod";
 import { instancePrefix } from "../base/instance-register.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { checkText } from "../kv/kv.ts";
-import { machineNamed, presentPayload } from "../machines/execute.ts";
+import { requireMachine, migratedPayload } from "../machines/execute.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { LocalRole } from "../directory/local-role.ts";
-import type { Relay } from "../relay/relay.ts";
+import type { VoterProxy } from "../relay/relay.ts";
 import { instanceFilter } from "./instance-filter.ts";
 import type { Watchers } from "./watchers.ts";
 
@@ -16,7 +16,7 @@ import type { Watchers } from "./watchers.ts";
 export interface WatchContext extends MachineContext {
   readonly watchers: Watchers;
   readonly role: LocalRole;
-  readonly relay: Relay;
+  readonly relay: VoterProxy;
 }
 
 /** The target and options of a watch. */
@@ -59,9 +59,9 @@ export interface Subscription {
 
 /** Starts a watch without permission checks, and converts its registers to keys and states. Throws a ServiceError. */
 export function beginWatch(node: WatchContext, request: WatchRequest): Subscription {
-  const machine = request.machine === undefined ? undefined : machineNamed(node, request.machine);
-  const room = machine === undefined ? "kv/" : instancePrefix(machine.name);
-  const range = rangeOf(room, request, machine === undefined ? "key" : "id");
+  const machine = request.machine === undefined ? undefined : requireMachine(node, request.machine);
+  const namespace = machine === undefined ? "kv/" : instancePrefix(machine.name);
+  const range = rangeOf(namespace, request, machine === undefined ? "key" : "id");
   const { keysOnly, after } = request;
   if (after !== "") checkText("after", after, keyBytesMax);
   const { watchers } = node;
@@ -78,10 +78,10 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
       next: async () => {
         const events = await watch.next();
         if (events === undefined || machine === undefined || keysOnly) {
-          return events?.map((event) => notificationOf(event, room, keysOnly, watchers));
+          return events?.map((event) => toNotification(event, namespace, keysOnly, watchers));
         }
-        const shown = await Promise.all(events.map((event) => withState(node, machine, room, event)));
-        return shown.map((event) => notificationOf(event, room, keysOnly, watchers));
+        const migrated = await Promise.all(events.map((event) => withMigratedState(node, machine, namespace, event)));
+        return migrated.map((event) => toNotification(event, namespace, keysOnly, watchers));
       },
       progress: () => watch.progress(),
       close: () => {
@@ -95,41 +95,46 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
   }
 }
 
-function rangeOf(room: string, { name, prefix }: WatchRequest, what: "key" | "id"): KeyRange {
+function rangeOf(namespace: string, { name, prefix }: WatchRequest, field: "key" | "id"): KeyRange {
   if (name !== undefined) {
-    checkText(what, name, keyBytesMax);
-    return { from: room + name, end: keyAfter(room + name) };
+    checkText(field, name, keyBytesMax);
+    return { from: namespace + name, end: keyAfter(namespace + name) };
   }
   if (prefix !== "") checkText("prefix", prefix, keyBytesMax);
-  return withPrefix(room + prefix);
+  return withPrefix(namespace + prefix);
 }
 
 /** Replaces the payload with the state as a read would return it, including migration. */
-async function withState(
+async function withMigratedState(
   node: WatchContext,
   machine: HostedMachine,
-  room: string,
+  namespace: string,
   event: WatchEvent,
 ): Promise<WatchEvent> {
   if (event.kind !== "put") return event;
-  const payload = await presentPayload(node, machine, event.key.slice(room.length), event.current);
+  const payload = await migratedPayload(node, machine, event.key.slice(namespace.length), event.current);
   const state = Buffer.from(JSON.stringify(decodeState(machine, payload)));
   return { ...event, current: { ...event.current, payload: state } };
 }
 
-function notificationOf(event: WatchEvent, room: string, keysOnly: boolean, watchers: Watchers): WatchNotification {
+function toNotification(
+  event: WatchEvent,
+  namespace: string,
+  keysOnly: boolean,
+  watchers: Watchers,
+): WatchNotification {
   switch (event.kind) {
     case "put": {
       watchers.events++;
       const { key, current, position } = event;
       const { payload, revision, version } = current;
       const value = keysOnly ? undefined : payload;
-      const put = { kind: "put", name: key.slice(room.length), value, revision, version, position } as const;
+      const put = { kind: "put", name: key.slice(namespace.length), value, revision, version, position } as const;
       return event.more ? { ...put, more: true } : put;
     }
     case "delete": {
       watchers.events++;
-      const deletion = { kind: "delete", name: event.key.slice(room.length), position: event.position } as const;
+      const deletion = { kind: "delete", name: event.key.slice(namespace.length), position: event.position } as const;
       return event.more ? { ...deletion, more: true } : deletion;
     }
     case "reset":

@@ -1,8 +1,8 @@
 import { defineMachine } from "@quorate/machine";
 import { afterAll, describe, expect, it } from "vitest";
 import { getKey } from "../kv/kv.ts";
-import { grantLease, revokeLease, showLease } from "../leases/lease.ts";
-import { farDeadline as soon, memoryCluster } from "../testing/memory-cluster.test-support.ts";
+import { grantLease, revokeLease, readLeaseStatus } from "../leases/lease.ts";
+import { farDeadline as soon, startMemoryCluster } from "../testing/memory-cluster.test-support.ts";
 import { type Put, executeTransition, put, remove, removeState } from "./write.ts";
 
 const counter = defineMachine({
@@ -10,7 +10,7 @@ const counter = defineMachine({
   initial: 0,
   transitions: { add: { apply: (state: number) => ({ state: state + 1, output: state + 1 }) } },
 });
-const { nodes, close } = await memoryCluster(3, [counter]);
+const { nodes, close } = await startMemoryCluster(3, [counter]);
 afterAll(close);
 const [n1, n2] = [nodes.at(0)!, nodes.at(1)!];
 
@@ -104,7 +104,7 @@ describe("a conditional put with an expiry", () => {
       "rejected",
       "fulfilled",
     ]);
-    expect((await showLease(n1, lease, soon())).keys).toEqual(free);
+    expect((await readLeaseStatus(n1, lease, soon())).keys).toEqual(free);
   });
 
   it.each([false, true])(

@@ -1,4 +1,4 @@
-import { ServiceError, invalid, kvOperations } from "@quorate/services/internal";
+import { ServiceError, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { valueInJson } from "../../base/json-value.ts";
 import { conditionOf, deleteConditionOf, entityTag, isNotModified } from "../etag.ts";
@@ -72,7 +72,8 @@ export const kvRoutes: readonly Route[] = [
     errors: ["REVISION_MISMATCH", "KEY_EXISTS", "LEASE_NOT_FOUND"],
     operation: kvOperations.put,
     input({ params: { key }, query: { ttl, lease }, body: value, headers }) {
-      if (ttl !== undefined && lease !== undefined) throw invalid("ttl", "`ttl` and `lease` cannot be combined");
+      if (ttl !== undefined && lease !== undefined)
+        throw invalidArgument("ttl", "`ttl` and `lease` cannot be combined");
       const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : { ttlMs: ttl };
       return { key, value, condition: conditionOf(headers), expiry };
     },

@@ -2,7 +2,7 @@ import {
   ServiceError,
   anyUser,
   checkReady,
-  checkWhole,
+  checkFullyHealthy,
   clusterOperations,
   maintenanceOperations,
   readyMsMax,
@@ -130,7 +130,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
     probe(
       "healthz",
       "Check that the node is ready and has caught up, and that no suspended voter or full disk degrades the cluster, as a rolling restart requires",
-      checkWhole,
+      checkFullyHealthy,
       "healthy",
     ),
     route({

@@ -1,5 +1,5 @@
 import { type Txn, TxnError, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
-import { anyUser, invalid, kvOperations } from "@quorate/services/internal";
+import { anyUser, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { txnResultInJson } from "../../base/txn-json.ts";
 import { jsonIn } from "../request-body.ts";
@@ -87,6 +87,6 @@ function txnIn(given: unknown): Txn<TxnStep> {
   try {
     return readTxnDocument(given, (input) => (input === undefined ? "" : JSON.stringify(input)));
   } catch (error) {
-    throw error instanceof TxnError ? invalid("body", error.message) : error;
+    throw error instanceof TxnError ? invalidArgument("body", error.message) : error;
   }
 }

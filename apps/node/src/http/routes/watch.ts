@@ -9,8 +9,8 @@ import {
   type WatchNotification,
   type WatchRequest,
   anyUser,
-  invalid,
-  watchFor,
+  invalidArgument,
+  startAuthorizedWatch,
 } from "@quorate/services/internal";
 import { sendThrown } from "../adapter.ts";
 import { flag, text } from "../query.ts";
@@ -63,7 +63,7 @@ export const watchRoute: Route = route({
       const request = targetOf(query);
       // A browser that reconnects sends its last position, which is newer than the one in the URL.
       const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
-      watch = watchFor(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
+      watch = startAuthorizedWatch(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
       const first = watch.next();
       await arrivesWithin(context, first, firstEventMs);
       sendEvents(context, reply, watch, first, request.machine === undefined ? "key" : "id");
@@ -84,7 +84,7 @@ function targetOf(
   const isClear = machine === undefined ? id === undefined && (key !== undefined) !== hasPrefix : key === undefined;
   if (!isClear || (id !== undefined && hasPrefix)) {
     const usage = "either key or prefix, or machine with at most one of id and prefix";
-    throw invalid("prefix", `a watch requires ${usage}; example: /v1/watch?prefix=config/`);
+    throw invalidArgument("prefix", `a watch requires ${usage}; example: /v1/watch?prefix=config/`);
   }
   return { machine, name: machine === undefined ? key : id, prefix: query.prefix ?? "" };
 }

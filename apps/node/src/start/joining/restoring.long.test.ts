@@ -9,7 +9,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import type { About } from "../../backup/format/about.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupWriter } from "../../backup/format/writer.ts";
-import { encoded, lockIn } from "@quorate/services/leases/content";
+import { encodeContent, parseLock } from "@quorate/services/leases/content";
 import { readOptions } from "../settings/options.ts";
 import { restoreIfAsked } from "./restoring.ts";
 
@@ -19,7 +19,7 @@ const place = (lease: string, fence: number) => ({ lease, by: "", fence, value: 
 const whole: readonly Entry[] = [
   { key: "kv/a", payload: text("1"), version: 3 },
   { key: "kv/b", payload: text("2"), version: 1, tag: "lease" },
-  { key: "time/lock/l", payload: encoded({ fence: 8, places: [place("x", 7), place("y", 8)] }), version: 2 },
+  { key: "time/lock/l", payload: encodeContent({ fence: 8, places: [place("x", 7), place("y", 8)] }), version: 2 },
 ];
 const later: readonly Entry[] = [
   { key: "kv/a", payload: undefined },
@@ -78,7 +78,7 @@ it("a restore keeps the backup's keys, and gives locks fencing tokens above all 
   expect([found.get("kv/a"), found.get("kv/b")]).toEqual(["1", "2"]);
   const { least } = JSON.parse(found.get("time/fence") ?? "") as { readonly least: number };
   expect(least).toBeGreaterThanOrEqual(nowUs);
-  const { fence, places } = lockIn({ payload: text(found.get("time/lock/l") ?? "") });
+  const { fence, places } = parseLock({ payload: text(found.get("time/lock/l") ?? "") });
   expect(places).toEqual([place("x", least + 1), place("y", least + 2)]);
   expect(fence).toBe(least + 2);
 });
@@ -108,7 +108,7 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
     const second = await contents();
     const next = JSON.parse(second.get("time/fence") ?? "") as { readonly least: number };
     expect(next.least, `at ${clockMs}`).toBeGreaterThan(given);
-    expect(lockIn({ payload: text(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
+    expect(parseLock({ payload: text(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
     // With a correct clock the minimum token follows the time, so a later restore of an older backup gets higher tokens
     // still.
     if (isRight) expect(next.least).toBe(clockMs * 1_000);
@@ -118,7 +118,9 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
   await restore([await write("third", whole)]);
   // The cluster of this backup was never restored, so its tokens started at 1.
   expect(JSON.parse((await contents()).get("time/fence") ?? "")).toEqual({ least: expect.any(Number) });
-  expect(lockIn({ payload: text((await contents()).get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(1e9);
+  expect(parseLock({ payload: text((await contents()).get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(
+    1e9,
+  );
 });
 
 it("a restore accepts a full and a differential backup in any order, and rejects mismatched or corrupt files before writing", async () => {

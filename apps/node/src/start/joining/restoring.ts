@@ -112,9 +112,9 @@ async function* restoredPages(
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   const fences = new RestoredFences(Date.now());
   for await (const page of pages) {
-    yield page.flatMap((entry) => (entry.payload === undefined ? [] : [fences.restored(entry)]));
+    yield page.flatMap((entry) => (entry.payload === undefined ? [] : [fences.restoreRegister(entry)]));
   }
-  yield fences.rest();
+  yield fences.additionalRegisters();
   if (fences.isClockBehind) {
     log.warn(
       "the system clock is earlier than a previous restore recorded in this backup; correct the clock, or another restore could reuse fencing tokens",

@@ -8,13 +8,13 @@ import {
   accessRegister,
   decodeUsers,
   encodeUsers,
-  nobody,
+  emptyUsers,
 } from "@quorate/services/auth/content";
 import { PeerAuthenticator } from "./peer-authenticator.ts";
-import { credentialOf, keysIn, withPeerKeys, withoutPeerKeys } from "@quorate/services/auth/peer-keys";
+import { encodePeerKeys, decodePeerKeys, withPeerKeys, withoutPeerKeys } from "@quorate/services/auth/peer-keys";
 import { systemClock } from "@quorate/transport-grpc/system";
 
-const enabled: Users = { ...nobody, isEnabled: true };
+const enabled: Users = { ...emptyUsers, isEnabled: true };
 const facts = { cluster: "ours", level: 4 };
 
 function authenticatorOf(stage: string, cluster: string | undefined, saved?: PeerKeys) {
@@ -57,7 +57,7 @@ it("withPeerKeys keeps at most 64 previous keys, so that they fit in a credentia
   }
   const keys = users.peerKeys as PeerKeys;
   expect(keys.previous).toHaveLength(64);
-  expect(keysIn(credentialOf(keys), "ours")).toEqual(keys);
+  expect(decodePeerKeys(encodePeerKeys(keys), "ours")).toEqual(keys);
 });
 
 it("withoutPeerKeys removes the peer keys from a backup entry", () => {

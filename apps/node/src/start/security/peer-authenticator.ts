@@ -3,7 +3,14 @@ import { membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { PeerAuthentication, PeerCaller } from "@quorate/transport-grpc";
 import type { PeerVerification } from "../../net/tls/settings.ts";
-import { type Access, type PeerKeys, credentialOf, keysIn, keysOf, presentsKey } from "@quorate/services/internal";
+import {
+  type Access,
+  type PeerKeys,
+  encodePeerKeys,
+  decodePeerKeys,
+  peerKeysOfCluster,
+  presentsKey,
+} from "@quorate/services/internal";
 import { type PeerKeyFile, peerKeyFileName } from "./peer-key-file.ts";
 
 export interface PeerAuthenticatorOptions {
@@ -44,7 +51,7 @@ export class PeerAuthenticator implements PeerAuthentication {
 
   credential(): string | undefined {
     const keys = this.#ownKeys;
-    return keys && credentialOf(keys);
+    return keys && encodePeerKeys(keys);
   }
 
   refusalOf(caller: PeerCaller): string | undefined {
@@ -68,7 +75,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     const isVoter = own?.stage.kind === "member" && (own.role ?? "voter") === "voter";
     if (own === undefined || isVoter || this.#ownKeys?.current !== undefined) return;
     if (cluster === undefined || (own.cluster !== undefined && own.cluster !== cluster)) return;
-    const offered = keysIn(credential, cluster);
+    const offered = decodePeerKeys(credential, cluster);
     if (offered !== undefined && this.#adopt(offered)) this.#options.onChange(false);
   }
 
@@ -77,7 +84,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     // The replica opens its first streams before it is attached.
     return status === undefined || this.#options.isStandby?.() === true
       ? this.#keys
-      : keysOf(this.#keys, status.cluster);
+      : peerKeysOfCluster(this.#keys, status.cluster);
   }
 
   #adopt(keys: PeerKeys | undefined): boolean {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../../base/log.ts";
 import { writeSmallFile } from "../../base/small-file.ts";
-import { type PeerKeys, credentialOf, keysIn } from "@quorate/services/internal";
+import { type PeerKeys, encodePeerKeys, decodePeerKeys } from "@quorate/services/internal";
 
 export const peerKeyFileName = "quorate-peers.json";
 const retryMs = 1_000;
@@ -32,7 +32,7 @@ export class PeerKeyFile {
   read(): PeerKeys | undefined {
     try {
       const { cluster, keys } = JSON.parse(readFileSync(this.#path, "utf8")) as Record<string, unknown>;
-      if (typeof cluster === "string" && typeof keys === "string") return keysIn(keys, cluster);
+      if (typeof cluster === "string" && typeof keys === "string") return decodePeerKeys(keys, cluster);
       throw new Error("the file must be a JSON object with the string fields `cluster` and `keys`");
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -49,7 +49,7 @@ export class PeerKeyFile {
   /** Writes in the background, and retries on a full disk. The last call wins. */
   save(keys: PeerKeys | undefined): void {
     if (this.#isClosed) return;
-    const content = { cluster: keys?.cluster ?? "", keys: keys === undefined ? "" : credentialOf(keys) };
+    const content = { cluster: keys?.cluster ?? "", keys: keys === undefined ? "" : encodePeerKeys(keys) };
     this.#unsaved = `${JSON.stringify(content)}\n`;
     this.#flush();
   }

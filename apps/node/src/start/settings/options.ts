@@ -12,7 +12,7 @@ import {
   parseListenUrl,
   parsePeerUrl,
   parseSizeBytes,
-  zoneProblem,
+  validateZone,
 } from "@quorate/services/values";
 import { type TlsSettings, hasCertificate } from "../../net/tls/settings.ts";
 import type { FlagName } from "./flags.ts";
@@ -250,7 +250,7 @@ function parseTarget(text: string): Target {
 }
 
 function parseZone(text: string): string {
-  const problem = zoneProblem(text);
+  const problem = validateZone(text);
   if (problem !== undefined) throw new Error(problem);
   return text;
 }

@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { standard } from "../../backup/files.ts";
-import { lossyPart } from "@quorate/services/values";
+import { findLossyJson } from "@quorate/services/values";
 import { type FlagName, environmentName, flags } from "./flags.ts";
 import { readTextFile } from "./text-file.ts";
 
@@ -107,7 +107,7 @@ function parseConfigFile(file: string): object {
   try {
     const text = readTextFile(file);
     content = JSON.parse(text);
-    lossy = lossyPart(text);
+    lossy = findLossyJson(text);
   } catch (error) {
     throw new UsageError(`--config-file ${file} ${problemOf(error)}`);
   }

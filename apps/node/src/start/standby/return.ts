@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { levelOf, rolesLevel } from "@quorate/membership";
-import { type Retirement, askAboutRetirement, viewOf } from "@quorate/services/internal";
+import { type Retirement, queryRetirement, viewOf } from "@quorate/services/internal";
 import { damageNote, memberNote, removedNote, standbyNote } from "../member-note.ts";
 import type { Contacts, StandbyNode } from "./serve.ts";
 
@@ -63,7 +63,7 @@ function ask(node: Removed): Promise<Retirement> {
   const { cluster = "", configuration, store } = node.replica.status();
   if (configuration === undefined) throw new Error("internal error: a removed store has no configuration");
   const self = { store, token: access.pass };
-  return askAboutRetirement(relay.registration, self, viewOf(cluster, configuration), seedsIn(node));
+  return queryRetirement(relay.registration, self, viewOf(cluster, configuration), seedsIn(node));
 }
 
 /** The URLs on the command line, in case all members that the store knows are gone. */

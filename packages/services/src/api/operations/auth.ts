@@ -1,12 +1,12 @@
 import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { newToken, storedToken, system } from "../../auth/caller.ts";
+import { newToken, toStoredToken, system } from "../../auth/caller.ts";
 import { type UsersChange, operator } from "../../auth/change.ts";
 import { accessRegister, adminRole, decodeUsers } from "../../auth/content.ts";
 import { administrator, anyUser, nothing } from "../../auth/required-permissions.ts";
 import type { Grant, Right } from "../../auth/rights.ts";
 import { updateUsers } from "../../auth/update-users.ts";
-import { ServiceError, invalid } from "../../base/error.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { randomUuid } from "../../base/random.ts";
 import type { Service } from "../operation.ts";
 
@@ -21,7 +21,7 @@ export const Auth: Service<"Auth"> = {
     needsCaller: true,
     async run({ access, caller }) {
       const { name, roles, rights } = caller.known ?? {};
-      const permissions = rights?.grants.map(wirePermission);
+      const permissions = rights?.grants.map(toWirePermission);
       return { enabled: access.userIndex.users.isEnabled, user: name, roles, permissions };
     },
   },
@@ -35,7 +35,7 @@ export const Auth: Service<"Auth"> = {
           roles: given,
           tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs })),
         })),
-        roles: [adminRole, ...roles].map(({ name, grants }) => ({ name, permissions: grants.map(wirePermission) })),
+        roles: [adminRole, ...roles].map(({ name, grants }) => ({ name, permissions: grants.map(toWirePermission) })),
       };
     },
   },
@@ -46,18 +46,18 @@ export const Auth: Service<"Auth"> = {
     async run(context, request, { deadline }) {
       const { access, caller } = context;
       const token = newToken(context.random);
-      const change = changeIn(context, request, token);
+      const change = parseUsersChange(context, request, token);
       const isTrusted = caller === system || caller.known?.isNode === true;
       const author = isTrusted ? operator : { user: caller.known?.id, token: caller.token };
-      const act = () => ({ user: caller.known?.name, from: caller.from(), call: change.kind });
+      const auditEntry = () => ({ user: caller.known?.name, from: caller.from(), call: change.kind });
       try {
         await updateUsers(context, change, author, deadline);
       } catch (error) {
         if (error instanceof ServiceError && error.reason === "PERMISSION_DENIED")
-          access.audit.refused(act(), error.reason);
+          access.audit.refused(auditEntry(), error.reason);
         throw error;
       }
-      access.audit.allowed({ ...act(), on: subjectOf(change) });
+      access.audit.allowed({ ...auditEntry(), on: auditSubjectOf(change) });
       const warning = change.kind === "enable" ? access.peerWarning() : undefined;
       return {
         ...(change.kind === "addToken" && { token, tokenId: change.token.id }),
@@ -67,7 +67,11 @@ export const Auth: Service<"Auth"> = {
   },
 };
 
-function changeIn({ clock, random }: RequestContext, request: AuthChangeRequestReceived, token: string): UsersChange {
+function parseUsersChange(
+  { clock, random }: RequestContext,
+  request: AuthChangeRequestReceived,
+  token: string,
+): UsersChange {
   const { change, enabled, addUser, deleteUser, giveRole, takeRole, addToken } = request;
   const { revokeToken, addRole, deleteRole, grant, revoke } = request;
   if (change === "enabled") return { kind: enabled === true ? "enable" : "disable" };
@@ -76,25 +80,25 @@ function changeIn({ clock, random }: RequestContext, request: AuthChangeRequestR
   if (giveRole) return { kind: "giveRole", ...giveRole };
   if (takeRole) return { kind: "takeRole", ...takeRole };
   if (addToken !== undefined)
-    return { kind: "addToken", user: addToken, token: storedToken(token, clock.wall?.() ?? 0) };
+    return { kind: "addToken", user: addToken, token: toStoredToken(token, clock.wall?.() ?? 0) };
   if (revokeToken !== undefined) return { kind: "revokeToken", token: revokeToken };
   if (addRole !== undefined) return { kind: "addRole", role: addRole };
   if (deleteRole !== undefined) return { kind: "deleteRole", role: deleteRole };
-  if (grant) return { kind: "grant", role: grant.role, grant: grantIn(grant.permission) };
-  if (revoke) return { kind: "revoke", role: revoke.role, grant: grantIn(revoke.permission) };
-  throw invalid("change", "the requested user or role change is empty or unsupported by this node");
+  if (grant) return { kind: "grant", role: grant.role, grant: parseGrant(grant.permission) };
+  if (revoke) return { kind: "revoke", role: revoke.role, grant: parseGrant(revoke.permission) };
+  throw invalidArgument("change", "the requested user or role change is empty or unsupported by this node");
 }
 
-function grantIn(permission: PermissionReceived | null): Grant {
+function parseGrant(permission: PermissionReceived | null): Grant {
   const { right = "", on = "", prefix: isPrefix = false } = permission ?? {};
   return { right: right as Right, on, isPrefix };
 }
 
-function wirePermission({ right, on, isPrefix }: Grant): Permission {
+function toWirePermission({ right, on, isPrefix }: Grant): Permission {
   return { right, on, prefix: isPrefix };
 }
 
-function subjectOf(change: UsersChange): string | undefined {
+function auditSubjectOf(change: UsersChange): string | undefined {
   if ("grant" in change)
     return `${change.role}: ${change.grant.right} ${change.grant.on}${change.grant.isPrefix ? "*" : ""}`;
   if ("user" in change) return "role" in change ? `${change.user}: ${change.role}` : change.user;

@@ -2,7 +2,7 @@ import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import type { SettingsChange } from "../../autopilot/settings.ts";
 import type { AutopilotStatus } from "../../autopilot/status.ts";
 import type { Operation, Service } from "../operation.ts";
-import { integer } from "./fields.ts";
+import { parseUint64 } from "./fields.ts";
 
 export const autopilotStatus: Operation<unknown, AutopilotStatus> = {
   permission: () => anyUser,
@@ -16,7 +16,7 @@ export const Autopilot: Service<"Autopilot"> = {
       return {
         kind: "set",
         voters,
-        replaceAfterMs: text === undefined ? undefined : integer("replace_after_ms", text),
+        replaceAfterMs: text === undefined ? undefined : parseUint64("replace_after_ms", text),
       };
     }),
     auditSubject: ({ voters = "unchanged", replaceAfterMs = "unchanged" }) =>

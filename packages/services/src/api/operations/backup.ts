@@ -1,7 +1,7 @@
 import type { BackupPart } from "@quorate/protos/codecs";
 import { type BackupSnapshotEntry, BackupResolver } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
-import { allow } from "../../auth/context.ts";
+import { requirePermission } from "../../auth/context.ts";
 import { withoutPeerKeys } from "../../auth/peer-keys.ts";
 import { administrator, everything } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
@@ -9,7 +9,7 @@ import { headerOf } from "../../cluster/header.ts";
 import type { Stream, StreamOperation } from "../operation.ts";
 
 /** How long the node waits for a consistent snapshot, which a member that is down can delay. */
-const cutMsMax = 60_000;
+const snapshotTimeoutMs = 60_000;
 /** The maximum number of pages that are buffered for the client. */
 const unsentMax = 8;
 /** The longest pause between two pages. A million registers make four thousand pages. */
@@ -20,33 +20,38 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
   permission: () => administrator,
   async serve(context, _, stream) {
     const { clock } = context;
-    const send = senderTo(stream);
+    const send = createSender(stream);
     await send({ header: headerOf(context) });
     // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
     const takenAtMs = Math.floor(clock.wall?.() ?? 0);
-    const cut = await context.replica().cut(deadlineOf(clock, cutMsMax, stream.timeoutMs), () => !stream.isClosed());
+    const snapshot = await context
+      .replica()
+      .cut(deadlineOf(clock, snapshotTimeoutMs, stream.timeoutMs), () => !stream.isClosed());
     try {
-      const { epoch, members, registers, level } = cut;
+      const { epoch, members, registers, level } = snapshot;
       await send({ begin: { takenAtMs, epoch, members: [...members], registers, level } });
-      const settling = new BackupResolver();
-      const throttle = throttleOf(context);
-      for await (const page of cut.pages()) {
+      const sanitizer = new BackupResolver();
+      const throttle = createThrottle(context);
+      for await (const page of snapshot.pages()) {
         if (stream.isClosed()) return;
-        allow(context, "backup", everything);
-        const entries = entriesOf(page, settling);
+        requirePermission(context, "backup", everything);
+        const entries = toBackupEntries(page, sanitizer);
         if (entries.length > 0) await send({ entries });
         await throttle();
       }
       await send({ last: true });
     } finally {
-      await cut.close();
+      await snapshot.close();
     }
   },
 };
 
-function entriesOf(page: readonly BackupSnapshotEntry[], settling: BackupResolver): NonNullable<BackupPart["entries"]> {
+function toBackupEntries(
+  page: readonly BackupSnapshotEntry[],
+  sanitizer: BackupResolver,
+): NonNullable<BackupPart["entries"]> {
   return page.flatMap(({ key, content }) => {
-    const kept = settling.settle(key, content);
+    const kept = sanitizer.settle(key, content);
     if (kept === undefined) return [];
     const { payload, version, tag } = withoutPeerKeys(kept);
     return [{ key, value: payload, version, ...(tag === undefined ? {} : { tag }) }];
@@ -54,7 +59,7 @@ function entriesOf(page: readonly BackupSnapshotEntry[], settling: BackupResolve
 }
 
 /** While the node serves other requests, the returned function pauses for as long as the last page took. */
-function throttleOf({ inFlight, clock }: RequestContext): () => Promise<void> {
+function createThrottle({ inFlight, clock }: RequestContext): () => Promise<void> {
   let [requests, since] = [inFlight.total, clock.now()];
   return async () => {
     const pauseMs = Math.min(pauseMsMax, clock.now() - since);
@@ -64,7 +69,7 @@ function throttleOf({ inFlight, clock }: RequestContext): () => Promise<void> {
 }
 
 /** The returned function sends a part, and resolves when the stream can take the next one or is closed. */
-function senderTo(stream: Stream<never, BackupPart>): (part: BackupPart) => Promise<void> {
+function createSender(stream: Stream<never, BackupPart>): (part: BackupPart) => Promise<void> {
   let wake = (): void => {};
   stream.onClose(() => wake());
   return async (part) => {

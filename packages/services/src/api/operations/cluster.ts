@@ -8,13 +8,13 @@ import type {
 import type { RequestContext } from "../../assembly/services.ts";
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
-import { invalid } from "../../base/error.ts";
+import { invalidArgument } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
-import { type WireMember, headerOf, knownMembership, wireMembers } from "../../cluster/header.ts";
-import { rejectForbiddenPromotion, unregisterStandby, wireStandbys } from "../../cluster/standbys.ts";
-import { failuresToleratedBy, unreachableFrom } from "../../cluster/tolerance.ts";
+import { type WireMember, headerOf, requireMembership, toWireMembers } from "../../cluster/header.ts";
+import { rejectForbiddenPromotion, unregisterStandby, listWireStandbys } from "../../cluster/standbys.ts";
+import { failuresToleratedBy, unreachableMembers } from "../../cluster/tolerance.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
-import { integer } from "./fields.ts";
+import { parseUint64 } from "./fields.ts";
 
 /** A membership change takes as long as copying the data does, so only the client's deadline and this limit bound it. */
 const changeMsMax = 24 * 60 * 60 * 1000;
@@ -37,18 +37,18 @@ export const listMembers: Operation<unknown, MemberList> = {
   permission: () => anyUser,
   isLocal: () => true,
   async run(context) {
-    const { epoch, joint, members, joining } = knownMembership(context);
+    const { epoch, joint, members, joining } = requireMembership(context);
     const { clusterId } = headerOf(context);
     const [status, unreached] = [context.replica().status(), context.host.unreached()];
     return {
       clusterId,
       epoch,
       joint,
-      members: wireMembers(context, members),
-      joining: wireMembers(context, joining),
-      standbys: wireStandbys(context.directory),
+      members: toWireMembers(context, members),
+      joining: toWireMembers(context, joining),
+      standbys: listWireStandbys(context.directory),
       failuresTolerated: failuresToleratedBy(status, unreached) ?? null,
-      unreachable: unreachableFrom(status, unreached),
+      unreachable: unreachableMembers(status, unreached),
       diskFull: status.full ?? [],
       usesRoles: context.directory.version > 0,
     };
@@ -57,17 +57,17 @@ export const listMembers: Operation<unknown, MemberList> = {
 
 export const Cluster: Service<"Cluster"> = {
   MemberList: listMembers,
-  MemberAdd: change(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
-  MemberRemove: change(({ name }) => ({ kind: "remove", name })),
-  MemberReplace: change(({ oldName, newName, peerUrl }) => ({ kind: "replace", oldName, newName, peerUrl })),
+  MemberAdd: changeOperation(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
+  MemberRemove: changeOperation(({ name }) => ({ kind: "remove", name })),
+  MemberReplace: changeOperation(({ oldName, newName, peerUrl }) => ({ kind: "replace", oldName, newName, peerUrl })),
   MemberChange: {
-    ...change(changeWithRoles, (context, { add, replace, set }) =>
+    ...changeOperation(parseChangeWithRoles, (context, { add, replace, set }) =>
       rejectNewZones(context, set?.members ?? [add ?? replace?.member]),
     ),
     isLocal: ({ set }) => set !== undefined && set !== null,
   },
   Reconfigure: {
-    ...change(
+    ...changeOperation(
       ({ members }) => ({ kind: "set", members }),
       (context, { members }) => {
         rejectWitness(members);
@@ -77,7 +77,7 @@ export const Cluster: Service<"Cluster"> = {
     // Members whose addresses have all changed regain their quorum only through this call.
     isLocal: () => true,
   },
-  Upgrade: change(() => ({ kind: "upgrade" })),
+  Upgrade: changeOperation(() => ({ kind: "upgrade" })),
   ReconfigurationStatus: {
     permission: () => anyUser,
     isLocal: () => true,
@@ -88,9 +88,9 @@ export const Cluster: Service<"Cluster"> = {
       const { progress, membership } = running;
       return {
         inProgress: true,
-        progress: progress && wireProgress(progress),
-        old: wireMembers(context, membership.members),
-        new: wireMembers(context, membership.joining),
+        progress: progress && toWireProgress(progress),
+        old: toWireMembers(context, membership.members),
+        new: toWireMembers(context, membership.joining),
         lastEnd,
       };
     },
@@ -102,28 +102,28 @@ export const Cluster: Service<"Cluster"> = {
       const { configuration } = await context.replica().abort(deadline);
       const members = configuration.kind === "stable" ? configuration.members : configuration.old;
       // This node may not have adopted the epoch yet: a joining node that is left out learns of it last.
-      return { header: { ...headerOf(context), epoch: configuration.epoch }, members: wireMembers(context, members) };
+      return { header: { ...headerOf(context), epoch: configuration.epoch }, members: toWireMembers(context, members) };
     },
   },
 };
 
 /** Declares a membership change, which streams its progress. Cancelling the call ends the stream, not the change. */
-function change<Request extends { readonly options: ChangeOptionsReceived | null }>(
+function changeOperation<Request extends { readonly options: ChangeOptionsReceived | null }>(
   decode: (request: Request) => MembershipChange,
   validate?: (context: RequestContext, request: Request) => void,
 ): StreamOperation<Request, never, ChangeProgress> {
   return {
     permission: () => administrator,
-    auditSubject: (request) => subjectOf(decode(request)),
+    auditSubject: (request) => auditSubjectOf(decode(request)),
     async serve(context, request, stream) {
       validate?.(context, request);
       const { expectedEpoch: epoch, dryRun = false, allowDegraded = false } = request.options ?? {};
-      const expectedEpoch = epoch === undefined ? undefined : integer("expected_epoch", epoch);
+      const expectedEpoch = epoch === undefined ? undefined : parseUint64("expected_epoch", epoch);
       let last: Progress | undefined;
       const onProgress = (progress: Progress): void => {
         last = progress;
         // DONE is sent below, exactly once and last.
-        if (progress.phase !== "DONE" && stream.unsent < unsentMax) stream.write(wireProgress(progress));
+        if (progress.phase !== "DONE" && stream.unsent < unsentMax) stream.write(toWireProgress(progress));
       };
       const deadline = deadlineOf(context.clock, changeMsMax, stream.timeoutMs);
       const options = { expectedEpoch, dryRun, allowDegraded };
@@ -145,7 +145,7 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
 function rejectWitness(members: readonly MemberReceived[]): void {
   const witness = members.find(({ role }) => role === "witness");
   if (witness === undefined) return;
-  throw invalid(
+  throw invalidArgument(
     "role",
     `Reconfigure does not accept the role "witness", got it for ${witness.name}; use MemberChange, or omit the role of an existing witness`,
   );
@@ -155,14 +155,14 @@ function rejectWitness(members: readonly MemberReceived[]): void {
 function rejectNewZones({ directory }: RequestContext, members: readonly (MemberReceived | null | undefined)[]): void {
   for (const { name, zone } of members.flatMap((member) => member ?? [])) {
     if (zone === "" || directory.entries.some((entry) => entry.name === name && entry.zone === zone)) continue;
-    throw invalid(
+    throw invalidArgument(
       "zone",
       `a request cannot set the zone of ${name}, got ${JSON.stringify(zone)}; start the node with --zone`,
     );
   }
 }
 
-function changeWithRoles({ add, replace, set }: MemberChangeRequestReceived): MembershipChange {
+function parseChangeWithRoles({ add, replace, set }: MemberChangeRequestReceived): MembershipChange {
   if (add) return { kind: "add", name: add.name, peerUrl: add.peerUrl, role: add.role };
   if (set) return { kind: "set", members: set.members };
   if (!replace) return { kind: "missing" };
@@ -170,12 +170,12 @@ function changeWithRoles({ add, replace, set }: MemberChangeRequestReceived): Me
   return { kind: "replace", oldName: replace.oldName, newName: name, peerUrl, role };
 }
 
-function subjectOf(wanted: MembershipChange): string | undefined {
+function auditSubjectOf(wanted: MembershipChange): string | undefined {
   if (wanted.kind === "replace") return `${wanted.oldName}: ${wanted.newName}`;
   if (wanted.kind === "set") return wanted.members.map(({ name }) => name).join(", ");
   return "name" in wanted ? wanted.name : undefined;
 }
 
-function wireProgress({ phase, keysDone, keysTotal, bytesDone, epoch }: Progress): ChangeProgress {
+function toWireProgress({ phase, keysDone, keysTotal, bytesDone, epoch }: Progress): ChangeProgress {
   return { phase, keysDone, keysTotal, bytesDone, epoch };
 }

@@ -2,15 +2,15 @@ import type { Json } from "@quorate/machine";
 import { cutText } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { machinePermission } from "../../auth/required-permissions.ts";
-import { invalid } from "../../base/error.ts";
+import { invalidArgument } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
-import { outputOf } from "../../effects/output.ts";
-import { type Claimed, type Poll, poll as pollEffects, workerPermission } from "../../effects/poll.ts";
+import { parseOutput } from "../../effects/output.ts";
+import { type ClaimedEffect, type Poll, poll as pollEffects, workerPermission } from "../../effects/poll.ts";
 import { completeEffect, failEffect } from "../../effects/results.ts";
 import { workerKey } from "../../effects/worker-lease.ts";
 import { checkSize, checkText } from "../../kv/kv.ts";
 import { checkTtl } from "../../leases/lease.ts";
-import { machineNamed, parseJson, registerOf } from "../../machines/execute.ts";
+import { requireMachine, parseJson, registerOfInstance } from "../../machines/execute.ts";
 import { decodeStamp } from "../../transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
 
@@ -73,8 +73,8 @@ export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; canc
   blocks: true,
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 3 * requestTimeoutMs,
   async run(context, request, call) {
-    const { claimed, cancelled } = await pollEffects(context, checkedPoll(context, request, call));
-    return { effects: claimed.map((each) => wireEffect(context, each)), cancelled };
+    const { claimed, cancelled } = await pollEffects(context, parsePollRequest(context, request, call));
+    return { effects: claimed.map((each) => toWireEffect(context, each)), cancelled };
   },
 };
 
@@ -84,10 +84,10 @@ export const complete: Operation<
 > = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   async run(context, { machine, id, effectId, outputJson, version }, { deadline }) {
-    const register = registerOf(machineNamed(context, machine), id);
+    const register = registerOfInstance(requireMachine(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
-    const output = outputOf(() => jsonField(context, "output", outputJson, outputBytesMax));
-    const report = { effectId, ...output, version: workerVersion(version) };
+    const output = parseOutput(() => parseJsonField(context, "output", outputJson, outputBytesMax));
+    const report = { effectId, ...output, version: parseWorkerVersion(version) };
     return { accepted: await completeEffect(context, register, report, deadline) };
   },
 };
@@ -98,10 +98,10 @@ export const fail: Operation<
 > = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   async run(context, { machine, id, claim, message, code, dataJson, permanent, version }, { deadline }) {
-    const register = registerOf(machineNamed(context, machine), id);
+    const register = registerOfInstance(requireMachine(context, machine), id);
     checkText("claim", claim, nameBytesMax);
     if (code !== "") checkText("code", code, codeBytesMax);
-    const data = jsonField(context, "data", dataJson, dataBytesMax);
+    const data = parseJsonField(context, "data", dataJson, dataBytesMax);
     const error = {
       message: cutText(message, messageLengthMax).toWellFormed(),
       ...(code !== "" && { code }),
@@ -109,24 +109,24 @@ export const fail: Operation<
       isPermanent: permanent,
     };
     return {
-      accepted: await failEffect(context, register, { claim, error, version: workerVersion(version) }, deadline),
+      accepted: await failEffect(context, register, { claim, error, version: parseWorkerVersion(version) }, deadline),
     };
   },
 };
 
 export const Effect: Service<"Effect"> = { Poll: poll, Complete: complete, Fail: fail };
 
-function checkedPoll(context: RequestContext, request: PollRequest, { deadline, signal }: Call): Poll {
+function parsePollRequest(context: RequestContext, request: PollRequest, { deadline, signal }: Call): Poll {
   const { machine, types, limit, worker: name, running } = request;
-  const hosted = machineNamed(context, machine);
-  if (types.length === 0) throw invalid("types", "types must list at least one effect type");
+  const hosted = requireMachine(context, machine);
+  if (types.length === 0) throw invalidArgument("types", "types must list at least one effect type");
   for (const [field, count] of Object.entries({ types: types.length, limit, running: running.length })) {
-    if (count > countMax) throw invalid(field, `${field} must be at most ${countMax}, got ${count}`);
+    if (count > countMax) throw invalidArgument(field, `${field} must be at most ${countMax}, got ${count}`);
   }
   for (const type of types) checkText("type", type, nameBytesMax);
   for (const { claim } of running) checkText("claim", claim, nameBytesMax);
   if (name !== "") checkText("worker", name, nameBytesMax);
-  else if (request.ttlMs !== 0) throw invalid("ttl", "a TTL requires a worker id");
+  else if (request.ttlMs !== 0) throw invalidArgument("ttl", "a TTL requires a worker id");
   const ttlMs = request.ttlMs || ttlMsDefault;
   checkTtl(ttlMs);
   const now = context.clock.now();
@@ -137,26 +137,26 @@ function checkedPoll(context: RequestContext, request: PollRequest, { deadline, 
     machine,
     types: [...new Set(types)],
     limit,
-    version: workerVersion(request.version),
+    version: parseWorkerVersion(request.version),
     until: now + waitMs,
     lease: name === "" ? undefined : { key: workerKey(context, machine, name), ttlMs },
-    running: new Map(running.map(({ id, claim }) => [claim, registerOf(hosted, id)])),
+    running: new Map(running.map(({ id, claim }) => [claim, registerOfInstance(hosted, id)])),
     signal,
   };
 }
 
-function workerVersion(given: Versioned["version"]): number | undefined {
+function parseWorkerVersion(given: Versioned["version"]): number | undefined {
   const version = Number(given);
   if (Number.isSafeInteger(version)) return version || undefined;
-  throw invalid("version", `version must be at most ${Number.MAX_SAFE_INTEGER}, got ${given}`);
+  throw invalidArgument("version", `version must be at most ${Number.MAX_SAFE_INTEGER}, got ${given}`);
 }
 
-function jsonField(context: RequestContext, field: string, text: string, bytesMax: number): Json | undefined {
+function parseJsonField(context: RequestContext, field: string, text: string, bytesMax: number): Json | undefined {
   checkSize(field, Buffer.byteLength(text), Math.min(bytesMax, Math.floor(context.valueBytesMax / 4)));
   return text === "" ? undefined : (parseJson(field, text) as Json);
 }
 
-function wireEffect({ machines }: RequestContext, { register, effect }: Claimed): WireEffect {
+function toWireEffect({ machines }: RequestContext, { register, effect }: ClaimedEffect): WireEffect {
   const { machine, id } = instanceOf(register);
   const { id: effectId, claim = "", name, type, input: inputJson = "", attempt, timeoutMs, onDone, code } = effect;
   const hosted = machines.get(machine);

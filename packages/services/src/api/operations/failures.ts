@@ -36,19 +36,19 @@ export const listFailures: Operation<FailureQuery, { failures: readonly WireFail
       : { kind: "some", right: "read", within: machine === "" ? machinePrefix : instancePrefix(machine) },
   async run(context, query, { deadline }) {
     const { entries, next = "" } = await list(context, query, deadline);
-    return { failures: entries.map(wireFailure), next };
+    return { failures: entries.map(toWireFailure), next };
   },
 };
 
 export const retryFailure: Resolve = {
-  permission: ({ failureId }) => onInstance("execute", failureId),
+  permission: ({ failureId }) => instancePermission("execute", failureId),
   run: async (context, { failureId }, { deadline }) => ({
     found: await failures.retryFailure(context, failureId, deadline),
   }),
 };
 
 export const discardFailure: Resolve = {
-  permission: ({ failureId }) => onInstance("write", failureId),
+  permission: ({ failureId }) => instancePermission("write", failureId),
   run: async (context, { failureId }, { deadline }) => ({
     found: await failures.discardFailure(context, failureId, deadline),
   }),
@@ -60,16 +60,16 @@ export const Failure: Service<"Failure"> = { List: listFailures, Retry: retryFai
  * Returns the permission required on the failure's instance. A malformed id needs none, because the operation rejects
  * it.
  */
-function onInstance(right: Right, failureId: string): RequiredPermission {
-  const place = parseFailureId(failureId);
-  return place === undefined ? anyUser : machinePermission(right, place.machine, place.id);
+function instancePermission(right: Right, failureId: string): RequiredPermission {
+  const location = parseFailureId(failureId);
+  return location === undefined ? anyUser : machinePermission(right, location.machine, location.id);
 }
 
-function wireFailure({ failureId, machine, id, work, cause, at, count }: ListedFailure): WireFailure {
-  return { failureId, kind: work.kind, machine, id, ...cause, failedAtMs: at, count, ...wireWork(work) };
+function toWireFailure({ failureId, machine, id, work, cause, at, count }: ListedFailure): WireFailure {
+  return { failureId, kind: work.kind, machine, id, ...cause, failedAtMs: at, count, ...toWireWork(work) };
 }
 
-function wireWork(work: FailedWork): WireWork {
+function toWireWork(work: FailedWork): WireWork {
   if (work.kind === "alarm") {
     return { name: work.alarm.name, transition: work.alarm.transition, inputJson: work.alarm.input };
   }

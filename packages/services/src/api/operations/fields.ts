@@ -1,12 +1,12 @@
 import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate/protos/codecs";
 import type { Put, WriteOptions } from "../../writes/write.ts";
-import { invalid } from "../../base/error.ts";
+import { invalidArgument } from "../../base/error.ts";
 
 /** The input of an operation that is also available over sessions. */
 export type InputOf<Kind extends SessionOperation["kind"]> = Omit<Extract<SessionOperation, { kind: Kind }>, "kind">;
 
 /** The output of an operation that is also available over sessions. */
-export type AnswerOf<Kind extends SessionAnswer["kind"]> = Extract<SessionAnswer, { kind: Kind }>;
+export type OutputOf<Kind extends SessionAnswer["kind"]> = Extract<SessionAnswer, { kind: Kind }>;
 
 /** The options of a delete. gRPC and sessions express a condition as `ifRevision`. */
 export interface DeleteOptions extends WriteOptions {
@@ -23,14 +23,15 @@ export function withCondition<Input extends DeleteOptions>(input: Input): Input 
 export type Uint64 = string | number;
 
 /** Throws INVALID_ARGUMENT if the field does not fit a JavaScript number. */
-export function integer(field: string, value: Uint64): number {
+export function parseUint64(field: string, value: Uint64): number {
   const found = safeInteger(String(value));
-  if (found === undefined) throw invalid(field, `${field} must be at most ${Number.MAX_SAFE_INTEGER}, got ${value}`);
+  if (found === undefined)
+    throw invalidArgument(field, `${field} must be at most ${Number.MAX_SAFE_INTEGER}, got ${value}`);
   return found;
 }
 
 /** The expiry of a put request, if it has one. */
 export function expiryOf({ lease, ttlMs }: { readonly lease?: string; readonly ttlMs?: Uint64 }): Put["expiry"] {
   if (lease !== undefined) return { lease };
-  return ttlMs === undefined ? undefined : { ttlMs: integer("ttl_ms", ttlMs) };
+  return ttlMs === undefined ? undefined : { ttlMs: parseUint64("ttl_ms", ttlMs) };
 }

@@ -1,16 +1,16 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
-import { type Written, getKey } from "../../kv/kv.ts";
+import { type WriteResult, getKey } from "../../kv/kv.ts";
 import { listKeys, readKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
-import { type AnswerOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
+import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
-import { invalid } from "../../base/error.ts";
+import { invalidArgument } from "../../base/error.ts";
 
-export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
+export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
   permission: ({ key }) => keyPermission("read", key),
   async run(context, { key }, { deadline }) {
     const current = await getKey(context, key, deadline);
@@ -19,30 +19,30 @@ export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
   },
 };
 
-export const put: Operation<writes.Put, AnswerOf<"put">> = {
+export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: (context, input, { deadline }) => writes.put(context, input, deadline).then(putAnswerOf),
+  run: (context, input, { deadline }) => writes.put(context, input, deadline).then(toPutResponse),
 };
 
 /** A put whose condition comes from a `WriteRequest`. */
-export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, AnswerOf<"put">> = {
+export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, OutputOf<"put">> = {
   permission: put.permission,
   run(context, input, call) {
     const { condition } = input;
     if (condition?.kind === "revision" && condition.revision === "") {
-      throw invalid("revision", "revision must not be empty");
+      throw invalidArgument("revision", "revision must not be empty");
     }
     return put.run(context, input, call);
   },
 };
 
-function putAnswerOf({ revision, version, created }: Written): AnswerOf<"put"> {
+function toPutResponse({ revision, version, created }: WriteResult): OutputOf<"put"> {
   return { kind: "put", revision, version, created };
 }
 
-export const remove: Operation<DeleteOptions & { key: string }, AnswerOf<"delete">> = {
+export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   async run(context, input, { deadline }) {
@@ -50,20 +50,22 @@ export const remove: Operation<DeleteOptions & { key: string }, AnswerOf<"delete
   },
 };
 
-export const compareAndSet: Operation<InputOf<"compareAndSet">, AnswerOf<"compareAndSet">> = {
+export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
   permission: ({ key }) => keyPermission("write", key),
   async run(context, { key, expected, value }, { deadline }) {
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
-      throw invalid("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
+      throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
     const { revision, version } = await writes.put(context, { key, value, condition: expected }, deadline);
     return { kind: "compareAndSet", revision, version };
   },
 };
 
-export const list: Operation<InputOf<"list">, AnswerOf<"list">> = {
+export const list: Operation<InputOf<"list">, OutputOf<"list">> = {
   permission: ({ keys, prefix }) =>
-    keys.length === 0 ? rangePermission(undefined, prefix) : all(keys.map((key) => get.permission({ key }))),
+    keys.length === 0
+      ? rangePermission(undefined, prefix)
+      : combinePermissions(keys.map((key) => get.permission({ key }))),
   async run(context, query, { deadline }) {
     const read = query.withTtl === true ? listKeysWithTtl : query.keys.length > 0 ? readKeys : listKeys;
     const { entries, next = "", mark = "" } = await read(context, query, deadline);
@@ -73,10 +75,10 @@ export const list: Operation<InputOf<"list">, AnswerOf<"list">> = {
 
 const steps = { get, put, expiringPut: put, delete: remove, execute, readState, deleteState };
 
-export const txn: Operation<InputOf<"txn">, AnswerOf<"txn">> = {
+export const txn: Operation<InputOf<"txn">, OutputOf<"txn">> = {
   // The permissions of both branches are required. A comparison counts as a read because its result is observable.
   permission: ({ compare, success, failure }) =>
-    all([
+    combinePermissions([
       ...compare.map(({ key, machine, id }) =>
         key === "" ? machinePermission("read", machine, id) : get.permission({ key }),
       ),
@@ -113,7 +115,7 @@ export const KV: Service<"KV"> = {
   TxnOnce: {
     permission: (request) => (request.txn === null ? anyUser : txn.permission(txnOf(request.txn))),
     async run(context, { idempotencyKey, txn: request }, call) {
-      if (request === null) throw invalid("txn", "txn is required");
+      if (request === null) throw invalidArgument("txn", "txn is required");
       return txnResponseOf(await txn.run(context, { ...txnOf(request), idempotencyKey }, call));
     },
   },
@@ -130,6 +132,6 @@ function conditionOf({
       : { kind: "revision", revision };
 }
 
-function all(permissions: readonly RequiredPermission[]): RequiredPermission {
+function combinePermissions(permissions: readonly RequiredPermission[]): RequiredPermission {
   return { kind: "each", wanted: permissions.flatMap((one) => (one.kind === "each" ? one.wanted : [])) };
 }

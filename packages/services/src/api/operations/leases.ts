@@ -1,15 +1,23 @@
 import type { LeasePutRequestReceived } from "@quorate/protos/codecs";
 import { administrator, anyUser, anyWriter } from "../../auth/required-permissions.ts";
-import { type LeaseShown, grantLease, listLeases, renewLease, revokeLease, showLease } from "../../leases/lease.ts";
+import {
+  type LeaseStatus,
+  grantLease,
+  listLeases,
+  renewLease,
+  revokeLease,
+  readLeaseStatus,
+} from "../../leases/lease.ts";
 import type { Put } from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
-import { expiryOf, type Uint64, integer } from "./fields.ts";
+import { expiryOf, type Uint64, parseUint64 } from "./fields.ts";
 import { put } from "./kv.ts";
-import { invalid } from "../../base/error.ts";
+import { invalidArgument } from "../../base/error.ts";
 
 export const grant: Operation<{ id: string; ttlMs: Uint64 }, { id: string; ttlMs: number }> = {
   permission: () => anyWriter,
-  run: (context, { id, ttlMs }, { deadline }) => grantLease(context, { id, ttlMs: integer("ttl_ms", ttlMs) }, deadline),
+  run: (context, { id, ttlMs }, { deadline }) =>
+    grantLease(context, { id, ttlMs: parseUint64("ttl_ms", ttlMs) }, deadline),
 };
 
 export const keepAlive: Operation<{ id: string }, { ttlMs: number }> = {
@@ -23,11 +31,11 @@ export const revoke: Operation<{ id: string }, { revoked: boolean }> = {
   run: async (context, { id }, { deadline }) => ({ revoked: await revokeLease(context, id, deadline) }),
 };
 
-export const timeToLive: Operation<{ id: string }, LeaseShown> = {
+export const timeToLive: Operation<{ id: string }, LeaseStatus> = {
   permission: () => anyUser,
   // The keys are filtered after the read, by which time authentication may be enabled.
   needsCaller: true,
-  run: (context, { id }, { deadline }) => showLease(context, id, deadline),
+  run: (context, { id }, { deadline }) => readLeaseStatus(context, id, deadline),
 };
 
 export const list: Operation<{ after: string; limit: number }, { ids: readonly string[]; next: string }> = {
@@ -43,19 +51,19 @@ export const Lease: Service<"Lease"> = {
   List: list,
   Put: {
     permission: ({ key, value }) => put.permission({ key, value }),
-    run: (context, request, call) => put.run(context, leasedPutOf(request), call),
+    run: (context, request, call) => put.run(context, parseLeasedPut(request), call),
   },
   PutOnce: {
     permission: (request) => (request.put === null ? anyUser : put.permission(request.put)),
     async run(context, { idempotencyKey, put: request }, call) {
-      if (request === null) throw invalid("put", "put is required");
-      return await put.run(context, { ...leasedPutOf(request), idempotencyKey }, call);
+      if (request === null) throw invalidArgument("put", "put is required");
+      return await put.run(context, { ...parseLeasedPut(request), idempotencyKey }, call);
     },
   },
 };
 
-function leasedPutOf({ key, value, ...request }: LeasePutRequestReceived): Put {
+function parseLeasedPut({ key, value, ...request }: LeasePutRequestReceived): Put {
   const expiry = expiryOf(request);
-  if (expiry === undefined) throw invalid("life", "either `lease` or `ttl_ms` is required");
+  if (expiry === undefined) throw invalidArgument("life", "either `lease` or `ttl_ms` is required");
   return { key, value, expiry };
 }

@@ -1,5 +1,5 @@
 import type { RequestContext, Services } from "../../assembly/services.ts";
-import { allow } from "../../auth/context.ts";
+import { requirePermission } from "../../auth/context.ts";
 import { keyPermission } from "../../auth/required-permissions.ts";
 import { grantLease, revokeLease } from "../../leases/lease.ts";
 import {
@@ -7,14 +7,14 @@ import {
   acquireLock,
   acquireOrLeave,
   checkLock,
-  holderOf,
+  readHolder,
   releaseLock,
   resumeLock,
 } from "../../leases/lock.ts";
 import { isRestricted } from "../../leases/permissions.ts";
-import { warnOfIgnored } from "../ignored-input.ts";
+import { warnAboutIgnoredInput } from "../ignored-input.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";
-import { type Uint64, integer } from "./fields.ts";
+import { type Uint64, parseUint64 } from "./fields.ts";
 
 /** The longest that one RPC waits for a lock. A client that wants to wait longer calls again. */
 const pollMsMax = 30_000;
@@ -46,17 +46,17 @@ export const acquireWithKeepAlive: Operation<
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 2 * requestTimeoutMs,
   async run(context, { name, lease: given, ttlMs, waitMs, value }, call) {
     checkLock({ name, value });
-    const soon = (): number => context.clock.now() + context.requestTimeoutMs;
+    const requestDeadline = (): number => context.clock.now() + context.requestTimeoutMs;
     if (given !== undefined && ttlMs !== undefined) {
-      warnOfIgnored(context, `${call.name} ignores "ttlMs" if "lease" is given; the lease keeps its own TTL`);
+      warnAboutIgnoredInput(context, `${call.name} ignores "ttlMs" if "lease" is given; the lease keeps its own TTL`);
     }
-    const lease = given ?? (await grantLease(context, { id: "", ttlMs: ttlMs ?? ttlMsDefault }, soon())).id;
+    const lease = given ?? (await grantLease(context, { id: "", ttlMs: ttlMs ?? ttlMsDefault }, requestDeadline())).id;
     const connection = { ended: call.signal ?? new AbortController().signal, isClosed: () => call.isClosed() };
     try {
       return { fence: await acquireOrLeave(context, { name, lease, by: "", value }, waitMs, connection), lease };
     } catch (error) {
       // If this fails, the lease expires.
-      if (given === undefined) await revokeLease(context, lease, soon()).catch(() => undefined);
+      if (given === undefined) await revokeLease(context, lease, requestDeadline()).catch(() => undefined);
       throw error;
     }
   },
@@ -75,9 +75,14 @@ export const holder: Operation<{ name: string; otherThan?: Uint64 | undefined; w
   needsCaller: true,
   ...polling,
   async run(context, { name, otherThan, waitMs }, { deadline, signal }) {
-    const known = otherThan === undefined ? undefined : integer("other_than", otherThan);
-    const found = await holderOf(context, { name, otherThan: known }, pollEnd(context, waitMs, deadline), signal);
-    allow(context, "lock holder", keyPermission("read", name));
+    const known = otherThan === undefined ? undefined : parseUint64("other_than", otherThan);
+    const found = await readHolder(
+      context,
+      { name, otherThan: known },
+      pollDeadline(context, waitMs, deadline),
+      signal,
+    );
+    requirePermission(context, "lock holder", keyPermission("read", name));
     // Any user who knows the id of a lease without an owner can revoke it.
     return { ...found, lease: isRestricted(context) ? "" : found.lease };
   },
@@ -88,7 +93,7 @@ export const Lock: Service<"Lock"> = {
     ...writer,
     ...polling,
     async run(context, { waitMs, resumeFence, ...request }, { deadline, signal }) {
-      const [resumed, until] = [integer("resume_fence", resumeFence), pollEnd(context, waitMs, deadline)];
+      const [resumed, until] = [parseUint64("resume_fence", resumeFence), pollDeadline(context, waitMs, deadline)];
       const { fence, ahead } = await (resumed === 0
         ? acquireLock(context, request, until, signal)
         : resumeLock(context, { ...request, fence: resumed }, until, signal));
@@ -99,6 +104,6 @@ export const Lock: Service<"Lock"> = {
   Holder: holder,
 };
 
-function pollEnd({ clock }: RequestContext, waitMs: number, deadline: number): number {
+function pollDeadline({ clock }: RequestContext, waitMs: number, deadline: number): number {
   return Math.min(deadline, clock.now() + Math.min(waitMs, pollMsMax));
 }

@@ -2,10 +2,10 @@ import { type NamedAlarm, parseTag } from "../../transitions/tag.ts";
 import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import * as machines from "../../machines/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../machines/list-states.ts";
-import { pendingWork } from "../../machines/pending-work.ts";
+import { readPendingWork } from "../../machines/pending-work.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
-import { type AnswerOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
+import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 
 type Instance = InputOf<"readState">;
 type Alarm = { name: string; atMs: number; transition: string; inputJson: string };
@@ -15,7 +15,7 @@ type Effect = Record<"name" | "effectId" | "type" | "inputJson" | "queue" | "err
 type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
 type Counts = Record<"alarms" | "messages" | "effects", number>;
 
-export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, AnswerOf<"execute">> = {
+export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, OutputOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
   acceptsIdempotencyKey: true,
   async run(context, { machine, id, transition, inputJson, condition, idempotencyKey }, { deadline }) {
@@ -26,7 +26,7 @@ export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, Answer
   },
 };
 
-export const readState: Operation<Instance, AnswerOf<"readState">> = {
+export const readState: Operation<Instance, OutputOf<"readState">> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
   async run(context, { machine, id }, { deadline }) {
     const { state, revision, version } = await machines.readState(context, machine, id, deadline);
@@ -34,7 +34,7 @@ export const readState: Operation<Instance, AnswerOf<"readState">> = {
   },
 };
 
-export const deleteState: Operation<Instance & DeleteOptions, AnswerOf<"deleteState">> = {
+export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteState">> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   acceptsIdempotencyKey: true,
   async run(context, input, { deadline }) {
@@ -42,11 +42,11 @@ export const deleteState: Operation<Instance & DeleteOptions, AnswerOf<"deleteSt
   },
 };
 
-export const listStates: Operation<InputOf<"listStates">, AnswerOf<"listStates">> = {
+export const listStates: Operation<InputOf<"listStates">, OutputOf<"listStates">> = {
   permission: ({ machine, prefix }) => rangePermission(machine, prefix),
   async run(context, query, { deadline }) {
     const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
-    return { kind: "listStates", states: entries.map(wireState), next, mark };
+    return { kind: "listStates", states: entries.map(toWireState), next, mark };
   },
 };
 
@@ -60,7 +60,10 @@ export const listStatesWithWork: Operation<
   permission: listStates.permission,
   async run(context, { pending, ...query }, { deadline }) {
     const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
-    const states = entries.map((entry) => ({ ...wireState(entry), pending: pending ? countsOf(entry) : undefined }));
+    const states = entries.map((entry) => ({
+      ...toWireState(entry),
+      pending: pending ? countPendingWork(entry) : undefined,
+    }));
     return { states, next, mark };
   },
 };
@@ -68,8 +71,8 @@ export const listStatesWithWork: Operation<
 export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
   async run(context, { machine, id }, { deadline }) {
-    const alarms = await machines.pendingAlarms(context, machine, id, deadline);
-    return { alarms: alarms.map(wireAlarm) };
+    const alarms = await machines.readPendingAlarms(context, machine, id, deadline);
+    return { alarms: alarms.map(toWireAlarm) };
   },
 };
 
@@ -79,9 +82,9 @@ export const listPending: Operation<
 > = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
   async run(context, instance, { deadline }) {
-    const { alarms, messages, effects } = await pendingWork(context, instance.machine, instance.id, deadline);
+    const { alarms, messages, effects } = await readPendingWork(context, instance.machine, instance.id, deadline);
     return {
-      alarms: alarms.map(wireAlarm),
+      alarms: alarms.map(toWireAlarm),
       messages: messages.map(({ machine, id, transition, input = "", at }) => {
         return { machine, id, transition, inputJson: input, sentAtMs: at };
       }),
@@ -114,15 +117,15 @@ export const Machine: Service<"Machine"> = {
   Pending: listPending,
 };
 
-function wireState({ id, state, revision, version }: StateEntry): WireState {
+function toWireState({ id, state, revision, version }: StateEntry): WireState {
   return { id, stateJson: JSON.stringify(state), revision, version };
 }
 
-function countsOf({ tag }: StateEntry): Counts {
+function countPendingWork({ tag }: StateEntry): Counts {
   const { alarms = {}, outbox = [], effects = [] } = parseTag(tag);
   return { alarms: Object.keys(alarms).length, messages: outbox.length, effects: effects.length };
 }
 
-function wireAlarm({ name, at, transition, input = "" }: NamedAlarm): Alarm {
+function toWireAlarm({ name, at, transition, input = "" }: NamedAlarm): Alarm {
   return { name, atMs: at, transition, inputJson: input };
 }

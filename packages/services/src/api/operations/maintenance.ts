@@ -1,8 +1,8 @@
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
 import { inspectStored } from "../../cluster/inspect.ts";
-import { knownMembership, wireMembers } from "../../cluster/header.ts";
-import { type RegistersRequest, type RegistersShown, listRegisters } from "../../cluster/registers.ts";
-import { type NodeStatus, statusOf } from "../../cluster/status.ts";
+import { requireMembership, toWireMembers } from "../../cluster/header.ts";
+import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
+import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
 import { putState } from "../../machines/put-state.ts";
 import type { Operation, Service } from "../operation.ts";
 import { backup } from "./backup.ts";
@@ -10,10 +10,10 @@ import { backup } from "./backup.ts";
 export const status: Operation<unknown, NodeStatus> = {
   permission: () => anyUser,
   isLocal: () => true,
-  run: async (context) => statusOf(context),
+  run: async (context) => buildNodeStatus(context),
 };
 
-export const registers: Operation<RegistersRequest, RegistersShown> = {
+export const registers: Operation<RegistersRequest, RegistersPage> = {
   permission: ({ prefix }) => ({ kind: "each", wanted: [{ right: "admin", on: prefix, isWhole: true }] }),
   isLocal: () => true,
   run: (context, query) => listRegisters(context, query),
@@ -36,17 +36,17 @@ export const Maintenance: Service<"Maintenance"> = {
       const { clock, host, access } = context;
       const beganAt = clock.now();
       // Throws NOT_READY before the disk is tested if the node belongs to no cluster.
-      knownMembership(context);
+      requireMembership(context);
       const facts = await host.host();
-      const { members, joining, joint } = knownMembership(context);
+      const { members, joining, joint } = requireMembership(context);
       const { store, stage, room = "ample" } = context.replica().status();
       const { security = [], peerChain, peerAuthorities } = host.trust?.() ?? {};
       const warning = access.peerWarning();
       return {
         storeId: store,
         stage: stage.kind,
-        members: wireMembers(context, members),
-        joining: wireMembers(context, joining),
+        members: toWireMembers(context, members),
+        joining: toWireMembers(context, joining),
         joint,
         nodeVersion: host.nodeVersion,
         wallMs: Math.round(clock.wall?.() ?? 0),

@@ -1,10 +1,10 @@
 import type { SessionAnswer, SessionOperation, TxnStep } from "@quorate/protos/codecs";
 import type { Operation } from "../operation.ts";
-import type { AnswerOf, InputOf } from "./fields.ts";
+import type { OutputOf, InputOf } from "./fields.ts";
 import { compareAndSet, get, list, remove, txn, write } from "./kv.ts";
 import { deleteState, execute, listStates, readState } from "./machines.ts";
 
-const operations: { readonly [Kind in SessionOperation["kind"]]: Operation<InputOf<Kind>, AnswerOf<Kind>> } = {
+const operations: { readonly [Kind in SessionOperation["kind"]]: Operation<InputOf<Kind>, OutputOf<Kind>> } = {
   get,
   put: write,
   delete: remove,
@@ -23,11 +23,11 @@ export function operationFor({ kind }: SessionOperation): Operation<SessionOpera
 }
 
 /** Returns the approximate size of a request, counting only the fields that can be large. */
-export function bytesOf(operation: SessionOperation | TxnStep): number {
+export function requestSizeOf(operation: SessionOperation | TxnStep): number {
   if (operation.kind === "txn") {
     const { compare, success, failure } = operation;
     const compared = compare.map(({ target }) => (target?.kind === "value" ? target.value.length : 0));
-    const done = [...success, ...failure].map((step) => (step === undefined ? 0 : bytesOf(step)));
+    const done = [...success, ...failure].map((step) => (step === undefined ? 0 : requestSizeOf(step)));
     return [...compared, ...done].reduce((sum, bytes) => sum + bytes, 0);
   }
   if (operation.kind === "execute") return operation.inputJson.length;

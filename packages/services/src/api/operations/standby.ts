@@ -2,16 +2,16 @@ import type { MemberReceived, RegisterRequestReceived } from "@quorate/protos/co
 import type { RequestContext } from "../../assembly/services.ts";
 import { hashOf } from "../../auth/caller.ts";
 import { accessRegister } from "../../auth/content.ts";
-import { allow } from "../../auth/context.ts";
-import { keysOf, presentsKey } from "../../auth/peer-keys.ts";
+import { requirePermission } from "../../auth/context.ts";
+import { peerKeysOfCluster, presentsKey } from "../../auth/peer-keys.ts";
 import { administrator, anyUser, everything, nothing } from "../../auth/required-permissions.ts";
-import { ServiceError, invalid } from "../../base/error.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { UrlError, parsePeerUrl } from "../../base/url.ts";
 import { membershipOf } from "../../cluster/header.ts";
 import { type Registration, encodeDirectory } from "../../directory/content.ts";
 import type { ClusterView } from "../../directory/local-role.ts";
-import { zoneProblem } from "../../directory/zone.ts";
-import { viewOf, wireView } from "../../relay/view.ts";
+import { validateZone } from "../../directory/zone.ts";
+import { viewOf, toWireView } from "../../relay/view.ts";
 import type { Service } from "../operation.ts";
 
 /** The maximum total length of the machine names in one directory entry. */
@@ -24,7 +24,7 @@ export const Standby: Service<"Standby"> = {
     needsCaller: true,
     async run(context, request, { deadline }) {
       const { access, directory } = context;
-      const { cluster } = ownView(context);
+      const { cluster } = localClusterView(context);
       if (request.clusterId !== "" && request.clusterId !== cluster) {
         const message = `${context.name} belongs to cluster ${cluster}, but the node has registered with cluster ${request.clusterId}`;
         throw new ServiceError("CLUSTER_ID_MISMATCH", `${message}; to move it, start it with an empty data directory`);
@@ -32,11 +32,12 @@ export const Standby: Service<"Standby"> = {
       // The users are refreshed first. A registration that stale users admitted as anonymous would remain valid after
       // `auth enable`.
       await Promise.all([access.ask(deadline), directory.refresh()]);
-      if (!isKnown(context, request)) allow(context, "/quorate.v1.Standby/Register", administrator);
-      const node = registrationIn(request);
+      if (!isFromClusterNode(context, request))
+        requirePermission(context, "/quorate.v1.Standby/Register", administrator);
+      const node = parseRegistration(request);
       if (!request.stopping) rejectTokenForVoter(context, node);
       await (request.stopping ? directory.deregister(node.store, deadline) : directory.register(node, deadline));
-      return { view: wireView(ownView(context)) };
+      return { view: toWireView(localClusterView(context)) };
     },
   },
   Heartbeat: {
@@ -44,15 +45,15 @@ export const Standby: Service<"Standby"> = {
     needsCaller: true,
     async run(context, { storeId, token, directoryVersion, usersVersion, readUsers }, { deadline }) {
       const { access, directory, role, clock } = context;
-      const { cluster } = ownView(context);
+      const { cluster } = localClusterView(context);
       const hash = hashOf(token);
       const isRegistered = (): boolean => directory.storeOfToken(hash) === storeId;
       if (readUsers && role.relays) throw new ServiceError("NOT_READY", `${context.name} is not a voter`);
       // The caller may have registered, or been invited, through another voter a moment ago.
       const isCurrent = isRegistered() || (role.isServing && (await directory.refresh().then(yes, no)));
-      const askedAt = clock.now();
+      const readStartedAt = clock.now();
       const users = readUsers ? await context.replica().read(accessRegister, deadline) : undefined;
-      if (readUsers) access.heardOf(users, askedAt);
+      if (readUsers) access.heardOf(users, readStartedAt);
       // The caller is authorized after the read, with the users that it would receive.
       const isEnabled = access.userIndex.users.isEnabled;
       const invitation = directory.entries.find(({ kind, store }) => kind === "absent" && store === storeId);
@@ -60,13 +61,13 @@ export const Standby: Service<"Standby"> = {
       if (!isNode && invitation?.tokenHash !== hash) {
         if (!isCurrent)
           throw new ServiceError("NOT_READY", `${context.name} cannot identify the caller without a quorum`);
-        allow(context, "/quorate.v1.Standby/Heartbeat", everything);
+        requirePermission(context, "/quorate.v1.Standby/Heartbeat", everything);
       }
       if (isRegistered()) directory.heard(storeId);
       const { version, entries } = directory;
       const isNewer = version > Number(directoryVersion);
       return {
-        view: wireView(ownView(context)),
+        view: toWireView(localClusterView(context)),
         // A standby's view is second-hand, so it sends no store id and does not count as a member that confirms the
         // view (G8).
         storeId: role.current === "standby" ? "" : context.replica().status().store,
@@ -85,7 +86,9 @@ export const Standby: Service<"Standby"> = {
   Call: {
     permission: () => anyUser,
     run: () =>
-      Promise.reject(invalid("quorate-relayed-for", "a relayed call must have the metadata quorate-relayed-for")),
+      Promise.reject(
+        invalidArgument("quorate-relayed-for", "a relayed call must have the metadata quorate-relayed-for"),
+      ),
   },
 };
 
@@ -95,7 +98,7 @@ const [yes, no] = [() => true, () => false];
  * Returns the view that this standby has received, or else this node's configuration. A removed member thus reports the
  * members that replaced it.
  */
-function ownView({ replica, role, name }: RequestContext): ClusterView {
+function localClusterView({ replica, role, name }: RequestContext): ClusterView {
   const { cluster, configuration } = replica().status();
   if (role.current === "standby" && role.view !== undefined) return role.view;
   if (cluster !== undefined && configuration !== undefined) return viewOf(cluster, configuration);
@@ -103,14 +106,14 @@ function ownView({ replica, role, name }: RequestContext): ClusterView {
 }
 
 /** Whether the request proves that it comes from a node of this cluster. */
-function isKnown(
+function isFromClusterNode(
   { access, directory, replica }: RequestContext,
   { token, peerKeys }: RegisterRequestReceived,
 ): boolean {
   const hash = hashOf(token);
   if (access.userIndex.ofToken(hash)?.isNode === true) return true;
   if (directory.entries.some(({ kind, tokenHash }) => kind === "absent" && tokenHash === hash)) return true;
-  const key = keysOf(access.userIndex.users.peerKeys, replica().status().cluster)?.current;
+  const key = peerKeysOfCluster(access.userIndex.users.peerKeys, replica().status().cluster)?.current;
   return key !== undefined && presentsKey(peerKeys, key);
 }
 
@@ -126,32 +129,32 @@ function rejectTokenForVoter({ directory, replica }: RequestContext, { store, to
   throw new ServiceError("MEMBER_EXISTS", `a standby needs its own store, but ${store} belongs to voter ${voter.node}`);
 }
 
-function registrationIn({ node, token, machines }: RegisterRequestReceived): Registration {
-  if (node === null) throw invalid("node", "node is required");
+function parseRegistration({ node, token, machines }: RegisterRequestReceived): Registration {
+  if (node === null) throw invalidArgument("node", "node is required");
   const { name, storeId: store, zone } = node;
   if (!/^[A-Za-z0-9][\w.-]{0,63}$/.test(name)) {
-    throw invalid("name", "a node's name must be 1 to 64 letters, digits, dots, dashes or underscores");
+    throw invalidArgument("name", "a node's name must be 1 to 64 letters, digits, dots, dashes or underscores");
   }
-  if (!/^[!-~]{1,64}$/.test(store)) throw invalid("store_id", "store_id must be 1 to 64 printable characters");
-  if (token.length < 16) throw invalid("token", `token must have at least 16 characters, got ${token.length}`);
-  const problem = zone === "" ? undefined : zoneProblem(zone);
-  if (problem !== undefined) throw invalid("zone", `zone ${problem}`);
+  if (!/^[!-~]{1,64}$/.test(store)) throw invalidArgument("store_id", "store_id must be 1 to 64 printable characters");
+  if (token.length < 16) throw invalidArgument("token", `token must have at least 16 characters, got ${token.length}`);
+  const problem = zone === "" ? undefined : validateZone(zone);
+  if (problem !== undefined) throw invalidArgument("zone", `zone ${problem}`);
   const { length } = machines.join(",");
   if (length > machinesLengthMax) {
-    throw invalid(
+    throw invalidArgument(
       "machines",
       `the names of a standby's machines must total at most ${machinesLengthMax} characters, got ${length}`,
     );
   }
   const isMember = node.role !== "" && node.role !== "standby";
   const declared = { zone: zone || undefined, machines, neverPromote: node.neverPromote || undefined };
-  return { name, url: urlOf(node), store, ...declared, tokenHash: hashOf(token), isMember };
+  return { name, url: parseMemberUrl(node), store, ...declared, tokenHash: hashOf(token), isMember };
 }
 
-function urlOf({ peerUrl }: MemberReceived): string {
+function parseMemberUrl({ peerUrl }: MemberReceived): string {
   try {
     return parsePeerUrl(peerUrl);
   } catch (error) {
-    throw error instanceof UrlError ? invalid("peer_url", error.message) : error;
+    throw error instanceof UrlError ? invalidArgument("peer_url", error.message) : error;
   }
 }

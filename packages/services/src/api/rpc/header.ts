@@ -3,7 +3,7 @@ import { ServiceError } from "../../base/error.ts";
 import { type Header, headerOf } from "../../cluster/header.ts";
 
 /** The response header, or undefined while the node is starting and sends only errors. */
-export function knownHeader(services: Services): Header | undefined {
+export function headerIfReady(services: Services): Header | undefined {
   try {
     return headerOf(services);
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Credentials } from "../../auth/caller.ts";
 import type { CallEvents, ClientCall, Ending } from "../../relay/port.ts";
-import { failureOf } from "../failure.ts";
+import { toWireError } from "../failure.ts";
 import type { Method, RpcCall, RpcServer } from "./server.ts";
 
 /** Has the shape of `Connection` in `@quorate/client/local`. */
@@ -78,7 +78,7 @@ class InProcessCall implements RpcCall {
   #reader: ((bytes: Buffer | undefined) => void) | undefined;
   #isServerPaused = false;
   #isClientPaused = false;
-  #owesDrained = false;
+  #needsDrain = false;
   #isScheduled = false;
   #ending: Ending | undefined;
   #hasEnded = false;
@@ -97,8 +97,8 @@ class InProcessCall implements RpcCall {
     const send = (bytes: Buffer | undefined): boolean => {
       if (!this.isClosed()) this.#requests.push(bytes);
       this.#schedule();
-      this.#owesDrained ||= this.#isServerPaused;
-      return !this.#owesDrained;
+      this.#needsDrain ||= this.#isServerPaused;
+      return !this.#needsDrain;
     };
     const setPaused = (isPaused: boolean): void => {
       this.#isClientPaused = isPaused;
@@ -195,7 +195,7 @@ class InProcessCall implements RpcCall {
       else this.write(await this.#server.unary(method, request, this, bytes?.length));
       this.finish({ kind: "ok" });
     } catch (error) {
-      this.finish(failureOf(this.#server.services, method.path, error));
+      this.finish(toWireError(this.#server.services, method.path, error));
     }
   }
 
@@ -213,8 +213,8 @@ class InProcessCall implements RpcCall {
     while (this.#reader !== undefined && !this.#isServerPaused && this.#requests.length > 0) {
       this.#reader(this.#requests.shift());
     }
-    if (this.#owesDrained && !this.#isServerPaused) {
-      this.#owesDrained = false;
+    if (this.#needsDrain && !this.#isServerPaused) {
+      this.#needsDrain = false;
       this.#events.drained?.();
     }
     while (!this.#isClientPaused) {

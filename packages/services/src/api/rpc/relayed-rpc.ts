@@ -2,7 +2,7 @@ import { isMalformed, services as definitions } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
 import { ServiceError } from "../../base/error.ts";
-import type { RelayedRequest } from "../../relay/relay.ts";
+import type { ProxiedRequest } from "../../relay/relay.ts";
 import type { Downstream } from "../../relay/stream.ts";
 import { malformedError } from "../failure.ts";
 import type { Operation, Stream } from "../operation.ts";
@@ -34,14 +34,14 @@ const reads: ReadonlySet<string> = new Set(
     .map(({ path }) => path),
 );
 
-export function relayedRpc(name: string, method: Codecs, request: unknown): RelayedRequest<object> {
+export function encodeProxiedRpc(name: string, method: Codecs, request: unknown): ProxiedRequest<object> {
   const { path } = method;
-  const decode = (response: Buffer): object => fromNode(name, method.responseDeserialize(response));
+  const decode = (response: Buffer): object => withMemberName(name, method.responseDeserialize(response));
   return { form: path, request: method.requestSerialize(request), isRead: reads.has(path), decode };
 }
 
 /** The inverse of {@link encodeProxiedRpc}. `withHeader` adds the header to a response. */
-export function receivedRpc(
+export function decodeProxiedRpc(
   method: Codecs & { readonly operation: unknown },
   message: Buffer,
   withHeader: (output: object) => object,
@@ -53,7 +53,7 @@ export function receivedRpc(
 }
 
 /** Serves a streaming RPC through a voter. */
-export async function relayStream(
+export async function proxyStream(
   { relay, caller, name, watchers, answering }: RequestContext,
   method: Codecs,
   request: unknown,
@@ -74,7 +74,7 @@ export async function relayStream(
     resume: () => stream.resume(),
     write(response, onSent) {
       const release = response.length > smallBytes ? answering.lend(response.length) : undefined;
-      stream.write(fromNode(name, method.responseDeserialize(response)), () => {
+      stream.write(withMemberName(name, method.responseDeserialize(response)), () => {
         release?.();
         onSent();
       });
@@ -100,7 +100,7 @@ export async function relayStream(
 }
 
 /** Puts this node's name into the response header, by which a client identifies the endpoint that it called. */
-function fromNode(name: string, response: unknown): object {
+function withMemberName(name: string, response: unknown): object {
   const { header } = response as { readonly header?: object | null };
   return header === undefined || header === null
     ? (response as object)

@@ -12,7 +12,7 @@ import { anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { malformedError } from "../failure.ts";
-import { warnOfIgnored } from "../ignored-input.ts";
+import { warnAboutIgnoredInput } from "../ignored-input.ts";
 import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../operation.ts";
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
@@ -25,13 +25,13 @@ import { Lock } from "../operations/locks.ts";
 import { Machine } from "../operations/machines.ts";
 import { Maintenance } from "../operations/maintenance.ts";
 import { Standby } from "../operations/standby.ts";
-import { Pipeline, authorize, rejection } from "../pipeline.ts";
-import { type ReceivedOperation, isRelayed } from "../relayed.ts";
-import { receivedRpc, relayStream, relayedRpc } from "./relayed-rpc.ts";
+import { Pipeline, authorize, invalidRequestOperation } from "../pipeline.ts";
+import { type ReceivedOperation, isProxied } from "../relayed.ts";
+import { decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./relayed-rpc.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
-import { ServiceError, invalid } from "../../base/error.ts";
-import { RelayedClient, relayedForKey } from "../../relay/identity.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { ProxiedClient, proxiedForKey } from "../../relay/identity.ts";
 
 /** An RPC: its definition in the form that grpc-js uses, and its operation. */
 export interface Method extends Definition {
@@ -102,14 +102,14 @@ export class RpcServer {
 
   /** Serves a unary call. `bytes` is the size of the request, unless the transport has reserved memory for it. */
   async unary(method: Method, request: unknown, rpc: RpcCall, bytes = 0): Promise<object> {
-    const error = requestError(this.services, method, request, rpc);
+    const error = validateRequest(this.services, method, request, rpc);
     const { services, pipeline } = this;
-    if (error === undefined && method.operation === Standby.Call && rpc.metadata(relayedForKey).length > 0) {
-      return await this.#serveRelayed(request as RelayCallRequestReceived, rpc, bytes);
+    if (error === undefined && method.operation === Standby.Call && rpc.metadata(proxiedForKey).length > 0) {
+      return await this.#serveProxied(request as RelayCallRequestReceived, rpc, bytes);
     }
-    const operation = (error === undefined ? method.operation : rejection) as Operation<unknown, object>;
-    const isRelayable = error === undefined && method.operation !== Standby.Call;
-    const toRelayed = isRelayable ? () => relayedRpc(services.name, method, request) : undefined;
+    const operation = (error === undefined ? method.operation : invalidRequestOperation) as Operation<unknown, object>;
+    const canProxy = error === undefined && method.operation !== Standby.Call;
+    const toRelayed = canProxy ? () => encodeProxiedRpc(services.name, method, request) : undefined;
     const context = pipeline.contextFor(operation, rpc);
     const output = await this.#invoke(
       context,
@@ -123,31 +123,31 @@ export class RpcServer {
   }
 
   /** Runs an operation for the client of a node that is not a voter (G2). */
-  async #serveRelayed({ form, request }: RelayCallRequestReceived, rpc: RpcCall, bytes: number): Promise<object> {
-    const context = this.#relayedContext(rpc);
-    const { operation, input, encode, ...call } = this.#received(form, request);
+  async #serveProxied({ form, request }: RelayCallRequestReceived, rpc: RpcCall, bytes: number): Promise<object> {
+    const context = this.#proxiedClientContext(rpc);
+    const { operation, input, encode, ...call } = this.#decodeProxied(form, request);
     return { response: encode(await this.#invoke(context, operation, input, call, rpc, bytes)) };
   }
 
-  #received(form: string, request: Buffer): ReceivedOperation {
+  #decodeProxied(form: string, request: Buffer): ReceivedOperation {
     if (form === "http" && this.#receiveHttp !== undefined) return this.#receiveHttp(request);
     const method = this.methods.get(form);
     if (method === undefined || method.responseStream) {
       throw new ServiceError("MEMBER_OUTDATED", `${this.services.name} does not support the relayed call; update it`);
     }
-    return receivedRpc(method, request, (output) => ({ header: headerOf(this.services), ...output }));
+    return decodeProxiedRpc(method, request, (output) => ({ header: headerOf(this.services), ...output }));
   }
 
   /**
    * Returns the context of the client whose call another node proxies. The rights of the connection itself are ignored.
    */
-  #relayedContext(rpc: RpcCall): RequestContext {
+  #proxiedClientContext(rpc: RpcCall): RequestContext {
     const { access, role, name } = this.services;
     if (role.current !== "voter") throw new ServiceError("NOT_READY", `${name} is not a voter`);
-    const caller = new RelayedClient(
+    const caller = new ProxiedClient(
       access,
       access.callerWith(rpc.credentials()),
-      rpc.metadata(relayedForKey)[0] ?? "",
+      rpc.metadata(proxiedForKey)[0] ?? "",
     );
     if (access.userIndex.users.isEnabled && !caller.hasTrustedRelay) {
       throw new ServiceError("NOT_READY", `the node that relays this call is not registered with ${name}`);
@@ -188,15 +188,15 @@ export class RpcServer {
   /** Serves a streaming call. The transport ends the stream when the promise settles. */
   async stream(method: Method, request: unknown, rpc: RpcCall): Promise<void> {
     const { path } = method;
-    const error = requestError(this.services, method, request, rpc);
+    const error = validateRequest(this.services, method, request, rpc);
     const operation = method.operation as StreamOperation<unknown, unknown, unknown>;
     // A session stays on this node, and its operations are proxied one by one.
-    if (error === undefined && path !== operateMethod.path && isRelayed(this.services, operation, request)) {
-      return await relayStream(this.#streamContext(rpc), method, request, rpc);
+    if (error === undefined && path !== operateMethod.path && isProxied(this.services, operation, request)) {
+      return await proxyStream(this.#streamContext(rpc), method, request, rpc);
     }
     const context = await this.open(
       path,
-      (error === undefined ? operation : rejection) as typeof operation,
+      (error === undefined ? operation : invalidRequestOperation) as typeof operation,
       request,
       rpc,
     );
@@ -212,7 +212,7 @@ export class RpcServer {
   }
 
   #streamContext(rpc: RpcCall): RequestContext {
-    if (rpc.metadata(relayedForKey).length > 0) return this.#relayedContext(rpc);
+    if (rpc.metadata(proxiedForKey).length > 0) return this.#proxiedClientContext(rpc);
     return this.pipeline.contextFor({ needsCaller: true }, rpc);
   }
 
@@ -239,20 +239,23 @@ export class RpcServer {
 
 /** The certificate of a proxying node does not identify its client, whose permissions must be current (R27). */
 function peerOf({ caller }: RequestContext, rpc: RpcCall): Call["peer"] {
-  return caller instanceof RelayedClient ? undefined : rpc.peer;
+  return caller instanceof ProxiedClient ? undefined : rpc.peer;
 }
 
 /** The RPCs that change data, which a retry would apply again. */
 const writes = /\.(KV\/(Put|Delete|CompareAndSet|Write|Txn)|Machine\/(Execute|Delete)|Lease\/Put)$/;
 
-function requestError(services: Services, { path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
+function validateRequest(services: Services, { path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
   if (rpc.metadata("idempotency-key").length === 0) return undefined;
   // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
   const { idempotencyKey } = Object(request) as Pick<Call, "idempotencyKey">;
   if (path === operateMethod.path || (writes.test(path) && idempotencyKey === undefined)) {
-    return invalid("idempotency_key", "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce");
+    return invalidArgument(
+      "idempotency_key",
+      "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce",
+    );
   }
-  warnOfIgnored(services, `${path} ignores the metadata idempotency-key`);
+  warnAboutIgnoredInput(services, `${path} ignores the metadata idempotency-key`);
   return undefined;
 }

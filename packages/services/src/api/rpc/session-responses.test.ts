@@ -16,7 +16,7 @@ const denied: SessionResult = {
 };
 
 /** Sends each result in a message of its own, and returns the owner that each message names. */
-function ownersNamed(address: string | undefined, results: readonly SessionResult[]): (string | undefined)[] {
+function collectOwnerHints(address: string | undefined, results: readonly SessionResult[]): (string | undefined)[] {
   const deferred: (() => void)[] = [];
   const messages: Buffer[] = [];
   const replica = { status: () => ({}), dominantOwner: () => (address === undefined ? undefined : { address }) };
@@ -35,6 +35,6 @@ function ownersNamed(address: string | undefined, results: readonly SessionResul
 }
 
 it("a session includes the owner hint only in messages with a successful write", () => {
-  expect(ownersNamed("http://n2", [put, denied, put])).toEqual(["http://n2", undefined, "http://n2"]);
-  expect(ownersNamed(undefined, [put])).toEqual([undefined]);
+  expect(collectOwnerHints("http://n2", [put, denied, put])).toEqual(["http://n2", undefined, "http://n2"]);
+  expect(collectOwnerHints(undefined, [put])).toEqual([undefined]);
 });

@@ -11,7 +11,7 @@ import type { Services } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
 import { wireStatus } from "../../base/error.ts";
 import type { Stream } from "../operation.ts";
-import { knownHeader } from "./header.ts";
+import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches this size, so it exceeds it by at most one large result. */
 const messageBytesMax = 1024 * 1024;
@@ -49,14 +49,14 @@ export class SessionResponses {
     const bytes = sizeOf(result);
     const overflows = bytes > largeBytes && this.unreadBytes + bytes > unreadBytesMax;
     if (this.#writer.length + bytes > messageBytesMax) this.#flush();
-    this.#begin();
-    writeResponse(this.#writer, id, overflows ? overflowOf(result) : result);
-    if (!this.#hasWrite && isKeyWrite(result)) this.#hintAtOwner();
+    this.#beginMessage();
+    writeResponse(this.#writer, id, overflows ? overflowError(result) : result);
+    if (!this.#hasWrite && isKeyWrite(result)) this.#addOwnerHint();
   }
 
   announceDraining(): void {
     if (this.#isEnded) return;
-    this.#begin();
+    this.#beginMessage();
     writeDraining(this.#writer);
   }
 
@@ -66,7 +66,7 @@ export class SessionResponses {
     this.#isEnded = true;
   }
 
-  #hintAtOwner(): void {
+  #addOwnerHint(): void {
     this.#hasWrite = true;
     const owner = this.#services.replica().dominantOwner?.();
     if (owner !== undefined) writeOwnerUrl(this.#writer, owner.address);
@@ -86,9 +86,9 @@ export class SessionResponses {
     });
   }
 
-  #begin(): void {
+  #beginMessage(): void {
     if (this.#writer.length > 0) return;
-    const header = knownHeader(this.#services);
+    const header = headerIfReady(this.#services);
     if (header !== undefined) writeHeader(this.#writer, header);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -111,7 +111,7 @@ function sizeOf(result: SessionResult): number {
   return result.kind === "readState" ? result.stateJson.length : 0;
 }
 
-function overflowOf({ kind }: SessionResult): SessionFailure {
+function overflowError({ kind }: SessionResult): SessionFailure {
   return {
     kind: "error",
     code: wireStatus.OVERLOADED.code,

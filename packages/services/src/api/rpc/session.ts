@@ -8,10 +8,10 @@ import {
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../base/deadline.ts";
 import { ServiceError } from "../../base/error.ts";
-import { failureOf, malformedError } from "../failure.ts";
+import { toWireError, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
-import { bytesOf, operationFor } from "../operations/session.ts";
-import { type PendingCall, type Pipeline, rejection } from "../pipeline.ts";
+import { requestSizeOf, operationFor } from "../operations/session.ts";
+import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
 import { SessionResponses } from "./session-responses.ts";
 
 /** How many operations of one session run concurrently. At the limit, the session stops reading. */
@@ -48,7 +48,7 @@ class SessionCall implements PendingCall<SessionAnswer> {
     this.malformed = malformed;
     this.operation = operation;
     this.name = operation?.kind ?? "unknown";
-    this.bytes = operation === undefined ? 0 : bytesOf(operation);
+    this.bytes = operation === undefined ? 0 : requestSizeOf(operation);
     this.deadline = deadline;
     this.traceparent = traceparent;
     this.tracestate = tracestate;
@@ -59,7 +59,7 @@ class SessionCall implements PendingCall<SessionAnswer> {
   }
 
   reject(error: ServiceError): void {
-    this.session.respond(this.id, failureOf(this.session.context, this.name, error));
+    this.session.respond(this.id, toWireError(this.session.context, this.name, error));
   }
 
   isClosed(): boolean {
@@ -187,7 +187,7 @@ export class Session {
       call.malformed === undefined
         ? new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node supports")
         : malformedError(call.malformed);
-    this.#pipeline.start(this.context, rejection, error, call);
+    this.#pipeline.start(this.context, invalidRequestOperation, error, call);
   }
 
   /** Ends the session. Requests that are still running complete without a response. */

@@ -8,12 +8,12 @@ import {
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
-import { ServiceError, invalid } from "../../base/error.ts";
-import { watchFor } from "../../watch/authorized-watch.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { startAuthorizedWatch } from "../../watch/authorized-watch.ts";
 import type { Subscription, WatchNotification } from "../../watch/watch.ts";
-import { failureOf, malformedError } from "../failure.ts";
+import { toWireError, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
-import { knownHeader } from "./header.ts";
+import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches about this size, so it exceeds it by at most one large value. */
 const messageBytesMax = 1024 * 1024;
@@ -37,7 +37,7 @@ export class WatchStream {
    */
   readonly #progressRequested = new Set<number>();
   #settle: (error?: Error) => void = () => {};
-  #leave: () => void = () => {};
+  #unregister: () => void = () => {};
   #cancelHeartbeat: () => void = () => {};
   #batch: WatchTold[] = [];
   #batchBytes = 0;
@@ -56,7 +56,7 @@ export class WatchStream {
     });
     this.#context = context;
     this.#stream = stream;
-    this.#leave = context.watchers.join(() => this.#drain());
+    this.#unregister = context.watchers.join(() => this.#drain());
     stream.onClose(() => this.#end());
     stream.read(
       (request) => this.#receive(request),
@@ -88,9 +88,10 @@ export class WatchStream {
     if (this.#watches.has(id))
       throw new ServiceError("INVALID_ARGUMENT", `watch id ${id} is already in use on this stream`);
     try {
-      if (target === undefined) throw invalid("target", "a watch requires a key, a prefix or a state machine name");
+      if (target === undefined)
+        throw invalidArgument("target", "a watch requires a key, a prefix or a state machine name");
       const range = machine ? { name: machine.id, prefix: machine.prefix } : { name: key, prefix: prefix ?? "" };
-      const watch = watchFor(this.#context, { ...range, machine: machine?.name, keysOnly, after });
+      const watch = startAuthorizedWatch(this.#context, { ...range, machine: machine?.name, keysOnly, after });
       this.#watches.set(id, watch);
       void this.#forward(id, watch);
     } catch (error) {
@@ -120,7 +121,7 @@ export class WatchStream {
         const events = await watch.next();
         if (events === undefined || this.#watches.get(id) !== watch) return;
         for (const event of events) {
-          if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#add(id, wireEvent(event));
+          if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#add(id, toWireEvent(event));
         }
       }
     } catch (error) {
@@ -142,7 +143,7 @@ export class WatchStream {
   }
 
   #fail(id: number, thrown: unknown): void {
-    const { kind: _, ...error } = failureOf(this.#context, "watch", thrown);
+    const { kind: _, ...error } = toWireError(this.#context, "watch", thrown);
     this.#batch.push({ id, events: [], error });
     this.#scheduleFlush();
   }
@@ -174,7 +175,7 @@ export class WatchStream {
 
   #write(message: WatchResponse, onSent?: () => void): void {
     this.#hasWrittenSinceHeartbeat = true;
-    this.#stream.write({ header: knownHeader(this.#context) ?? null, ...message }, onSent);
+    this.#stream.write({ header: headerIfReady(this.#context) ?? null, ...message }, onSent);
   }
 
   /** The first heartbeat is immediate, so that the client knows that the stream is open. */
@@ -199,7 +200,7 @@ export class WatchStream {
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#cancelHeartbeat();
-    this.#leave();
+    this.#unregister();
     for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
     this.#batch = [];
@@ -210,7 +211,7 @@ export class WatchStream {
 
 const kinds = { reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
 
-function wireEvent(event: WatchNotification): WatchEvent {
+function toWireEvent(event: WatchNotification): WatchEvent {
   const { position } = event;
   if (event.kind !== "put" && event.kind !== "delete") return { kind: kinds[event.kind], position };
   const more = event.more && { more: true };

@@ -50,7 +50,7 @@ function add(shell: Shell): Command {
 /** The token is generated locally, and only its stored form is written to the data directory. */
 async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
   // Imported lazily, because they load the replica and the storage engine.
-  const { newToken, storedToken } = await import("@quorate/services/internal");
+  const { newToken, storedToken: toStoredToken } = await import("@quorate/services/internal");
   const { systemRandom } = await import("@quorate/transport-grpc/system");
   const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
   const token = newToken(systemRandom);

@@ -1,4 +1,4 @@
-import { lossyPart, ttlMsMax } from "@quorate/services/values";
+import { findLossyJson, ttlMsMax } from "@quorate/services/values";
 import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
 
 /** The output of `quorate export`, `etcdctl get -w json` and `consul kv export`. */
@@ -59,7 +59,7 @@ export class EntryReader {
       const message = `unknown field ${JSON.stringify(unknown.slice(0, 80))}; the ${format} format has ${known.join(", ")}`;
       throw new BadRecord(position, message, "remove the field, or choose another --format");
     }
-    const lossy = lossyPart(record.text);
+    const lossy = findLossyJson(record.text);
     if (lossy !== undefined) throw new BadRecord(position, `the entry ${lossy.slice(0, 200)}`);
     if (!isEnvelope) return entryReaders[format](fields, record);
     const kvs = fields["kvs"] ?? [];
