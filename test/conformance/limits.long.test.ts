@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { quorate } from "../../apps/node/src/cli/fake-cluster.test-support.ts";
+import { runCli } from "../../apps/node/src/cli/fake-cluster.test-support.ts";
 import { startNode } from "../../apps/node/src/start/process.test-support.ts";
 import { collect } from "./request.ts";
 
@@ -35,7 +35,7 @@ function clientOf(url: string): Client {
 }
 
 async function cli(url: string, ...argv: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await quorate([...argv, "--endpoints", url, "--timeout", "90s"], { connect });
+  const { code, stdout, stderr } = await runCli([...argv, "--endpoints", url, "--timeout", "90s"], { connect });
   expect(code === 0 ? "" : stderr).toBe("");
   return stdout;
 }

@@ -1,6 +1,6 @@
 import { startCommand } from "../../apps/node/src/cli/commands/start.ts";
 import { buildProgram } from "../../apps/node/src/cli/program.ts";
-import { type Surroundings, createShell } from "../../apps/node/src/cli/shell.ts";
+import { type ProcessContext, createShell } from "../../apps/node/src/cli/shell.ts";
 import { environmentName, flags } from "../../apps/node/src/start/settings/flags.ts";
 import { code, page, prose, table } from "./markdown.ts";
 
@@ -51,7 +51,7 @@ function section(command: Command, globalFlags: ReadonlySet<string>): readonly s
 }
 
 // No subcommand runs, so the program needs no streams and no client.
-const surroundings = { argv: [], env: {} } as unknown as Surroundings;
+const surroundings = { argv: [], env: {} } as unknown as ProcessContext;
 const program = await buildProgram(createShell(surroundings), surroundings, startCommand());
 
 /** The reference of all subcommands, with the same text as `--help`. */

@@ -1,6 +1,6 @@
 import { BackupError, type BackupReason } from "../../apps/node/src/backup/format/problem.ts";
 import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
-import { explain } from "../../apps/node/src/cli/failure.ts";
+import { explainError } from "../../apps/node/src/cli/failure.ts";
 import { type ErrorReason, wireStatus } from "../../packages/services/src/base/error.ts";
 import { statusName } from "../../packages/client/src/status.ts";
 import { code, page, table } from "./markdown.ts";
@@ -34,7 +34,13 @@ function nodeRow([reason, remedy]: readonly [string, string]): readonly string[]
 
 function backupRow([reason, remedy]: readonly [string, string]): readonly string[] {
   const error = new BackupError(reason as BackupReason, "", "");
-  const { exitCode } = explain(error, { command: "backup", subject: "", effect: "read", endpoints: [], timeoutMs: 0 });
+  const { exitCode } = explainError(error, {
+    command: "backup",
+    subject: "",
+    effect: "read",
+    endpoints: [],
+    timeoutMs: 0,
+  });
   return [code(reason), String(exitCode), remedy];
 }
 

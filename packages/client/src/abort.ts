@@ -2,7 +2,7 @@
  * The callbacks registered for each signal. Many operations can share a signal, and Node.js 20 warns of a leak above
  * ten listeners, so each signal gets a single listener.
  */
-const waiting = new WeakMap<AbortSignal, Set<() => void>>();
+const callbacksBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
  * Invokes the callback once when the signal is aborted, unless {@link offAbort} is called first. Does nothing if the
@@ -10,29 +10,29 @@ const waiting = new WeakMap<AbortSignal, Set<() => void>>();
  */
 export function onAbort(signal: AbortSignal, callback: () => void): void {
   if (signal.aborted) return;
-  let callbacks = waiting.get(signal);
+  let callbacks = callbacksBySignal.get(signal);
   if (callbacks === undefined) {
     callbacks = new Set();
-    waiting.set(signal, callbacks);
-    signal.addEventListener("abort", fired);
+    callbacksBySignal.set(signal, callbacks);
+    signal.addEventListener("abort", handleAbort);
   }
   callbacks.add(callback);
 }
 
 /** Removes a callback, and removes the signal's listener along with its last callback. */
 export function offAbort(signal: AbortSignal, callback: () => void): void {
-  const callbacks = waiting.get(signal);
-  if (callbacks?.delete(callback) === true && callbacks.size === 0) forget(signal);
+  const callbacks = callbacksBySignal.get(signal);
+  if (callbacks?.delete(callback) === true && callbacks.size === 0) unregisterSignal(signal);
 }
 
-function fired({ target }: Event): void {
+function handleAbort({ target }: Event): void {
   const signal = target as AbortSignal;
   // Iterate over the live set: a callback can remove a later one, which must then not run.
-  for (const callback of waiting.get(signal) ?? []) callback();
-  forget(signal);
+  for (const callback of callbacksBySignal.get(signal) ?? []) callback();
+  unregisterSignal(signal);
 }
 
-function forget(signal: AbortSignal): void {
-  waiting.delete(signal);
-  signal.removeEventListener("abort", fired);
+function unregisterSignal(signal: AbortSignal): void {
+  callbacksBySignal.delete(signal);
+  signal.removeEventListener("abort", handleAbort);
 }

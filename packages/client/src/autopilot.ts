@@ -1,7 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import type { AutopilotActionReceived, AutopilotStatusResponseReceived } from "@quorate/protos/contract";
-import { integer } from "./input/integer.ts";
-import { describeValue, invalid, requireOnly, requireOptions } from "./input/validate.ts";
+import { parseUint64 } from "./input/integer.ts";
+import { describeValue, invalidArgument, requireOnly, requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** The settings of autopilot. */
@@ -89,7 +89,7 @@ export interface Autopilot {
   disable(options?: CallOptions): Promise<AutopilotStatus>;
 }
 
-export function autopilotOf(runner: Runner): Autopilot {
+export function createAutopilotApi(runner: Runner): Autopilot {
   const call = async (
     rpc: "Status" | "Set" | "Pause" | "Resume" | "Disable",
     request: object,
@@ -115,7 +115,7 @@ function requireSettings(settings: Parameters<Autopilot["set"]>[0]): object {
   const given = Object.entries(settings).filter(([, value]) => value !== undefined);
   for (const [name, value = 0] of given) {
     if (Number.isInteger(value) && value > 0 && value < 2 ** 32) continue;
-    throw invalid(`${name} must be a positive 32-bit integer, got ${describeValue(value)}`);
+    throw invalidArgument(`${name} must be a positive 32-bit integer, got ${describeValue(value)}`);
   }
   return Object.fromEntries(given);
 }
@@ -126,22 +126,22 @@ function autopilotStatusOf(response: AutopilotStatusResponseReceived): Autopilot
     state: state as AutopilotStatus["state"],
     reason,
     explanation,
-    ...(voters > 0 && { settings: { voters, replaceAfterMs: integer(replaceAfterMs) } }),
+    ...(voters > 0 && { settings: { voters, replaceAfterMs: parseUint64(replaceAfterMs) } }),
     ...(next !== null && { next: actionOf(next) }),
-    ...(waitMs !== undefined && { waitMs: integer(waitMs) }),
+    ...(waitMs !== undefined && { waitMs: parseUint64(waitMs) }),
     nodes: nodes.map(({ name, role, zone, health, silentMs, note }) => ({
       name,
       role: role as AutopilotNode["role"],
       ...(zone !== "" && { zone }),
       health: health as AutopilotNode["health"],
-      silentMs: integer(silentMs),
+      silentMs: parseUint64(silentMs),
       ...(note !== "" && { note }),
     })),
     history: history.map(({ action, outcome, coordinator, startedMs, error }) => ({
       action: actionOf(action ?? { cause: "", add: "", remove: "" }),
       outcome: outcome as AutopilotAttempt["outcome"],
       coordinator,
-      startedMs: integer(startedMs),
+      startedMs: parseUint64(startedMs),
       ...(error !== "" && { error }),
     })),
   };

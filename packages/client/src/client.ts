@@ -1,7 +1,7 @@
 import type { AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine";
-import { type Autopilot, autopilotOf } from "./autopilot.ts";
-import { type Backup, type BackupEntry, type PutStateOptions, backup, putState } from "./backup/backup.ts";
-import { type Auth, authOf } from "./users/auth.ts";
+import { type Autopilot, createAutopilotApi } from "./autopilot.ts";
+import { type Backup, type BackupEntry, type PutStateOptions, startBackup, putState } from "./backup/backup.ts";
+import { type Auth, createAuthApi } from "./users/auth.ts";
 import {
   Cluster,
   type ChangeOptions,
@@ -13,15 +13,15 @@ import {
 } from "./cluster.ts";
 import type { Health } from "./connection/health.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
-import { type Failures, failuresOf } from "./failures.ts";
-import { type WorkOptions, settingsOf } from "./effects/options.ts";
+import { type Failures, createFailuresApi } from "./failures.ts";
+import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
 import { PollingWorker, type Worker } from "./effects/worker.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
 import { type Examined, examine } from "./inspection/examine.ts";
 import { KeyValue, type DeleteOptions, type Entry, type ExpectedEntry, type PutOptions, type Written } from "./kv.ts";
-import { type Election, electionOf } from "./leases/election.ts";
-import { type Lease, type LeaseOptions, beginLease } from "./leases/lease.ts";
-import { type Leases, type Life, leasesOf } from "./leases/leases.ts";
+import { type Election, createElection } from "./leases/election.ts";
+import { type Lease, type LeaseOptions, grantRenewedLease } from "./leases/lease.ts";
+import { type Leases, type Life, createLeasesApi } from "./leases/leases.ts";
 import { type Lock, type LockOptions, Locks } from "./leases/lock.ts";
 import { timeoutMsDefault } from "./limits.ts";
 import {
@@ -31,26 +31,32 @@ import {
   listEntries,
   listKeys,
   listStates,
-  readTogether,
+  readKeysAtomically,
 } from "./lists.ts";
-import { alarmsOf, untypedMachine, type PendingAlarm, type TypedMachine, type UntypedMachine } from "./machines.ts";
+import {
+  fetchAlarms,
+  createMachineHandle,
+  type PendingAlarm,
+  type TypedMachine,
+  type UntypedMachine,
+} from "./machines.ts";
 import { Nodes, type NodeStatus } from "./nodes.ts";
 import type { OnceOptions } from "./operations/idempotency.ts";
-import { type PendingWork, pendingOf } from "./pending.ts";
+import { type PendingWork, fetchPendingWork } from "./pending.ts";
 import type { Transaction } from "./transactions/run.ts";
-import { transaction } from "./transactions/transaction.ts";
-import { type TxnRequest, type TxnResponse, transact } from "./transactions/txn.ts";
+import { runTransaction } from "./transactions/transaction.ts";
+import { type TxnRequest, type TxnResponse, runTxn } from "./transactions/txn.ts";
 import { type JsonObject, update } from "./transactions/update.ts";
 import { Runner, type CallOptions, type Operator } from "./operations/runner.ts";
-import { type Follow, followBy } from "./watching/followed.ts";
+import { type Follow, createFollow } from "./watching/followed.ts";
 import { NetworkSource } from "./watching/network.ts";
 import type { Source } from "./watching/source.ts";
-import { type Watch, watchOf } from "./watching/watches.ts";
+import { type Watch, createWatch } from "./watching/watches.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
-import { Renewal } from "./tls/renewal.ts";
-import { optionsProblem, warnOnce } from "./input/options.ts";
-import { describeValue, invalid, isTimeout, requireOnly, timeoutForm, typeName } from "./input/validate.ts";
+import { ReloadingCredentials } from "./tls/renewal.ts";
+import { findOptionsProblem, warnOnce } from "./input/options.ts";
+import { describeValue, invalidArgument, isTimeout, requireOnly, timeoutForm, typeName } from "./input/validate.ts";
 
 /** Options for {@link connect}. */
 export interface ConnectOptions {
@@ -250,16 +256,16 @@ export function connect(options: ConnectOptions): Client {
     checkFlag("discovery", options.discovery, true),
     checkFlag("directWrites", options.directWrites, false),
   );
-  return clientOf(runner, runner, new NetworkSource(runner));
+  return createClient(runner, runner, new NetworkSource(runner));
 }
 
 /**
  * Assembles a client. The operator runs key and machine operations, the source serves watches, and the runner handles
  * everything else.
  */
-export function clientOf(runner: Runner, operator: Operator, source: Source): Client {
+export function createClient(runner: Runner, operator: Operator, source: Source): Client {
   const [kv, cluster, nodes] = [new KeyValue(operator), new Cluster(runner), new Nodes(runner)];
-  const watch = watchOf(runner, source);
+  const watch = createWatch(runner, source);
   const locks = new Locks(runner);
   function machine<Machine extends AnyMachine>(definition: Machine, id: string): TypedMachine<Machine>;
   function machine(name: string, id: string): UntypedMachine;
@@ -269,7 +275,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     options: unknown = {},
   ): UntypedMachine | TypedMachine<AnyMachine> {
     requireOnly(options, [], []);
-    return untypedMachine(operator, typeof machine === "string" ? machine : machine.name, id) as UntypedMachine &
+    return createMachineHandle(operator, typeof machine === "string" ? machine : machine.name, id) as UntypedMachine &
       TypedMachine<AnyMachine>;
   }
   return {
@@ -280,28 +286,28 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     put: (key, value, options) => kv.put(key, value, options),
     delete: (key, options) => kv.delete(key, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
-    list: listOf(operator),
+    list: createListMethod(operator),
     listKeys: (options) => listKeys(operator, options),
-    snapshot: (keys, options) => readTogether(operator, keys, options),
+    snapshot: (keys, options) => readKeysAtomically(operator, keys, options),
     watch,
-    follow: followBy(watch),
+    follow: createFollow(watch),
     machine,
     alarms: (definition, id, options) =>
-      alarmsOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
+      fetchAlarms(runner, typeof definition === "string" ? definition : definition.name, id, options),
     pending: (definition, id, options) =>
-      pendingOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
-    failures: failuresOf(runner),
+      fetchPendingWork(runner, typeof definition === "string" ? definition : definition.name, id, options),
+    failures: createFailuresApi(runner),
     work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
-      new PollingWorker(runner, settingsOf(definition, handlers, options)),
-    transaction: (act, options) => transaction(runner, operator, act, options),
+      new PollingWorker(runner, parseWorkSettings(definition, handlers, options)),
+    transaction: (act, options) => runTransaction(runner, operator, act, options),
     update: (key, act, options) => update(runner, operator, key, act, options),
-    txn: (request, options) => transact(operator, request, options),
+    txn: (request, options) => runTxn(operator, request, options),
     lock: (name, options) => locks.acquire(name, options),
-    election: (name) => electionOf(runner, locks, name),
-    lease: (options) => beginLease(runner, options),
-    leases: leasesOf(runner),
-    auth: authOf(runner),
-    autopilot: autopilotOf(runner),
+    election: (name) => createElection(runner, locks, name),
+    lease: (options) => grantRenewedLease(runner, options),
+    leases: createLeasesApi(runner),
+    auth: createAuthApi(runner),
+    autopilot: createAutopilotApi(runner),
     members: (options) => cluster.members(options),
     addMember: (name, peerUrl, options) => cluster.addMember(name, peerUrl, options),
     removeMember: (name, options) => cluster.removeMember(name, options),
@@ -314,13 +320,13 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     health: (endpoint, options) => nodes.health(endpoint, options),
     inspect: (endpoint, subject, options) => inspect(nodes, endpoint, subject, options),
     examine: (endpoint, options) => examine(nodes, endpoint, options),
-    backup: (options) => backup(runner, options),
+    backup: (options) => startBackup(runner, options),
     putState: (entry, options) => putState(runner, entry, options),
     close: () => runner.close(),
   };
 }
 
-function listOf(operator: Operator): Client["list"] {
+function createListMethod(operator: Operator): Client["list"] {
   function list(options?: ListOptions): AsyncIterableIterator<ListedEntry>;
   function list<Machine extends AnyMachine>(
     machine: Machine,
@@ -329,8 +335,11 @@ function listOf(operator: Operator): Client["list"] {
   function list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
   function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
     const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
-    if (!isMachine && optionsProblem(options, [], [/^(prefix|after|limit|reverse|snapshot|withttl)$/]) !== undefined)
-      throw invalid("list() takes a single options object: use list(options) or list(machine, options)");
+    if (
+      !isMachine &&
+      findOptionsProblem(options, [], [/^(prefix|after|limit|reverse|snapshot|withttl)$/]) !== undefined
+    )
+      throw invalidArgument("list() takes a single options object: use list(options) or list(machine, options)");
     return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
   }
   return list;
@@ -355,7 +364,7 @@ function checkOptions(options: ConnectOptions): {
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
   readonly clusterId: string | undefined;
-  readonly encryption: Renewal;
+  readonly encryption: ReloadingCredentials;
 } {
   const { endpoints, timeoutMs, clusterId, tls, token } = options ?? {};
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
@@ -367,7 +376,7 @@ function checkOptions(options: ConnectOptions): {
     throw new TypeError(`clusterId must be a non-empty string, got ${describeValue(clusterId)}`);
   }
   // Without its cluster ID, the client would accept any cluster.
-  const problem = optionsProblem(options, connectOptions, [/^clusterid$/]);
+  const problem = findOptionsProblem(options, connectOptions, [/^clusterid$/]);
   if (problem !== undefined) throw new TypeError(problem);
   const urls = endpoints.map(requireEndpoint);
   return { endpoints: urls, timeoutMs: checkTimeout(timeoutMs), clusterId, encryption: checkTls(tls, token) };
@@ -381,17 +390,17 @@ function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
   return byDefault;
 }
 
-function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {
+function checkTls(tls: TlsOptions | undefined, token: string | undefined): ReloadingCredentials {
   if (tls !== undefined && (typeof tls !== "object" || tls === null || Array.isArray(tls))) {
     throw new TypeError(
       `\`tls\` must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
     );
   }
   // An ignored option cannot disable encryption or verification, so this only warns.
-  optionsProblem(tls, tlsOptions, []);
+  findOptionsProblem(tls, tlsOptions, []);
   const checked = checkToken(token);
   try {
-    return new Renewal(tls, checked);
+    return new ReloadingCredentials(tls, checked);
   } catch (error) {
     throw new TypeError(`tls: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
   }

@@ -2,12 +2,12 @@ import type { ChangeProgressReceived, MemberReceived, ResponseHeaderReceived } f
 import { services } from "@quorate/protos/calls";
 import type { Method } from "./connection/method.ts";
 import { QuorateError, withMessage } from "./error.ts";
-import { integer } from "./input/integer.ts";
+import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
 import { significant } from "./input/options.ts";
 import {
   describeValue,
-  invalid,
+  invalidArgument,
   requireEpoch,
   requireFlags,
   requireOptions,
@@ -168,17 +168,17 @@ export class Cluster {
   async reconfigurationStatus(options: CallOptions = {}): Promise<ReconfigurationStatus> {
     requireOptions(options);
     const method = services.Cluster.ReconfigurationStatus;
-    const answer = await this.runner.unary(
+    const response = await this.runner.unary(
       { name: "reconfigurationStatus", kind: "read", method, request: {} },
       options,
     );
     return {
-      ...headerOf(answer.header),
-      inProgress: answer.inProgress,
-      progress: answer.inProgress && answer.progress !== null ? progressOf(answer.progress) : undefined,
-      old: answer.old.map(memberOf),
-      new: answer.new.map(memberOf),
-      ...(answer.lastEnd === "" ? {} : { lastEnd: answer.lastEnd }),
+      ...headerOf(response.header),
+      inProgress: response.inProgress,
+      progress: response.inProgress && response.progress !== null ? progressOf(response.progress) : undefined,
+      old: response.old.map(memberOf),
+      new: response.new.map(memberOf),
+      ...(response.lastEnd === "" ? {} : { lastEnd: response.lastEnd }),
     };
   }
 
@@ -196,14 +196,14 @@ export class Cluster {
     const request = { name: requireText("name", name), peerUrl: requireUrlArgument(peerUrl) };
     const { role, options } = splitRole(given);
     if (role === "witness") {
-      return this.change("addMember", services.Cluster.MemberChange, { add: { ...request, role } }, options);
+      return this.runChange("addMember", services.Cluster.MemberChange, { add: { ...request, role } }, options);
     }
-    return this.change("addMember", services.Cluster.MemberAdd, request, options);
+    return this.runChange("addMember", services.Cluster.MemberAdd, request, options);
   }
 
   async removeMember(name: string, options: ChangeOptions = {}): Promise<Progress> {
     const request = { name: requireText("name", name) };
-    return this.change("removeMember", services.Cluster.MemberRemove, request, options);
+    return this.runChange("removeMember", services.Cluster.MemberRemove, request, options);
   }
 
   async replaceMember(
@@ -220,14 +220,14 @@ export class Cluster {
     const { role, options } = splitRole(given);
     if (role !== undefined) {
       const replace = { oldName, member: { name: newName, peerUrl: request.peerUrl, role } };
-      return this.change("replaceMember", services.Cluster.MemberChange, { replace }, options);
+      return this.runChange("replaceMember", services.Cluster.MemberChange, { replace }, options);
     }
-    return this.change("replaceMember", services.Cluster.MemberReplace, request, options);
+    return this.runChange("replaceMember", services.Cluster.MemberReplace, request, options);
   }
 
   async reconfigure(members: readonly TargetMember[], options: ChangeOptions = {}): Promise<Progress> {
     if (!Array.isArray(members) || members.length === 0)
-      throw invalid(`\`members\` must be a non-empty array, got ${describeValue(members)}`);
+      throw invalidArgument(`\`members\` must be a non-empty array, got ${describeValue(members)}`);
     const request = {
       members: members.map(({ name, peerUrl, role }: TargetMember) => ({
         name: requireText("name", name),
@@ -237,58 +237,58 @@ export class Cluster {
     };
     // An older node ignores roles, which is harmless only for voters.
     if (request.members.some(({ role }) => role === "witness")) {
-      return this.change("reconfigure", services.Cluster.MemberChange, { set: request }, options);
+      return this.runChange("reconfigure", services.Cluster.MemberChange, { set: request }, options);
     }
-    return this.change("reconfigure", services.Cluster.Reconfigure, request, options);
+    return this.runChange("reconfigure", services.Cluster.Reconfigure, request, options);
   }
 
   async upgrade(options: ChangeOptions = {}): Promise<Progress> {
-    return this.change("upgrade", services.Cluster.Upgrade, {}, options);
+    return this.runChange("upgrade", services.Cluster.Upgrade, {}, options);
   }
 
-  private async change<Request extends object>(
+  private async runChange<Request extends object>(
     name: string,
     method: Method<Request & { options?: object }, ChangeProgressReceived>,
     request: Request,
     given: ChangeOptions,
   ): Promise<Progress> {
-    requireOptionsOf(ofChanges, given, ...changeOptionNames);
+    requireOptionsOf(significantChangeOptions, given, ...changeOptionNames);
     const { expectedEpoch, dryRun: _, allowDegraded: __, onProgress, ...options } = given;
-    const [dryRun, allowDegraded] = [flagOf(given, "dryRun"), flagOf(given, "allowDegraded")];
+    const [dryRun, allowDegraded] = [readBooleanOption(given, "dryRun"), readBooleanOption(given, "allowDegraded")];
     const epoch = requireEpoch(expectedEpoch);
-    const asked = {
+    const fullRequest = {
       ...request,
       options: { dryRun, allowDegraded, ...(epoch === undefined ? {} : { expectedEpoch: epoch }) },
     };
     const seen: { last?: ChangeProgressReceived } = {};
     try {
-      await this.runner.change({ name, method, request: asked }, options, (message) => {
+      await this.runner.runChange({ name, method, request: fullRequest }, options, (message) => {
         seen.last = message;
-        if (onProgress !== undefined) report(onProgress, progressOf(message));
+        if (onProgress !== undefined) notifyProgress(onProgress, progressOf(message));
       });
     } catch (error) {
       // After DONE the change is complete, so a broken stream does not matter.
       if (seen.last?.phase === "DONE") return progressOf(seen.last);
-      throw error instanceof QuorateError && error.outcome === "unknown" ? withAdvice(error) : error;
+      throw error instanceof QuorateError && error.outcome === "unknown" ? withInProgressHint(error) : error;
     }
     const { last } = seen;
     if (last !== undefined && (last.phase === "DONE" || (dryRun && last.phase !== "ABORTED"))) return progressOf(last);
-    throw unfinished(last);
+    throw unfinishedChangeError(last);
   }
 }
 
-const ofChanges = [...significant.condition, /^(roles?$|witness|learner|standby)/];
+const significantChangeOptions = [...significant.condition, /^(roles?$|witness|learner|standby)/];
 const changeOptionNames = ["expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
 
 /** Earlier releases accepted null and numbers. A string is rejected, because "false" would count as true. */
-function flagOf(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
+function readBooleanOption(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
   const given: unknown = options[name] ?? false;
   if (typeof given !== "number") requireFlags({ [name]: given });
   return Boolean(given);
 }
 
 function splitRole(given: NewMemberOptions): { role: NewMemberOptions["role"]; options: ChangeOptions } {
-  requireOptionsOf(ofChanges, given, ...changeOptionNames, "role");
+  requireOptionsOf(significantChangeOptions, given, ...changeOptionNames, "role");
   const { role, ...options } = given;
   return { role: role === undefined ? undefined : requireRole(role), options };
 }
@@ -296,11 +296,11 @@ function splitRole(given: NewMemberOptions): { role: NewMemberOptions["role"]; o
 function requireRole(role: unknown): "voter" | "witness" {
   if (role === "voter" || role === "witness") return role;
   const hint = role === "standby" ? "; a standby registers itself when it starts" : "";
-  throw invalid(`\`role\` must be "voter" or "witness", got ${describeValue(role)}${hint}`);
+  throw invalidArgument(`\`role\` must be "voter" or "witness", got ${describeValue(role)}${hint}`);
 }
 
 /** Rethrows an exception from the callback as an uncaught exception, so that it does not end the stream. */
-function report(onProgress: (progress: Progress) => void, progress: Progress): void {
+function notifyProgress(onProgress: (progress: Progress) => void, progress: Progress): void {
   try {
     onProgress(progress);
   } catch (error) {
@@ -311,11 +311,11 @@ function report(onProgress: (progress: Progress) => void, progress: Progress): v
 }
 
 /** A change that has started continues after its caller disconnects. */
-function withAdvice(error: QuorateError): QuorateError {
+function withInProgressHint(error: QuorateError): QuorateError {
   return withMessage(error, `${error.message}; the membership change may still be in progress`);
 }
 
-function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
+function unfinishedChangeError(last: ChangeProgressReceived | undefined): QuorateError {
   if (last?.phase === "ABORTED") {
     return new QuorateError("the membership change was aborted; the old member set remains in effect", {
       reason: "RECONFIG_ABORTED",
@@ -324,7 +324,7 @@ function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
       code: status.FAILED_PRECONDITION,
     });
   }
-  return withAdvice(
+  return withInProgressHint(
     new QuorateError(
       `the node stopped reporting progress before the membership change finished (last phase: ${last?.phase ?? "none"})`,
       {
@@ -338,7 +338,7 @@ function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
 }
 
 function headerOf(header: ResponseHeaderReceived | null): { readonly clusterId: string; readonly epoch: number } {
-  return { clusterId: header?.clusterId ?? "", epoch: integer(header?.epoch ?? "0") };
+  return { clusterId: header?.clusterId ?? "", epoch: parseUint64(header?.epoch ?? "0") };
 }
 
 export function memberOf(member: MemberReceived): Member {
@@ -355,11 +355,11 @@ function progressOf(received: ChangeProgressReceived): Progress {
   const { phase, keysDone, keysTotal, bytesDone, epoch, silent, level } = received;
   return {
     phase,
-    keysDone: integer(keysDone),
-    keysTotal: integer(keysTotal),
-    bytesDone: integer(bytesDone),
-    epoch: integer(epoch),
+    keysDone: parseUint64(keysDone),
+    keysTotal: parseUint64(keysTotal),
+    bytesDone: parseUint64(bytesDone),
+    epoch: parseUint64(epoch),
     ...(silent.length === 0 ? {} : { silent }),
-    ...(level === "0" ? {} : { level: integer(level) }),
+    ...(level === "0" ? {} : { level: parseUint64(level) }),
   };
 }

@@ -1,19 +1,19 @@
 import { type AddressInfo, type Socket, createConnection, createServer } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { clientOf, nodes } from "./harness.test-support.ts";
+import { connectTo, startFakeNodes } from "./harness.test-support.ts";
 
 /**
  * A TCP proxy to a node. After `hold`, it accepts connections but forwards nothing. After `release`, it forwards only
  * new connections.
  */
-async function relayTo(target: string) {
+async function startTcpProxy(target: string) {
   const { hostname, port } = new URL(target);
   const sockets = new Set<Socket>();
-  let isHolding = false;
+  let isPartitioned = false;
   let held = 0;
   const server = createServer((near) => {
     sockets.add(near.on("error", () => undefined));
-    if (isHolding) {
+    if (isPartitioned) {
       held++;
       return;
     }
@@ -31,26 +31,26 @@ async function relayTo(target: string) {
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     hold: (): void => {
-      isHolding = true;
+      isPartitioned = true;
       for (const socket of sockets) socket.unpipe().pause();
     },
     held: () => held,
     release: (): void => {
-      isHolding = false;
+      isPartitioned = false;
     },
   };
 }
 
 it("completes a read sent during a partition once it heals, even if the old connection stays dead", async () => {
-  const [node] = await nodes(1);
-  const relay = await relayTo(node.url);
+  const [node] = await startFakeNodes(1);
+  const proxy = await startTcpProxy(node.url);
   // The fake node advertises no other URL, so all traffic goes through the proxy.
-  const client = clientOf([relay.url], { timeoutMs: 60_000 });
+  const client = connectTo([proxy.url], { timeoutMs: 60_000 });
   await client.put("k", "v");
-  relay.hold();
+  proxy.hold();
   const read = client.get("k");
-  await expect.poll(() => relay.held()).toBeGreaterThan(0);
-  relay.release();
+  await expect.poll(() => proxy.held()).toBeGreaterThan(0);
+  proxy.release();
   expect(Buffer.from((await read)?.value ?? []).toString()).toBe("v");
   await client.put("k", "w");
 });

@@ -5,12 +5,12 @@ import type { MachineRefusal, Outcome } from "./error.ts";
 import { status, statusName } from "./status.ts";
 
 /** Whether an operation can change data. A read is always safe to retry. */
-export type Kind = "read" | "write";
+export type OperationKind = "read" | "write";
 
 /** The classification of a failed call: whether to retry the operation, and how to treat the endpoint. */
-export interface Judgement {
+export interface FailureClassification {
   readonly error: QuorateError;
-  readonly again: boolean;
+  readonly shouldRetry: boolean;
   /** `failed`: avoid the endpoint for a while. `dropped`: avoid it until it serves again. `fine`: keep using it. */
   readonly endpoint: "fine" | "failed" | "dropped";
   /** Whether to back off before retrying, even on another endpoint. */
@@ -30,11 +30,11 @@ const retryableReasons: ReadonlySet<string> = new Set([
   "OVERLOADED",
   "STALE_EPOCH",
 ]);
-const droppingReasons: ReadonlySet<string> = new Set(["DRAINING", "NOT_A_MEMBER"]);
-const crowdedReasons: ReadonlySet<string> = new Set(["BALLOT_CONFLICT", "OVERLOADED"]);
+const outOfServiceReasons: ReadonlySet<string> = new Set(["DRAINING", "NOT_A_MEMBER"]);
+const contentionReasons: ReadonlySet<string> = new Set(["BALLOT_CONFLICT", "OVERLOADED"]);
 
 /** These errors are the same on every node and may be shown to end users, so their messages omit the endpoint. */
-const answeringReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "INVALID_ARGUMENT"]);
+const userFacingReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "INVALID_ARGUMENT"]);
 
 /** Status codes that indicate a broken connection or a stopping server when they carry no reason. */
 const transientCodes: ReadonlySet<number> = new Set([
@@ -47,7 +47,7 @@ const transientCodes: ReadonlySet<number> = new Set([
 ]);
 
 /** Status codes with which a server or proxy rejects a call before running it. */
-const turnedAwayCodes: ReadonlySet<number> = new Set([
+const rejectedBeforeRunCodes: ReadonlySet<number> = new Set([
   status.UNIMPLEMENTED,
   status.UNAUTHENTICATED,
   status.PERMISSION_DENIED,
@@ -67,38 +67,43 @@ export function isUnknownOperation({ reason, message }: SessionFailure): boolean
 /**
  * Classifies a call that was sent and failed. A write is retried only if it is known not to have been applied (R16).
  */
-export function judge(error: SessionFailure, kind: Kind, url: string): Judgement {
+export function classifyFailure(error: SessionFailure, kind: OperationKind, url: string): FailureClassification {
   const { reason, message, metadata } = error;
-  if (reason === "") return judgeForeign(error, kind, url);
-  if (isUnknownOperation(error)) return judgeForeign({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
+  if (reason === "") return classifyTransportFailure(error, kind, url);
+  if (isUnknownOperation(error))
+    return classifyTransportFailure({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
   // A read changes nothing, even if the outcome of its consensus round is unknown.
-  const certain: Outcome = kind === "read" ? "not-applied" : outcomeOf(error.outcome);
+  const certain: Outcome = kind === "read" ? "not-applied" : parseOutcome(error.outcome);
   const transient = retryableReasons.has(reason) || (kind === "read" && reason === "OUTCOME_UNKNOWN");
-  const again = certain === "not-applied" && transient;
+  const shouldRetry = certain === "not-applied" && transient;
   const source = ` (from ${url}${certain === "unknown" ? "; the outcome is unknown" : ""})`;
   return {
-    error: new QuorateError(answeringReasons.has(reason) ? message : `${message}${source}`, {
+    error: new QuorateError(userFacingReasons.has(reason) ? message : `${message}${source}`, {
       reason,
       outcome: certain,
-      retryable: again,
+      retryable: shouldRetry,
       code: error.code,
       metadata,
-      refusal: reason === "REJECTED_BY_TRANSITION" ? refusalOf(metadata) : undefined,
+      refusal: reason === "REJECTED_BY_TRANSITION" ? parseRejection(metadata) : undefined,
       cause: error,
     }),
-    again,
-    endpoint: droppingReasons.has(reason) ? "dropped" : transient && !crowdedReasons.has(reason) ? "failed" : "fine",
-    pause: crowdedReasons.has(reason),
+    shouldRetry,
+    endpoint: outOfServiceReasons.has(reason)
+      ? "dropped"
+      : transient && !contentionReasons.has(reason)
+        ? "failed"
+        : "fine",
+    pause: contentionReasons.has(reason),
     fromServer: true,
   };
 }
 
-function refusalOf({ code, details }: Readonly<Record<string, string>>): MachineRefusal | undefined {
+function parseRejection({ code, details }: Readonly<Record<string, string>>): MachineRefusal | undefined {
   if (code === undefined) return undefined;
-  return { code, details: details === undefined ? undefined : jsonOf(details) };
+  return { code, details: details === undefined ? undefined : parseJsonOrText(details) };
 }
 
-function jsonOf(text: string): Json {
+function parseJsonOrText(text: string): Json {
   try {
     return JSON.parse(text) as Json;
   } catch {
@@ -114,11 +119,11 @@ export function isFromServer(error: SessionFailure): boolean {
 /**
  * Classifies a failure without quorate's trailers, which comes from a broken connection, a proxy or the gRPC library.
  */
-function judgeForeign(error: SessionFailure, kind: Kind, url: string): Judgement {
+function classifyTransportFailure(error: SessionFailure, kind: OperationKind, url: string): FailureClassification {
   const transient = transientCodes.has(error.code);
   const name = statusName(error.code);
-  const certain = kind === "read" || turnedAwayCodes.has(error.code);
-  const again = kind === "read" && transient;
+  const certain = kind === "read" || rejectedBeforeRunCodes.has(error.code);
+  const shouldRetry = kind === "read" && transient;
   const reason = name === "DEADLINE_EXCEEDED" ? "DEADLINE" : certain ? name : "OUTCOME_UNKNOWN";
   const shown = reason === name ? "" : `${name} `;
   const words = certain
@@ -130,17 +135,17 @@ function judgeForeign(error: SessionFailure, kind: Kind, url: string): Judgement
     error: new QuorateError(`${error.message} (${shown}from ${url}${words})`, {
       reason,
       outcome: certain ? "not-applied" : "unknown",
-      retryable: again,
+      retryable: shouldRetry,
       code: error.code,
       cause: error,
     }),
-    again,
+    shouldRetry,
     endpoint: transient ? "failed" : "fine",
     pause: false,
     fromServer: isFromServer(error),
   };
 }
 
-function outcomeOf(text: string): Outcome {
+function parseOutcome(text: string): Outcome {
   return text === "applied" || text === "not-applied" ? text : "unknown";
 }

@@ -1,9 +1,9 @@
 import type { AnyMachine, Json } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
 import type { ListedFailureReceived } from "@quorate/protos/contract";
-import { integer } from "./input/integer.ts";
-import { describeValue, invalid, requireOptions, requireText } from "./input/validate.ts";
-import { inputOf } from "./machines.ts";
+import { parseUint64 } from "./input/integer.ts";
+import { describeValue, invalidArgument, requireOptions, requireText } from "./input/validate.ts";
+import { decodeInput } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** An alarm, message or effect that has failed. It is kept until it is retried or discarded. */
@@ -67,12 +67,12 @@ export interface Failures {
 
 const pageMax = 10_000;
 
-export function failuresOf(runner: Runner): Failures {
+export function createFailuresApi(runner: Runner): Failures {
   const resolve = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
     requireOptions(options);
     // A failure ID contains an instance ID, so the usual length limit does not apply.
     if (typeof failureId !== "string" || !failureId.isWellFormed()) {
-      throw invalid(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
+      throw invalidArgument(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
     }
     const [name, method] = [`failures.${rpc.toLowerCase()}`, services.Failure[rpc]];
     return (await runner.unary({ name, kind: "write", method, request: { failureId } }, options)).found;
@@ -88,7 +88,7 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
   requireOptions(options, "machine", "id", "kind", "limit");
   const { machine, id, kind, limit = Number.POSITIVE_INFINITY } = options;
   if (limit !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(limit) && limit >= 0)) {
-    throw invalid(`limit must be a non-negative integer, got ${describeValue(limit)}`);
+    throw invalidArgument(`limit must be a non-negative integer, got ${describeValue(limit)}`);
   }
   const optional = (what: string, text: unknown): string => (text === undefined ? "" : requireText(what, text));
   const filter = {
@@ -101,16 +101,16 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
     const request = { ...filter, after, limit: left < pageMax ? left : 0 };
     const call = { name: "failures.list", kind: "read", method: services.Failure.List, request } as const;
     const { failures, next } = await runner.unary(call, options);
-    yield* failures.map(failureOf);
+    yield* failures.map(decodeFailure);
     if (next === "") return;
     left -= failures.length;
     after = next;
   }
 }
 
-function failureOf(listed: ListedFailureReceived): Failure {
+function decodeFailure(listed: ListedFailureReceived): Failure {
   const { failureId, machine, id, reason, message, code, name, transition, toMachine, toId, type, effectId } = listed;
-  const input = inputOf(listed.inputJson);
+  const input = decodeInput(listed.inputJson);
   return {
     failureId,
     kind: listed.kind as Failure["kind"],
@@ -120,7 +120,7 @@ function failureOf(listed: ListedFailureReceived): Failure {
     message,
     ...(code !== "" && { code }),
     failedAt: new Date(Number(listed.failedAtMs)),
-    count: integer(listed.count),
+    count: parseUint64(listed.count),
     ...(name !== "" && { name }),
     ...(transition !== "" && { transition }),
     ...(input !== undefined && { input }),

@@ -24,7 +24,7 @@ import {
   writeOwnerUrl,
   writeResponse,
 } from "@quorate/protos/contract";
-import { addHealth } from "./connection/health.test-support.ts";
+import { addHealthService } from "./connection/health.test-support.ts";
 import { FakeWatches } from "./watching/fake-watches.test-support.ts";
 import type {
   ChangeProgress,
@@ -36,7 +36,7 @@ import type {
 } from "@quorate/protos/contract";
 
 /** An error response with the trailers that a real node sends. */
-export class Refusal extends Error {
+export class NodeRejection extends Error {
   readonly code: number;
   readonly metadata = new Metadata();
 
@@ -53,18 +53,18 @@ export class Refusal extends Error {
 }
 
 /** The context of a call, as passed to a handler. */
-export interface Incoming {
+export interface CallContext {
   /** The time remaining until the client's deadline when the call arrives. */
   readonly deadlineMs: number;
   /** Resolves when the client cancels the call. */
   readonly cancelled: Promise<void>;
 }
 
-type Handler = (request: never, incoming: Incoming) => object | Promise<object>;
+type Handler = (request: never, incoming: CallContext) => object | Promise<object>;
 type StreamHandler = (request: never, send: (progress: ChangeProgress) => void) => void | Promise<void>;
 
 /** A handler that never responds. */
-export const never = (): Promise<never> => new Promise(() => {});
+export const neverRespond = (): Promise<never> => new Promise(() => {});
 
 type SessionStream = ServerDuplexStream<Buffer, Buffer>;
 
@@ -117,7 +117,7 @@ export class FakeNode {
   }
 
   /** Returns how often a method was called. */
-  count(method: string): number {
+  callCount(method: string): number {
     return this.calls.filter((name) => name === method).length;
   }
 
@@ -128,7 +128,7 @@ export class FakeNode {
 
   /** Shuts down gracefully: completes the calls in flight, rejects new ones, and frees the port. */
   stop(): Promise<void> {
-    this.sayDraining();
+    this.announceDraining();
     return new Promise((resolve, reject) => {
       this.server.tryShutdown((error) => (error === undefined ? resolve() : reject(error)));
     });
@@ -147,18 +147,18 @@ export class FakeNode {
       const handlers = Object.entries(service).map(([method, { responseStream }]) => [
         method,
         responseStream
-          ? this.streaming(method)
-          : this.answering(service === Machine && method !== "Execute" ? `Machine.${method}` : method),
+          ? this.streamHandler(method)
+          : this.unaryHandler(service === Machine && method !== "Execute" ? `Machine.${method}` : method),
       ]);
       this.server.addService(service, Object.fromEntries(handlers) as UntypedServiceImplementation);
     }
     this.server.addService(services.Watch, { Watch: this.watches.handler });
-    addHealth(this.server, () => {
+    addHealthService(this.server, () => {
       this.calls.push("Check");
       return Buffer.from([0x08, this.isServing ? 1 : 2]);
     });
     if (FakeNode.hasSessions) {
-      this.server.addService({ Operate: operateMethod }, { Operate: (call: SessionStream) => this.session(call) });
+      this.server.addService({ Operate: operateMethod }, { Operate: (call: SessionStream) => this.serveSession(call) });
     }
     return new Promise((resolve, reject) => {
       this.server.bindAsync(`127.0.0.1:${this.port}`, ServerCredentials.createInsecure(), (error, port) => {
@@ -169,42 +169,42 @@ export class FakeNode {
     });
   }
 
-  private answering(method: string) {
+  private unaryHandler(method: string) {
     return (call: ServerUnaryCall<never, object>, callback: sendUnaryData<object>): void => {
       this.calls.push(method);
       if (this.paused) return;
       const cancelled = new Promise<void>((resolve) => call.on("cancelled", resolve));
       const incoming = { deadlineMs: Number(call.getDeadline()) - Date.now(), cancelled };
-      const handler = this.on[method] ?? this.usual[method];
+      const handler = this.on[method] ?? this.defaultHandlers[method];
       if (handler === undefined) {
-        callback(new Refusal(status.UNIMPLEMENTED));
+        callback(new NodeRejection(status.UNIMPLEMENTED));
         return;
       }
       void (async () => handler(call.request, incoming))().then(
-        (answer) => callback(null, { header: this.header(), ...answer }),
+        (response) => callback(null, { header: this.header(), ...response }),
         (error: Error) => callback(error),
       );
     };
   }
 
   /** Notifies all open sessions that the node is draining. */
-  sayDraining(): void {
-    for (const session of this.sessions) {
+  announceDraining(): void {
+    for (const serveSession of this.sessions) {
       const writer = new WireWriter();
       writeDraining(writer);
-      session.write(writer.finish());
+      serveSession.write(writer.finish());
     }
   }
 
   /** Resets all sessions with REFUSED_STREAM even though requests were processed, as a faulty proxy may. */
   refuseSessions(): void {
-    for (const session of this.sessions) {
-      const { call } = session as unknown as { readonly call: { readonly stream: ServerHttp2Stream } };
+    for (const serveSession of this.sessions) {
+      const { call } = serveSession as unknown as { readonly call: { readonly stream: ServerHttp2Stream } };
       call.stream.close(constants.NGHTTP2_REFUSED_STREAM);
     }
   }
 
-  private session(call: SessionStream): void {
+  private serveSession(call: SessionStream): void {
     this.sessions.add(call);
     const cancelled = new Promise<void>((resolve) => call.on("cancelled", resolve));
     void cancelled.then(() => this.sessions.delete(call));
@@ -226,15 +226,15 @@ export class FakeNode {
         const method = hasWriteOptions(operation) ? this.methodWithOptions(operation) : methodOf[operation.kind];
         this.calls.push(method);
         if (this.paused) continue;
-        const handler = this.on[method] ?? this.usual[method];
+        const handler = this.on[method] ?? this.defaultHandlers[method];
         running++;
         void (async () => {
-          if (handler === undefined) throw new Refusal(status.UNIMPLEMENTED);
-          return handler(requestOf(operation) as never, { deadlineMs: timeoutMs, cancelled });
+          if (handler === undefined) throw new NodeRejection(status.UNIMPLEMENTED);
+          return handler(toUnaryRequest(operation) as never, { deadlineMs: timeoutMs, cancelled });
         })()
           .then(
-            (answer) => answerOf(operation.kind, answer),
-            (error: Error): SessionResult => failureOf(error),
+            (response) => toSessionResult(operation.kind, response),
+            (error: Error): SessionResult => toSessionFailure(error),
           )
           .then((result) => {
             const writer = new WireWriter();
@@ -254,7 +254,7 @@ export class FakeNode {
     return kind === "txn" ? "TxnOnce" : "Write";
   }
 
-  private streaming(method: string) {
+  private streamHandler(method: string) {
     return (call: ServerWritableStream<never, ChangeProgress>): void => {
       this.calls.push(method);
       if (this.paused) return;
@@ -266,10 +266,10 @@ export class FakeNode {
     };
   }
 
-  private readonly usual: Record<string, Handler> = {
+  private readonly defaultHandlers: Record<string, Handler> = {
     Unknown: () => {
       const message = "the request has no operation that this node knows";
-      throw Object.assign(new Refusal(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied"), { message });
+      throw Object.assign(new NodeRejection(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied"), { message });
     },
     Get: ({ key }: { key: string }) => {
       const value = this.values.get(key);
@@ -278,12 +278,12 @@ export class FakeNode {
     Put: ({ key, value }: { key: string; value: Buffer }) => {
       const created = !this.values.has(key);
       this.values.set(key, Buffer.from(value));
-      FakeWatches.changed(this.values, key);
+      FakeWatches.notifyChange(this.values, key);
       return { revision: `r-${key}`, version: 1, created };
     },
     Delete: ({ key }: { key: string }) => {
       const deleted = this.values.delete(key) ? 1 : 0;
-      FakeWatches.changed(this.values, key);
+      FakeWatches.notifyChange(this.values, key);
       return { deleted };
     },
     /** Returns at most three keys per page, even if the limit is higher. */
@@ -344,7 +344,7 @@ const emptyAnswer = {
 };
 
 /** Converts a session operation to the request of the equivalent unary call. */
-function requestOf(received: SessionOperation): object {
+function toUnaryRequest(received: SessionOperation): object {
   const { kind: _, ...operation } = received;
   if ("ifRevision" in operation) {
     const { ifRevision, ...rest } = operation;
@@ -358,13 +358,13 @@ function requestOf(received: SessionOperation): object {
 }
 
 /** Converts a unary response, whose uint64 fields may be strings, to a session result. */
-function answerOf(kind: SessionOperation["kind"], response: object): SessionResult {
+function toSessionResult(kind: SessionOperation["kind"], response: object): SessionResult {
   const { version, deleted, ...rest }: Record<string, unknown> = { ...emptyAnswer, ...response };
   return { ...rest, version: Number(version), deleted: Number(deleted), kind } as unknown as SessionResult;
 }
 
-function failureOf(error: Error): SessionFailure {
-  const { code, metadata } = error instanceof Refusal ? error : new Refusal(status.UNKNOWN);
+function toSessionFailure(error: Error): SessionFailure {
+  const { code, metadata } = error instanceof NodeRejection ? error : new NodeRejection(status.UNKNOWN);
   const details = metadata.get(errorDetailsKey)[0];
   return {
     kind: "error",
@@ -378,13 +378,13 @@ function failureOf(error: Error): SessionFailure {
 
 /** Returns a URL at which no server listens. */
 export async function unusedUrl(): Promise<string> {
-  const { url, close } = await mute();
+  const { url, close } = await startSilentServer();
   await close();
   return url;
 }
 
 /** Starts a server that accepts connections and sends nothing, not even the HTTP/2 preface. */
-export async function mute(): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
+export async function startSilentServer(): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
   const sockets = new Set<{ destroy(): void }>();
   const server = createServer((socket) => {
     socket.on("error", () => {});

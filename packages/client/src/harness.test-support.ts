@@ -2,7 +2,7 @@ import { onTestFinished } from "vitest";
 import { connect } from "./client.ts";
 import type { Client, ConnectOptions } from "./client.ts";
 import { QuorateError } from "./error.ts";
-import { FakeNode, mute } from "./fake-node.test-support.ts";
+import { FakeNode, startSilentServer } from "./fake-node.test-support.ts";
 
 interface Nodes {
   readonly 1: readonly [FakeNode];
@@ -13,7 +13,7 @@ interface Nodes {
 /**
  * Starts fake nodes that share their values but do not list each other as members. They are stopped when the test ends.
  */
-export async function nodes<Count extends keyof Nodes>(count: Count): Promise<Nodes[Count]> {
+export async function startFakeNodes<Count extends keyof Nodes>(count: Count): Promise<Nodes[Count]> {
   const values = new Map<string, Buffer>();
   const started = Array.from({ length: count }, (_, index) => FakeNode.start(`n${index + 1}`, values));
   const all: readonly FakeNode[] = await Promise.all(started);
@@ -22,7 +22,7 @@ export async function nodes<Count extends keyof Nodes>(count: Count): Promise<No
 }
 
 /** Creates a client for these nodes or URLs, which is closed when the test ends. */
-export function clientOf(
+export function connectTo(
   endpoints: readonly (FakeNode | string)[],
   options: Omit<ConnectOptions, "endpoints"> = {},
 ): Client {
@@ -35,14 +35,14 @@ export function clientOf(
 /**
  * Starts a server that accepts connections and never responds, and returns its URL. It is closed when the test ends.
  */
-export async function muteUrl(): Promise<string> {
-  const { url, close } = await mute();
+export async function silentServerUrl(): Promise<string> {
+  const { url, close } = await startSilentServer();
   onTestFinished(close);
   return url;
 }
 
 /** Returns the QuorateError that a promise rejects with. Throws if it resolves, or rejects with anything else. */
-export async function failureOf(promise: Promise<unknown>): Promise<QuorateError> {
+export async function rejectionOf(promise: Promise<unknown>): Promise<QuorateError> {
   const error: unknown = await promise.then(
     (value) => new Error(`resolved with ${JSON.stringify(value)}`),
     (thrown: unknown) => thrown,

@@ -2,21 +2,21 @@ import { getEventListeners } from "node:events";
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "./clock.test-support.ts";
-import { FakeNode, Refusal, never, unusedUrl } from "./fake-node.test-support.ts";
-import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
+import { FakeNode, NodeRejection, neverRespond, unusedUrl } from "./fake-node.test-support.ts";
+import { connectTo, rejectionOf, silentServerUrl, startFakeNodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
 describe("an operation's deadline", () => {
   it("is sent with every call, shortened so that the node's error can arrive in time", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const seen: number[] = [];
-    const look = (_request: never, { deadlineMs }: { readonly deadlineMs: number }): object => {
+    const recordDeadline = (_request: never, { deadlineMs }: { readonly deadlineMs: number }): object => {
       seen.push(deadlineMs);
       return {};
     };
-    for (const method of ["Put", "Get", "MemberList", "Status"]) node.on[method] = look;
-    const client = clientOf([node]);
+    for (const method of ["Put", "Get", "MemberList", "Status"]) node.on[method] = recordDeadline;
+    const client = connectTo([node]);
     await client.put("k", "v", { timeoutMs: 4_000 });
     await client.get("k", { timeoutMs: 500 });
     await client.status(node.url, { timeoutMs: 4_000 });
@@ -31,124 +31,130 @@ describe("an operation's deadline", () => {
   });
 
   it("gives outcome not-applied if it expires before the request is sent", async () => {
-    const error = await failureOf(clientOf([await muteUrl()], { timeoutMs: 200 }).put("k", "v"));
+    const error = await rejectionOf(connectTo([await silentServerUrl()], { timeoutMs: 200 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "not-applied", retryable: true, code: 4 });
   });
 
   it("gives UNREACHABLE if it expires while no endpoint accepts connections", async () => {
-    const client = clientOf([await unusedUrl(), await unusedUrl()], { timeoutMs: 300 });
-    const error = await failureOf(client.put("k", "v"));
+    const client = connectTo([await unusedUrl(), await unusedUrl()], { timeoutMs: 300 });
+    const error = await rejectionOf(client.put("k", "v"));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 });
     expect(error.message).toMatch(/^no endpoint accepts connections \(\d+ attempts in \d+ ms\); nothing was applied$/);
   });
 
   it("gives outcome unknown if it expires after a write was sent", async () => {
-    const [node] = await nodes(1);
-    node.on["Put"] = never;
-    const error = await failureOf(clientOf([node], { timeoutMs: 300 }).put("k", "v"));
+    const [node] = await startFakeNodes(1);
+    node.on["Put"] = neverRespond;
+    const error = await rejectionOf(connectTo([node], { timeoutMs: 300 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "unknown", retryable: false, code: 4 });
   });
 
   it("gives outcome not-applied if it expires during a read", async () => {
-    const [node] = await nodes(1);
-    node.on["Get"] = never;
-    const error = await failureOf(clientOf([node], { timeoutMs: 300 }).get("k"));
+    const [node] = await startFakeNodes(1);
+    node.on["Get"] = neverRespond;
+    const error = await rejectionOf(connectTo([node], { timeoutMs: 300 }).get("k"));
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "not-applied", retryable: true });
   });
 
   it("limits the retries against an overloaded node, which are spaced by a backoff", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["Put"] = () => {
-      throw new Refusal(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied");
+      throw new NodeRejection(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied");
     };
     const startedAt = performance.now();
-    const error = await failureOf(clientOf([node], { timeoutMs: 700 }).put("k", "v"));
+    const error = await rejectionOf(connectTo([node], { timeoutMs: 700 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied", retryable: true });
     expect(performance.now() - startedAt).toBeLessThan(1_200);
-    expect(node.count("Put")).toBeLessThan(15);
+    expect(node.callCount("Put")).toBeLessThan(15);
   });
 });
 
 describe("an operation's AbortSignal", () => {
-  const why = new Error("the user left");
+  const abortReason = new Error("the user left");
 
   it("prevents any request if it is already aborted", async () => {
-    const [node] = await nodes(1);
-    const error = await failureOf(clientOf([node]).put("k", "v", { signal: AbortSignal.abort(why) }));
-    expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", retryable: false, code: 1, cause: why });
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf(connectTo([node]).put("k", "v", { signal: AbortSignal.abort(abortReason) }));
+    expect(error).toMatchObject({
+      reason: "CANCELLED",
+      outcome: "not-applied",
+      retryable: false,
+      code: 1,
+      cause: abortReason,
+    });
     expect(node.calls).toEqual([]);
   });
 
   it("rejects immediately with outcome not-applied if aborted while connecting", async () => {
     const stop = new AbortController();
-    const failure = failureOf(clientOf([await muteUrl()]).put("k", "v", { signal: stop.signal }));
+    const failure = rejectionOf(connectTo([await silentServerUrl()]).put("k", "v", { signal: stop.signal }));
     const firedAt = performance.now();
-    stop.abort(why);
-    expect(await failure).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: why });
+    stop.abort(abortReason);
+    expect(await failure).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: abortReason });
     expect(performance.now() - firedAt).toBeLessThan(900);
   });
 
   it("gives outcome not-applied if aborted during the liveness check before a write", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const stop = new AbortController();
     node.on["Status"] = () => {
-      stop.abort(why);
-      return never();
+      stop.abort(abortReason);
+      return neverRespond();
     };
-    const error = await failureOf(clientOf([node]).put("k", "v", { signal: stop.signal }));
+    const error = await rejectionOf(connectTo([node]).put("k", "v", { signal: stop.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied" });
-    expect(node.count("Put")).toBe(0);
+    expect(node.callCount("Put")).toBe(0);
   });
 
   it("rejects immediately with outcome not-applied if aborted between two attempts", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const stop = new AbortController();
     let firedAt = 0;
     node.on["Put"] = () => {
       const fire = (): void => {
         firedAt = performance.now();
-        stop.abort(why);
+        stop.abort(abortReason);
       };
       // By the fifth attempt the backoff is long enough that the signal fires during it.
-      if (node.count("Put") === 5) setTimeout(fire, 100);
-      throw new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
+      if (node.callCount("Put") === 5) setTimeout(fire, 100);
+      throw new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
     };
-    const error = await failureOf(clientOf([node]).put("k", "v", { signal: stop.signal }));
-    expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: why });
+    const error = await rejectionOf(connectTo([node]).put("k", "v", { signal: stop.signal }));
+    expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied", cause: abortReason });
     expect(performance.now() - firedAt).toBeLessThan(200);
-    expect(node.count("Put")).toBe(5);
+    expect(node.callCount("Put")).toBe(5);
   });
 
   it("rejects immediately with outcome unknown if aborted after a write was sent", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const stop = new AbortController();
     let firedAt = 0;
     const ended = new Promise<void>((resolve) => {
       node.on["Put"] = async (_request, { cancelled }) => {
         firedAt = performance.now();
-        stop.abort(why);
+        stop.abort(abortReason);
         await cancelled;
         resolve();
         return {};
       };
     });
     // The timeout is long enough that the call cannot expire during the test.
-    const client = clientOf([node], { timeoutMs: 60_000 });
-    const error = await failureOf(client.put("k", "v", { signal: stop.signal }));
-    expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown", retryable: false, cause: why });
+    const client = connectTo([node], { timeoutMs: 60_000 });
+    const error = await rejectionOf(client.put("k", "v", { signal: stop.signal }));
+    expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown", retryable: false, cause: abortReason });
     expect(performance.now() - firedAt).toBeLessThan(900);
     // Only a unary call is cancelled on the node. A session stays open.
     if (!FakeNode.hasSessions) await ended;
   });
 
   it("gives outcome not-applied if aborted during a read", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const stop = new AbortController();
     node.on["Get"] = () => {
-      stop.abort(why);
-      return never();
+      stop.abort(abortReason);
+      return neverRespond();
     };
-    const error = await failureOf(clientOf([node]).get("k", { signal: stop.signal }));
+    const error = await rejectionOf(connectTo([node]).get("k", { signal: stop.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "not-applied" });
   });
 
@@ -157,8 +163,8 @@ describe("an operation's AbortSignal", () => {
     ["from AbortSignal.timeout", () => AbortSignal.timeout(60_000)],
     ["from AbortSignal.any", () => AbortSignal.any([new AbortController().signal, AbortSignal.timeout(60_000)])],
   ])("%s gets one listener for all operations that share it, and none once they finish", async (_, make) => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const signal = make();
     const added = vi.spyOn(signal, "addEventListener");
     const most = { listeners: 0 };
@@ -166,24 +172,25 @@ describe("an operation's AbortSignal", () => {
       most.listeners = Math.max(most.listeners, getEventListeners(signal, "abort").length);
       return {};
     };
-    const ask = (): Promise<unknown> => Promise.all([client.get("k", { signal }), client.status(node.url, { signal })]);
+    const sendRequests = (): Promise<unknown> =>
+      Promise.all([client.get("k", { signal }), client.status(node.url, { signal })]);
     // The first round waits for a connection, and later rounds reuse it.
-    for (let round = 0; round < 3; round++) await Promise.all(Array.from({ length: 20 }, ask));
+    for (let round = 0; round < 3; round++) await Promise.all(Array.from({ length: 20 }, sendRequests));
     expect([most.listeners, getEventListeners(signal, "abort").length]).toEqual([1, 0]);
     expect(added).toHaveBeenCalled();
   });
 
   it("cancels all operations that share it, and no others", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.get("k");
-    node.on["Get"] = never;
+    node.on["Get"] = neverRespond;
     const stop = new AbortController();
     const [shared, other] = [AbortSignal.any([stop.signal]), new AbortController()];
-    const ended = Promise.all(Array.from({ length: 20 }, () => failureOf(client.get("k", { signal: shared }))));
-    const alone = failureOf(client.get("k", { signal: other.signal, timeoutMs: 60_000 }));
-    stop.abort(why);
-    for (const error of await ended) expect(error).toMatchObject({ reason: "CANCELLED", cause: why });
+    const ended = Promise.all(Array.from({ length: 20 }, () => rejectionOf(client.get("k", { signal: shared }))));
+    const alone = rejectionOf(client.get("k", { signal: other.signal, timeoutMs: 60_000 }));
+    stop.abort(abortReason);
+    for (const error of await ended) expect(error).toMatchObject({ reason: "CANCELLED", cause: abortReason });
     other.abort("later");
     expect(await alone).toMatchObject({ reason: "CANCELLED", cause: "later" });
   });
@@ -191,33 +198,33 @@ describe("an operation's AbortSignal", () => {
 
 describe("closing the client", () => {
   it("rejects operations in flight, with outcome not-applied if unsent and unknown if sent", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     node.on["Put"] = () => {
       client.close();
-      return never();
+      return neverRespond();
     };
-    const waiting = clientOf([await muteUrl()]);
-    const unsent = failureOf(waiting.put("k", "v"));
+    const waiting = connectTo([await silentServerUrl()]);
+    const unsent = rejectionOf(waiting.put("k", "v"));
     waiting.close();
     expect(await unsent).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "not-applied" });
-    expect(await failureOf(client.put("k", "v"))).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "unknown" });
+    expect(await rejectionOf(client.put("k", "v"))).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "unknown" });
   });
 
   it("rejects all later operations, and is idempotent", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     client.close();
     client.close();
     for (const call of [client.put("k", "v"), client.get("k"), client.members(), client.status(node.url)]) {
-      expect(await failureOf(call)).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "not-applied" });
+      expect(await rejectionOf(call)).toMatchObject({ reason: "CLIENT_CLOSED", outcome: "not-applied" });
     }
   });
 
   it("closes all connections, so that a node can shut down gracefully", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     client.close();
     await node.stop();

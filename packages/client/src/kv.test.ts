@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { clientOf, failureOf, nodes } from "./harness.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 import type { Client } from "./client.ts";
 
 const text = new TextDecoder();
 
 describe("get, put, delete and compareAndSet", () => {
   it("round-trip string and binary values", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     expect(await client.get("k")).toBeUndefined();
     expect(await client.put("k", "grüße")).toEqual({ revision: "r-k", version: 1, created: true });
     const read = await client.get("k");
@@ -21,15 +21,15 @@ describe("get, put, delete and compareAndSet", () => {
   });
 
   it("send their preconditions in the request", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const requests: object[] = [];
-    const keep = (request: never): object => {
+    const record = (request: never): object => {
       requests.push(request);
       return { revision: "r9", version: 2, deleted: 1 };
     };
-    node.on["CompareAndSet"] = keep;
-    node.on["Delete"] = keep;
-    const client = clientOf([node]);
+    node.on["CompareAndSet"] = record;
+    node.on["Delete"] = record;
+    const client = connectTo([node]);
     expect(await client.compareAndSet("k", { revision: "r8" }, "v")).toEqual({ revision: "r9", version: 2 });
     await client.compareAndSet("k", { absent: true }, "v");
     await client.delete("k", { ifRevision: "r8" });
@@ -43,8 +43,8 @@ describe("get, put, delete and compareAndSet", () => {
   });
 
   it("copy the value when called, so that later changes to the buffer are not sent", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const bytes = Uint8Array.of(1, 2);
     const put = client.put("k", bytes);
     bytes.fill(9);
@@ -53,8 +53,8 @@ describe("get, put, delete and compareAndSet", () => {
   });
 
   it("return a copy of the value instead of a view of the received frame", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     const read = await client.get("k");
     expect(text.decode(read?.value)).toBe("v");
@@ -62,8 +62,8 @@ describe("get, put, delete and compareAndSet", () => {
   });
 
   it("accept the longest key and the largest value", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const key = "ä".repeat(512);
     await client.put(key, new Uint8Array(2 * 1024 * 1024));
     expect((await client.get(key))?.value.length).toBe(2 * 1024 * 1024);
@@ -71,24 +71,24 @@ describe("get, put, delete and compareAndSet", () => {
 });
 
 describe("an invalid argument", () => {
-  const wrong = <Value>(value: unknown): Value => value as Value;
+  const unsafeCast = <Value>(value: unknown): Value => value as Value;
 
   it.each<[string, (client: Client) => Promise<unknown>, string]>([
     ["an empty key", (client) => client.get(""), "key must not be empty"],
     ["a key of more than 1 KiB", (client) => client.put("ä".repeat(513), "v"), "1024 bytes of UTF-8, got 1026"],
     ["a lone surrogate in a key", (client) => client.delete("a\ud800"), "lone surrogate"],
-    ["a key that is not a string", (client) => client.get(wrong(7)), "key must be a string, got number"],
+    ["a key that is not a string", (client) => client.get(unsafeCast(7)), "key must be a string, got number"],
     ["a lone surrogate in a value", (client) => client.put("k", "\udc00"), "lone surrogate"],
     [
       "a value that is neither text nor bytes",
-      (client) => client.put("k", wrong(new ArrayBuffer(1))),
+      (client) => client.put("k", unsafeCast(new ArrayBuffer(1))),
       "got ArrayBuffer",
     ],
-    ["a missing value", (client) => client.put("k", wrong(undefined)), "got undefined"],
+    ["a missing value", (client) => client.put("k", unsafeCast(undefined)), "got undefined"],
     ["an empty revision", (client) => client.delete("k", { ifRevision: "" }), "ifRevision must not be empty"],
     [
       "a misnamed condition option",
-      (client) => client.delete("k", wrong({ revision: "r" })),
+      (client) => client.delete("k", unsafeCast({ revision: "r" })),
       "option revision; valid options are ifRevision",
     ],
     [
@@ -96,22 +96,26 @@ describe("an invalid argument", () => {
       (client) => client.put("k", "v", { ifRevision: "r", ifAbsent: true }),
       "combined",
     ],
-    ["a condition that is not a boolean", (client) => client.put("k", "v", wrong({ ifAbsent: "false" })), "ifAbsent"],
+    [
+      "a condition that is not a boolean",
+      (client) => client.put("k", "v", unsafeCast({ ifAbsent: "false" })),
+      "ifAbsent",
+    ],
     [
       "an empty compareAndSet condition",
-      (client) => client.compareAndSet("k", wrong({}), "v"),
+      (client) => client.compareAndSet("k", unsafeCast({}), "v"),
       "{ revision } or { absent: true }",
     ],
     [
       "a compareAndSet condition with both revision and absent",
-      (client) => client.compareAndSet("k", wrong({ revision: "r", absent: true }), "v"),
+      (client) => client.compareAndSet("k", unsafeCast({ revision: "r", absent: true }), "v"),
       "{ revision } or { absent: true }",
     ],
     ["a timeout of 0", (client) => client.get("k", { timeoutMs: 0 }), "between 1 and 86400000, got 0"],
     ["a timeout of NaN", (client) => client.get("k", { timeoutMs: Number.NaN }), "got NaN"],
     [
       "a signal that is not an AbortSignal",
-      (client) => client.get("k", { signal: wrong({}) }),
+      (client) => client.get("k", { signal: unsafeCast({}) }),
       "AbortSignal, got Object",
     ],
     ["a machine without an id", (client) => client.machine("m", "").get(), "instance id must not be empty"],
@@ -132,19 +136,19 @@ describe("an invalid argument", () => {
     ],
     ["an empty set of members", (client) => client.reconfigure([]), "`members` must be a non-empty array"],
   ])("is rejected before anything is sent: %s", async (_name, call, message) => {
-    const [node] = await nodes(1);
-    const error = await failureOf(call(clientOf([node])));
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf(call(connectTo([node])));
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied", retryable: false, code: 3 });
     expect(error.message).toContain(message);
     expect(node.calls).toEqual([]);
   });
 
   it("is rejected with VALUE_TOO_LARGE if a value or input exceeds 2 MiB", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const value = "x".repeat(2 * 1024 * 1024 + 1);
     for (const call of [client.put("k", value), client.machine("m", "1").execute("t", value)]) {
-      const error = await failureOf(call);
+      const error = await rejectionOf(call);
       expect(error).toMatchObject({ reason: "VALUE_TOO_LARGE", outcome: "not-applied" });
       expect(error.metadata["limit"]).toBe("2097152");
     }

@@ -1,10 +1,10 @@
 import type { ExpectedContent } from "@quorate/protos/calls";
 import { type Life, requireExpiry } from "./leases/leases.ts";
 import type { CallOptions, Operator } from "./operations/runner.ts";
-import { type OnceOptions, deleteOnce, stepIf, withIdempotencyKey } from "./operations/idempotency.ts";
+import { type OnceOptions, deleteOnce, runStepAsTxn, withIdempotencyKey } from "./operations/idempotency.ts";
 import { significant, warnOnce } from "./input/options.ts";
 import {
-  invalid,
+  invalidArgument,
   rejectBareTtl,
   requireFlags,
   requireOptions,
@@ -123,7 +123,7 @@ export class KeyValue {
       const expiring = withIdempotencyKey({ ...put, expiry, condition: expected }, options);
       return this.operator.operate(name, "write", expiring, options);
     }
-    if (options.idempotencyKey !== undefined) return stepIf(this.operator, name, put, options, expected);
+    if (options.idempotencyKey !== undefined) return runStepAsTxn(this.operator, name, put, options, expected);
     if (expected === undefined) return this.operator.operate(name, "write", put, options);
     const setting = this.operator.operate(name, "write", { ...put, kind: "compareAndSet", expected }, options);
     return setting.then((written) => ({ ...written, created: expected.kind === "absent" }));
@@ -133,7 +133,7 @@ export class KeyValue {
 function conditionOf({ ifAbsent, ifRevision }: PutOptions): ExpectedContent | undefined {
   if (ifAbsent !== undefined) requireFlags({ ifAbsent });
   if (ifAbsent !== true) return revisionCondition(ifRevision);
-  if (ifRevision !== undefined) throw invalid("`ifAbsent` and `ifRevision` cannot be combined");
+  if (ifRevision !== undefined) throw invalidArgument("`ifAbsent` and `ifRevision` cannot be combined");
   return { kind: "absent" };
 }
 
@@ -149,10 +149,10 @@ export function requireExpected(expected: ExpectedEntry): ExpectedContent {
   const misplaced = (name: string): string =>
     `${name} must be passed in the options argument, not in the expected condition`;
   const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(has);
-  if (unapplied !== undefined) throw invalid(misplaced(unapplied));
+  if (unapplied !== undefined) throw invalidArgument(misplaced(unapplied));
   for (const name of ["timeoutMs", "signal"]) if (has(name)) warnOnce(`${misplaced(name)}, where it is ignored`);
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };
-  throw invalid("`expected` must be either { revision } or { absent: true }");
+  throw invalidArgument("`expected` must be either { revision } or { absent: true }");
 }

@@ -20,10 +20,10 @@ export const readAttemptMs = 1_250;
 export const silenceMs = 1_000;
 
 /** A write requires a response from its endpoint within this period, or else a liveness check first. */
-export const trustMs = 2_000;
+export const livenessValidMs = 2_000;
 
 /** The timeout of the liveness check that precedes a write. */
-export const proofMs = 1_000;
+export const livenessCheckTimeoutMs = 1_000;
 
 /** A write is not sent with less time remaining than this, or than a fifth of its timeout if that is less. */
 export const writeReserveMs = 1_000;
@@ -32,7 +32,7 @@ export const writeReserveMs = 1_000;
  * The deadline sent to a node is earlier than the client's by this margin, or by a quarter of the timeout if that is
  * less.
  */
-export const answerReserveMs = 500;
+export const responseMarginMs = 500;
 
 /** How long an endpoint is avoided after a failure. */
 export const avoidMs = 5_000;
@@ -44,21 +44,21 @@ export const avoidForeignMs = 60_000;
  * The interval between attempts to fail back to the first configured endpoint. Jitter extends it up to twofold, so that
  * clients do not return all at once. It is long, so that a flapping endpoint costs little.
  */
-export const awayMs = 30_000;
+export const failbackIntervalMs = 30_000;
 
 /**
  * How long writes follow a hint about the owner of their keys. They then return to the preferred endpoint, which
  * repeats the hint if it still applies.
  */
-export const followMs = 30_000;
+export const ownerHintTtlMs = 30_000;
 
 /** The bounds of the jittered backoff between passes over the endpoints. */
-export const pauseMsMin = 50;
-export const pauseMsMax = 500;
+export const backoffMsMin = 50;
+export const backoffMsMax = 500;
 
 /** The minimum interval and the timeout of background member discovery. */
-export const learnIntervalMs = 200;
-export const learnMs = 2_000;
+export const discoveryIntervalMs = 200;
+export const discoveryTimeoutMs = 2_000;
 
 /** The maximum number of discovered endpoints. */
 export const endpointsMax = 64;
@@ -100,17 +100,17 @@ export const sweepMs = 10;
 export const reconnectMs = 100;
 
 /** While a connection attempt hangs, parallel attempts start at this interval, each with this timeout. */
-export const anewMs = 250;
-export const anewPatienceMs = 1_000;
+export const parallelDialIntervalMs = 250;
+export const parallelDialTimeoutMs = 1_000;
 
 /** An endpoint that accepts no connection within this time counts as unreachable. */
-export const approachMs = 10_000;
+export const dialTimeoutMs = 10_000;
 
 /** A connection that receives nothing for this long while a response is pending is pinged. */
-export const doubtMs = 250;
+export const pingAfterMs = 250;
 
 /** If a ping on a silent connection takes longer than this, a replacement connection is opened in parallel. */
-export const signMs = 100;
+export const pingTimeoutMs = 100;
 
 /** The interval and timeout of keepalive pings on a connection in use. */
 export const keepaliveMs = 10_000;
@@ -129,7 +129,7 @@ export const queuedBytesMax = 33_554_432;
  * The heartbeat interval of a watch stream, and the number of missed heartbeats after which the node counts as failed.
  */
 export const heartbeatMs = 1_000;
-export const silentBeatsMax = 3;
+export const missedHeartbeatsMax = 3;
 
 /** The delay before retrying a watch that a node rejected with a transient error. */
-export const watchAgainMs = 500;
+export const watchRetryMs = 500;

@@ -1,9 +1,9 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
-import { Refusal } from "./fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "./harness.test-support.ts";
+import { NodeRejection } from "./fake-node.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 
-async function all<Listed>(list: AsyncIterable<Listed>): Promise<readonly Listed[]> {
+async function collect<Listed>(list: AsyncIterable<Listed>): Promise<readonly Listed[]> {
   const listed: Listed[] = [];
   for await (const one of list) listed.push(one);
   return listed;
@@ -11,37 +11,37 @@ async function all<Listed>(list: AsyncIterable<Listed>): Promise<readonly Listed
 
 describe("listing keys", () => {
   it("fetches pages lazily, and stops at the limit or when iteration ends", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const names = Array.from({ length: 8 }, (_, index) => `k${index}`);
     for (const name of [...names, "other"]) await client.put(name, name);
-    const found = await all(client.list({ prefix: "k" }));
+    const found = await collect(client.list({ prefix: "k" }));
     expect(found.map(({ key, value }) => [key, new TextDecoder().decode(value)])).toEqual(
       names.map((name) => [name, name]),
     );
-    expect(node.count("List")).toBe(3);
-    expect(await all(client.listKeys({ after: "k5", limit: 2 }))).toEqual(["k6", "k7"]);
-    expect(node.count("List")).toBe(4);
+    expect(node.callCount("List")).toBe(3);
+    expect(await collect(client.listKeys({ after: "k5", limit: 2 }))).toEqual(["k6", "k7"]);
+    expect(node.callCount("List")).toBe(4);
     for await (const key of client.listKeys()) if (key === "k1") break;
-    expect(node.count("List")).toBe(5);
+    expect(node.callCount("List")).toBe(5);
   });
 
   it("gives each value its own ArrayBuffer, which can be viewed as a typed array or transferred", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const numbers = [0.5, 1.5, 2.5];
     for (const [index, number] of numbers.entries()) {
       await client.put(`k${index}`, new Uint8Array(Float64Array.of(number).buffer));
     }
-    const values = (await all(client.list())).map(({ value }) => value);
+    const values = (await collect(client.list())).map(({ value }) => value);
     expect(values.map(({ buffer }) => [...new Float64Array(buffer)])).toEqual(numbers.map((number) => [number]));
     structuredClone(values[0], { transfer: [values[0]?.buffer as ArrayBuffer] });
     expect(values.map(({ length }) => length)).toEqual([0, 8, 8]);
   });
 
   it("restarts a snapshot listing after RANGE_CHANGED, without yielding partial results", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const pages: string[] = [];
     let isChanged = true;
     node.on["List"] = ({ after, mark }: { after: string; mark: string }) => {
@@ -50,37 +50,37 @@ describe("listing keys", () => {
       if (after !== "kk") return { entries: [entry], next: entry.key, mark: `m${after}` };
       if (!isChanged) return { entries: [], next: "", mark: "" };
       isChanged = false;
-      throw new Refusal(status.ABORTED, "RANGE_CHANGED", "not-applied");
+      throw new NodeRejection(status.ABORTED, "RANGE_CHANGED", "not-applied");
     };
-    expect(await all(client.listKeys({ snapshot: true }))).toEqual(["k", "kk"]);
+    expect(await collect(client.listKeys({ snapshot: true }))).toEqual(["k", "kk"]);
     const once = [" ", "k m", "kk mk"];
     expect(pages).toEqual([...once, ...once]);
     node.on["List"] = () => {
-      throw new Refusal(status.ABORTED, "RANGE_CHANGED", "not-applied");
+      throw new NodeRejection(status.ABORTED, "RANGE_CHANGED", "not-applied");
     };
-    expect(await failureOf(client.list({ snapshot: true }).next())).toMatchObject({ reason: "RANGE_CHANGED" });
-    expect(await failureOf(client.list({ snapshot: true, limit: 3 }).next())).toMatchObject({
+    expect(await rejectionOf(client.list({ snapshot: true }).next())).toMatchObject({ reason: "RANGE_CHANGED" });
+    expect(await rejectionOf(client.list({ snapshot: true, limit: 3 }).next())).toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
   });
 
   it("with snapshot() returns entries in the order of the requested keys", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("b", "2");
     const found = await client.snapshot(["none", "b"]);
     expect(found).toEqual([undefined, { value: new TextEncoder().encode("2"), revision: "r-b", version: 1 }]);
     expect(await client.snapshot([])).toEqual([]);
-    expect(await failureOf(client.snapshot("b" as never))).toMatchObject({ reason: "INVALID_ARGUMENT" });
+    expect(await rejectionOf(client.snapshot("b" as never))).toMatchObject({ reason: "INVALID_ARGUMENT" });
   });
 
   it("rejects a misspelled option or a negative limit before sending a request", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
-    expect(await failureOf(client.list({ prefxi: "k" } as object).next())).toMatchObject({
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
+    expect(await rejectionOf(client.list({ prefxi: "k" } as object).next())).toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
-    expect(await failureOf(client.list({ limit: -1 }).next())).toMatchObject({ reason: "INVALID_ARGUMENT" });
+    expect(await rejectionOf(client.list({ limit: -1 }).next())).toMatchObject({ reason: "INVALID_ARGUMENT" });
     expect(node.calls).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import type { ListPart, SessionOperation } from "@quorate/protos/contract";
 import { significant } from "./input/options.ts";
 import {
   describeValue,
-  invalid,
+  invalidArgument,
   requireFlags,
   requireOptions,
   requireOptionsOf,
@@ -12,7 +12,7 @@ import {
 } from "./input/validate.ts";
 import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
-import type { AnswerTo, CallOptions, Operator } from "./operations/runner.ts";
+import type { ResponseTo, CallOptions, Operator } from "./operations/runner.ts";
 import { QuorateError } from "./error.ts";
 import { status } from "./status.ts";
 
@@ -59,16 +59,18 @@ const pageMax = 10_000;
 const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot"];
 
 /** The maximum number of attempts to read a multi-page snapshot. */
-const triesMax = 5;
+const snapshotAttemptsMax = 5;
 
 /** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
   requireOptionsOf(significant.selection, options, ...pageOptions, "withTtl");
   const { withTtl = false, ...paging } = options;
   requireFlags({ withTtl });
-  for await (const entries of pagesOf(paging, (page) => keysIn(operator, { ...page, withTtl }, false, options))) {
+  for await (const entries of iteratePages(paging, (page) =>
+    fetchKeysPage(operator, { ...page, withTtl }, false, options),
+  )) {
     for (const { key, value, revision, version, ttlMs } of entries) {
-      if (withTtl && ttlMs === undefined) throw ttlUnsupported();
+      if (withTtl && ttlMs === undefined) throw ttlUnsupportedError();
       // Copy the value: a view would keep the whole received frame in memory. Each copy has its own ArrayBuffer, so
       // callers can wrap it in a typed array or transfer it to a worker.
       const entry = { key, value: new Uint8Array(value), revision, version };
@@ -78,7 +80,7 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
 }
 
 /** An older node ignores the unknown request field, which would make every key look permanent. */
-function ttlUnsupported(): QuorateError {
+function ttlUnsupportedError(): QuorateError {
   return new QuorateError("the node cannot list TTLs; withTtl requires a release later than 0.2.0", {
     reason: "UNIMPLEMENTED",
     outcome: "not-applied",
@@ -89,12 +91,12 @@ function ttlUnsupported(): QuorateError {
 
 /** Lists keys without their values. */
 export async function* listKeys(operator: Operator, options: ListOptions = {}): AsyncGenerator<string, void> {
-  for await (const entries of pagesOf(options, (page) => keysIn(operator, page, true, options))) {
+  for await (const entries of iteratePages(options, (page) => fetchKeysPage(operator, page, true, options))) {
     for (const { key } of entries) yield key;
   }
 }
 
-function keysIn(
+function fetchKeysPage(
   operator: Operator,
   page: ListPart & Pick<ListOptions, "withTtl">,
   keysOnly: boolean,
@@ -104,16 +106,16 @@ function keysIn(
 }
 
 /** Reads several keys atomically. */
-export async function readTogether(
+export async function readKeysAtomically(
   operator: Operator,
   keys: readonly string[],
   options: CallOptions = {},
 ): Promise<readonly (Entry | undefined)[]> {
   requireOptions(options);
-  if (!Array.isArray(keys)) throw invalid(`\`keys\` must be an array of strings, got ${typeName(keys)}`);
+  if (!Array.isArray(keys)) throw invalidArgument(`\`keys\` must be an array of strings, got ${typeName(keys)}`);
   for (const key of keys) requireText("key", key);
   if (keys.length === 0) return [];
-  const operation = { kind: "list", ...wholeList, keysOnly: false, keys } as const;
+  const operation = { kind: "list", ...defaultListPart, keysOnly: false, keys } as const;
   const { entries } = await operator.operate("snapshot", "read", operation, options);
   const found = new Map(
     entries.map(({ key, value, revision, version }) => [key, { value: new Uint8Array(value), revision, version }]),
@@ -128,7 +130,7 @@ export async function* listStates<Machine extends AnyMachine>(
   options: ListOptions = {},
 ): AsyncGenerator<ListedState<StateOf<Machine> | Json>, void> {
   const name = requireText("machine name", typeof machine === "string" ? machine : machine.name);
-  const pages = pagesOf(options, async (page) => {
+  const pages = iteratePages(options, async (page) => {
     const operation = { kind: "listStates", machine: name, ...page } as const;
     const { states, next, mark } = await operator.operate("list", "read", operation, options);
     return { entries: states, next, mark };
@@ -140,9 +142,9 @@ export async function* listStates<Machine extends AnyMachine>(
   }
 }
 
-type KeysPage = AnswerTo<Extract<SessionOperation, { readonly kind: "list" }>>;
+type KeysPage = ResponseTo<Extract<SessionOperation, { readonly kind: "list" }>>;
 
-const wholeList: ListPart = { prefix: "", after: "", limit: 0, reverse: false, snapshot: false, mark: "" };
+const defaultListPart: ListPart = { prefix: "", after: "", limit: 0, reverse: false, snapshot: false, mark: "" };
 
 interface Page<Listed> {
   readonly entries: readonly Listed[];
@@ -152,49 +154,53 @@ interface Page<Listed> {
 }
 
 /** Yields whole pages, because passing each entry through two generators costs more than the node spends on it. */
-async function* pagesOf<Listed>(
+async function* iteratePages<Listed>(
   options: ListOptions,
-  ask: (page: ListPart) => Promise<Page<Listed>>,
+  fetchPage: (page: ListPart) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
   requireOptionsOf(significant.selection, options, ...pageOptions);
   const { prefix = "", after = "", limit = Number.POSITIVE_INFINITY, reverse = false, snapshot = false } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
-    if (typeof flag !== "boolean") throw invalid(`${name} must be true or false, got ${describeValue(flag)}`);
+    if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${describeValue(flag)}`);
   }
   for (const [name, text] of Object.entries({ prefix, after })) if (text !== "") requireText(name, text);
   if (limit !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(limit) && limit >= 0)) {
-    throw invalid(`limit must be a non-negative integer, got ${describeValue(limit)}`);
+    throw invalidArgument(`limit must be a non-negative integer, got ${describeValue(limit)}`);
   }
   if (snapshot) {
     if (after !== "" || options.limit !== undefined)
-      throw invalid("`snapshot` cannot be combined with `after` or `limit`");
-    return yield await wholeOf(ask, { ...wholeList, prefix, reverse, snapshot });
+      throw invalidArgument("`snapshot` cannot be combined with `after` or `limit`");
+    return yield await readSnapshotPages(fetchPage, { ...defaultListPart, prefix, reverse, snapshot });
   }
   let left = limit;
-  let place = after;
+  let cursor = after;
   while (left > 0) {
-    const part = { ...wholeList, prefix, reverse, after: place, limit: left < pageMax ? left : 0 };
-    const { entries, next } = await ask(part);
+    const part = { ...defaultListPart, prefix, reverse, after: cursor, limit: left < pageMax ? left : 0 };
+    const { entries, next } = await fetchPage(part);
     yield entries;
     if (next === "") return;
     left -= entries.length;
-    place = next;
+    cursor = next;
   }
 }
 
 /** Reads all pages of a snapshot, which is valid only once its last page has arrived. */
-async function wholeOf<Listed>(ask: (page: ListPart) => Promise<Page<Listed>>, first: ListPart): Promise<Listed[]> {
+async function readSnapshotPages<Listed>(
+  fetchPage: (page: ListPart) => Promise<Page<Listed>>,
+  first: ListPart,
+): Promise<Listed[]> {
   for (let tries = 1; ; tries++) {
     const all: Listed[] = [];
     try {
       for (let page = first; ; ) {
-        const { entries, next, mark } = await ask(page);
+        const { entries, next, mark } = await fetchPage(page);
         for (const entry of entries) all.push(entry);
         if (next === "") return all;
         page = { ...first, after: next, mark };
       }
     } catch (error) {
-      if (!(error instanceof QuorateError) || error.reason !== "RANGE_CHANGED" || tries === triesMax) throw error;
+      if (!(error instanceof QuorateError) || error.reason !== "RANGE_CHANGED" || tries === snapshotAttemptsMax)
+        throw error;
     }
   }
 }

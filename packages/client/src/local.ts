@@ -1,4 +1,4 @@
-import { type Client, clientOf } from "./client.ts";
+import { type Client, createClient } from "./client.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import type { Transport } from "./connection/transport.ts";
 import { closeWorkers } from "./effects/worker.ts";
@@ -45,7 +45,7 @@ export function connectLocally(
 ): LocalConnection {
   const discovery = transport === undefined;
   const runner = new Runner([node.url], undefined, timeoutMs, transport ?? http2Transport(encryption), discovery);
-  return connectionOf(runner, clientOf(runner, new LocalOperator(runner, node), new LocalSource(node)));
+  return createLocalConnection(runner, createClient(runner, new LocalOperator(runner, node), new LocalSource(node)));
 }
 
 /** The options of {@link connectWith}. */
@@ -67,11 +67,11 @@ export interface TransportConnection extends LocalConnection {
 /** Creates a client that sends every call through `transport` instead of HTTP/2. */
 export function connectWith(transport: Transport, options: TransportOptions): TransportConnection {
   const runner = new Runner(options.endpoints, undefined, options.timeoutMs, transport, options.discovery);
-  const client = clientOf(runner, runner, new NetworkSource(runner));
-  return { ...connectionOf(runner, client), renewedLeases: runner.renewedLeases };
+  const client = createClient(runner, runner, new NetworkSource(runner));
+  return { ...createLocalConnection(runner, client), renewedLeases: runner.renewedLeases };
 }
 
-function connectionOf(runner: Runner, client: Client): LocalConnection {
+function createLocalConnection(runner: Runner, client: Client): LocalConnection {
   return {
     client,
     closeWorkers: () => closeWorkers(runner),

@@ -2,8 +2,8 @@ import { status } from "@grpc/grpc-js";
 import type { MachineDefinition, StandardSchema } from "@quorate/machine";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
-import { Refusal } from "./fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "./harness.test-support.ts";
+import { NodeRejection } from "./fake-node.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
 import type { Client } from "./client.ts";
 
 interface Door {
@@ -58,14 +58,14 @@ describe("a typed machine", () => {
   });
 
   it("encodes inputs and decodes outputs and states as JSON", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const requests: object[] = [];
     node.on["Execute"] = (request: never) => {
       requests.push(request);
       return { outputJson: '{"squeaks":1}', revision: "r1", version: "7" };
     };
     node.on["Machine.Get"] = () => ({ stateJson: '{"open":true,"by":"Lee"}', revision: "r1", version: 7 });
-    const machine = clientOf([node]).machine(door, "front");
+    const machine = connectTo([node]).machine(door, "front");
     expect(await machine.execute("open", { by: "Lee" })).toEqual({
       output: { squeaks: 1 },
       revision: "r1",
@@ -80,9 +80,9 @@ describe("a typed machine", () => {
   });
 
   it("returns an undefined revision if the instance has no stored state", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["Machine.Get"] = () => ({ stateJson: '{"open":false,"by":""}', revision: "", version: 0 });
-    expect(await clientOf([node]).machine(door, "front").get()).toEqual({
+    expect(await connectTo([node]).machine(door, "front").get()).toEqual({
       state: door.initial,
       revision: undefined,
       version: 0,
@@ -92,13 +92,13 @@ describe("a typed machine", () => {
 
 describe("an untyped machine", () => {
   it("deletes an instance unconditionally or at a given revision", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const requests: object[] = [];
     node.on["Machine.Delete"] = (request: never) => {
       requests.push(request);
       return { deleted: requests.length % 2 };
     };
-    const machine = clientOf([node]).machine("door", "front");
+    const machine = connectTo([node]).machine("door", "front");
     expect(await machine.delete()).toEqual({ deleted: 1 });
     expect(await machine.delete({ ifRevision: "r1" })).toEqual({ deleted: 0 });
     expect(requests).toMatchObject([
@@ -108,13 +108,13 @@ describe("an untyped machine", () => {
   });
 
   it("accepts any JSON value as input", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["Execute"] = ({ inputJson }: { inputJson: string }) => ({
       outputJson: inputJson,
       revision: "r",
       version: 1,
     });
-    const machine = clientOf([node]).machine("door", "front");
+    const machine = connectTo([node]).machine("door", "front");
     for (const input of [null, 0, "", [1, { a: null }], "ö\u2028"]) {
       expect((await machine.execute("open", input)).output).toEqual(input);
     }
@@ -147,15 +147,15 @@ describe("an untyped machine", () => {
     ["invalid Date", { at: new Date("never") }],
     ["Hidden", new Hidden()],
   ])("rejects an input that JSON cannot represent, with an error that mentions %s", async (name, input) => {
-    const [node] = await nodes(1);
-    const error = await failureOf(clientOf([node]).machine("door", "front").execute("open", input));
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf(connectTo([node]).machine("door", "front").execute("open", input));
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     expect(error.message).toContain(name);
     expect(node.calls).toEqual([]);
   });
 
   it("accepts inputs with a toJSON method and class instances with public fields", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["Execute"] = ({ inputJson }: { inputJson: string }) => ({
       outputJson: inputJson,
       revision: "r",
@@ -165,38 +165,38 @@ describe("an untyped machine", () => {
       readonly x = 1;
     }
     const input = [new Date(0), new URL("http://a/"), new Point(), Object(3), Object.create(null), {}, []];
-    const { output } = await clientOf([node]).machine("door", "front").execute("open", input);
+    const { output } = await connectTo([node]).machine("door", "front").execute("open", input);
     expect(output).toEqual(["1970-01-01T00:00:00.000Z", "http://a/", { x: 1 }, 3, {}, {}, []]);
   });
 
   it("rejects an input with a circular reference", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const cycle: Record<string, unknown> = {};
     cycle["self"] = cycle;
-    const error = await failureOf(clientOf([node]).machine("door", "front").execute("open", cycle));
+    const error = await rejectionOf(connectTo([node]).machine("door", "front").execute("open", cycle));
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
   });
 
   it("reports outcome applied if a transition's output is malformed JSON", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["Execute"] = () => ({ outputJson: "{", revision: "r", version: 1 });
-    const error = await failureOf(clientOf([node]).machine("door", "front").execute("open"));
+    const error = await rejectionOf(connectTo([node]).machine("door", "front").execute("open"));
     expect(error).toMatchObject({ reason: "INTERNAL", outcome: "applied", retryable: false });
   });
 
   it("reports the machine's message, code and details when it rejects a transition", async () => {
-    const [node] = await nodes(1);
-    const refuse = (reason: string, facts: Readonly<Record<string, string>>) => {
+    const [node] = await startFakeNodes(1);
+    const rejectWith = (reason: string, facts: Readonly<Record<string, string>>) => {
       node.on["Execute"] = () => {
-        throw new Refusal(status.FAILED_PRECONDITION, reason, "not-applied", facts);
+        throw new NodeRejection(status.FAILED_PRECONDITION, reason, "not-applied", facts);
       };
-      return failureOf(clientOf([node]).machine("door", "front").execute("open"));
+      return rejectionOf(connectTo([node]).machine("door", "front").execute("open"));
     };
-    const expired = await refuse("REJECTED_BY_TRANSITION", { code: "EXPIRED", details: '{"at":7}' });
+    const expired = await rejectWith("REJECTED_BY_TRANSITION", { code: "EXPIRED", details: '{"at":7}' });
     expect(expired.refusal).toEqual({ code: "EXPIRED", details: { at: 7 } });
     expect(expired.message).toBe("refused with REJECTED_BY_TRANSITION");
-    expect((await refuse("REJECTED_BY_TRANSITION", { code: "FULL" })).refusal).toEqual({ code: "FULL" });
-    expect((await refuse("REJECTED_BY_TRANSITION", {})).refusal).toBeUndefined();
-    expect((await refuse("TRANSITION_FAILED", { code: "13" })).refusal).toBeUndefined();
+    expect((await rejectWith("REJECTED_BY_TRANSITION", { code: "FULL" })).refusal).toEqual({ code: "FULL" });
+    expect((await rejectWith("REJECTED_BY_TRANSITION", {})).refusal).toBeUndefined();
+    expect((await rejectWith("TRANSITION_FAILED", { code: "13" })).refusal).toBeUndefined();
   });
 });

@@ -6,7 +6,7 @@ import { type DeleteOptions, revisionCondition } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { significant } from "./input/options.ts";
 import { requireOptions, requireOptionsOf, requireText } from "./input/validate.ts";
-import { type OnceOptions, deleteOnce, stepIf } from "./operations/idempotency.ts";
+import { type OnceOptions, deleteOnce, runStepAsTxn } from "./operations/idempotency.ts";
 
 /** Options for a transition. */
 export interface ExecuteOptions extends CallOptions, OnceOptions {
@@ -79,7 +79,7 @@ export interface PendingAlarm {
 }
 
 /** Lists the pending alarms of an instance, ordered by due time. */
-export async function alarmsOf(
+export async function fetchAlarms(
   runner: Runner,
   machine: string,
   id: string,
@@ -89,21 +89,21 @@ export async function alarmsOf(
   const request = { machine: requireText("machine name", machine), id: requireText("instance id", id) };
   const method = services.Machine.Alarms;
   const { alarms } = await runner.unary({ name: "alarms", kind: "read", method, request }, options);
-  return alarms.map(alarmOf);
+  return alarms.map(decodeAlarm);
 }
 
 /** Converts an alarm from its wire form. */
-export function alarmOf({ name, atMs, transition, inputJson }: PendingAlarmReceived): PendingAlarm {
-  return { name, at: new Date(Number(atMs)), transition, input: inputOf(inputJson) };
+export function decodeAlarm({ name, atMs, transition, inputJson }: PendingAlarmReceived): PendingAlarm {
+  return { name, at: new Date(Number(atMs)), transition, input: decodeInput(inputJson) };
 }
 
 /** Parses a stored input. The empty string means that there is none. */
-export function inputOf(inputJson: string): Json | undefined {
+export function decodeInput(inputJson: string): Json | undefined {
   return inputJson === "" ? undefined : (decodeJson(inputJson, "not-applied") as Json);
 }
 
 /** Creates a handle for the instance `id` of the named state machine. */
-export function untypedMachine(operator: Operator, name: string, id: string): UntypedMachine {
+export function createMachineHandle(operator: Operator, name: string, id: string): UntypedMachine {
   return {
     async execute(transition, input, options = {}) {
       requireOptionsOf(significant.write, options, "ifRevision", "idempotencyKey");
@@ -118,7 +118,7 @@ export function untypedMachine(operator: Operator, name: string, id: string): Un
       const { outputJson, revision, version } =
         options.idempotencyKey === undefined && expected === undefined
           ? await operator.operate("execute", "write", operation, options)
-          : await stepIf(operator, "execute", operation, options, expected);
+          : await runStepAsTxn(operator, "execute", operation, options, expected);
       return { output: decodeJson(outputJson, "applied") as Json, revision, version };
     },
     async get(options = {}) {

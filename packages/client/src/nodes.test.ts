@@ -3,16 +3,16 @@ import type { AddressInfo } from "node:net";
 import { Server, ServerCredentials, status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { useEventLoopClock } from "./clock.test-support.ts";
-import { Refusal, unusedUrl } from "./fake-node.test-support.ts";
-import { addHealth } from "./connection/health.test-support.ts";
-import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
+import { NodeRejection, unusedUrl } from "./fake-node.test-support.ts";
+import { addHealthService } from "./connection/health.test-support.ts";
+import { connectTo, rejectionOf, silentServerUrl, startFakeNodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
 describe("client.status", () => {
   it("returns the status of the given node, even if it is not one of the client's endpoints", async () => {
-    const [used, other] = await nodes(2);
-    const client = clientOf([used]);
+    const [used, other] = await startFakeNodes(2);
+    const client = connectTo([used]);
     for (const node of [used, other]) {
       expect(await client.status(node.url)).toEqual({
         clusterId: "c1",
@@ -38,9 +38,9 @@ describe("client.status", () => {
   });
 
   it("fails immediately if the given node is unreachable, without failing over", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node], { timeoutMs: 60_000 });
-    expect(await failureOf(client.status(await unusedUrl()))).toMatchObject({ reason: "UNREACHABLE", code: 14 });
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node], { timeoutMs: 60_000 });
+    expect(await rejectionOf(client.status(await unusedUrl()))).toMatchObject({ reason: "UNREACHABLE", code: 14 });
   });
 
   it("explains in the error that the URL serves HTTP/1.1 instead of gRPC", async () => {
@@ -48,33 +48,33 @@ describe("client.status", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     onTestFinished(() => void server.close());
     const rest = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const client = clientOf([rest], { timeoutMs: 1_000 });
+    const client = connectTo([rest], { timeoutMs: 1_000 });
     const message = expect.stringContaining(`${rest} serves HTTP/1.1`);
     for (const error of await Promise.all(
-      [client.status(rest), client.get("k"), client.put("k", "v")].map(failureOf),
+      [client.status(rest), client.get("k"), client.put("k", "v")].map(rejectionOf),
     )) {
       expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied", message });
     }
   });
 
   it("fails with DEADLINE if the node never responds", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.paused = true;
-    const client = clientOf([node]);
-    for (const url of [await muteUrl(), node.url]) {
-      const error = await failureOf(client.status(url, { timeoutMs: 200 }));
+    const client = connectTo([node]);
+    for (const url of [await silentServerUrl(), node.url]) {
+      const error = await rejectionOf(client.status(url, { timeoutMs: 200 }));
       expect(error).toMatchObject({ reason: "DEADLINE", code: 4 });
       expect(error.message).not.toContain("status:");
     }
   });
 
   it("passes on the node's error, and rejects an invalid URL", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["Status"] = () => {
-      throw new Refusal(status.UNAVAILABLE, "NOT_READY", "not-applied");
+      throw new NodeRejection(status.UNAVAILABLE, "NOT_READY", "not-applied");
     };
-    expect(await failureOf(clientOf([node]).status(node.url))).toMatchObject({ reason: "NOT_READY" });
-    expect(await failureOf(clientOf([node]).status("nowhere"))).toMatchObject({ reason: "INVALID_ARGUMENT" });
+    expect(await rejectionOf(connectTo([node]).status(node.url))).toMatchObject({ reason: "NOT_READY" });
+    expect(await rejectionOf(connectTo([node]).status("nowhere"))).toMatchObject({ reason: "INVALID_ARGUMENT" });
   });
 });
 
@@ -86,7 +86,7 @@ describe("client.health", () => {
   ])("decodes the grpc.health.v1 response %j as %s", async (bytes, health) => {
     const requests: Buffer[] = [];
     const server = new Server();
-    addHealth(server, (request) => {
+    addHealthService(server, (request) => {
       requests.push(request);
       return Buffer.from(bytes);
     });
@@ -96,7 +96,7 @@ describe("client.health", () => {
         error === null ? resolve(bound) : reject(error),
       );
     });
-    const client = clientOf([`127.0.0.1:${port}`]);
+    const client = connectTo([`127.0.0.1:${port}`]);
     expect(await client.health(`http://127.0.0.1:${port}`)).toBe(health);
     expect(requests).toEqual([Buffer.alloc(0)]);
   });

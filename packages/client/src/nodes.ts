@@ -3,9 +3,9 @@ import { type MemberRole, placementOf } from "./cluster.ts";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
 import { QuorateError } from "./error.ts";
-import { judge } from "./failure.ts";
+import { classifyFailure } from "./failure.ts";
 import { type Health, healthCheck } from "./connection/health.ts";
-import { integer } from "./input/integer.ts";
+import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
 import { requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -95,30 +95,30 @@ export class Nodes {
   }
 
   async status(endpoint: string, options: CallOptions = {}): Promise<NodeStatus> {
-    const { header, ...rest } = await this.ask("status", endpoint, services.Maintenance.Status, {}, options);
+    const { header, ...rest } = await this.request("status", endpoint, services.Maintenance.Status, {}, options);
     return {
       ...responderOf(header),
       version: rest.version,
       storeId: rest.storeId,
       stage: rest.stage,
       joint: rest.joint,
-      level: integer(rest.level),
-      storeLevel: integer(rest.storeLevel),
-      members: integer(rest.members),
-      registers: integer(rest.registers),
-      durableSequence: integer(rest.durableSequence),
-      pendingOperations: integer(rest.pendingOperations),
+      level: parseUint64(rest.level),
+      storeLevel: parseUint64(rest.storeLevel),
+      members: parseUint64(rest.members),
+      registers: parseUint64(rest.registers),
+      durableSequence: parseUint64(rest.durableSequence),
+      pendingOperations: parseUint64(rest.pendingOperations),
       collection: {
-        waiting: integer(rest.collection?.waiting ?? "0"),
+        waiting: parseUint64(rest.collection?.waiting ?? "0"),
         blockedBy: rest.collection?.blockedBy ?? [],
-        collected: integer(rest.collection?.collected ?? "0"),
+        collected: parseUint64(rest.collection?.collected ?? "0"),
       },
       standings: rest.standings.map(({ name, storeId, state, missing, comparedMs }) => ({
         name,
         storeId,
         state,
-        missing: integer(missing),
-        comparedMs: comparedMs === undefined ? undefined : integer(comparedMs),
+        missing: parseUint64(missing),
+        comparedMs: comparedMs === undefined ? undefined : parseUint64(comparedMs),
       })),
       insecure: rest.insecure,
       machines: rest.machines,
@@ -129,10 +129,10 @@ export class Nodes {
   }
 
   async health(endpoint: string, options: CallOptions = {}): Promise<Health> {
-    return this.ask("health", endpoint, healthCheck, null, options);
+    return this.request("health", endpoint, healthCheck, null, options);
   }
 
-  async ask<Request, Response>(
+  async request<Request, Response>(
     name: string,
     endpoint: string,
     method: Method<Request, Response>,
@@ -141,7 +141,7 @@ export class Nodes {
   ): Promise<Response> {
     requireOptions(options);
     const url = requireUrlArgument(endpoint);
-    return this.runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
+    return this.runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
       if (stop.aborted) throw interruption("not-applied");
       const known = this.runner.find(url);
       const node = known ?? new Endpoint(url, this.runner.transport);
@@ -149,23 +149,23 @@ export class Nodes {
         const deadline = this.runner.platform.now() + timeoutMs;
         const connection = await node.connected(timeoutMs, stop);
         if (connection === "stopped") throw interruption("not-applied");
-        if (connection !== "ready") throw await this.silent(url, connection === "failed");
-        const answer = await node.unary(method, request, deadline - this.runner.platform.now(), stop);
-        if (answer.kind === "answered") return answer.response;
-        if (answer.kind === "refused") throw judge(answer.error, "read", url).error;
-        throw answer.kind === "stopped"
+        if (connection !== "ready") throw await this.noResponseError(url, connection === "failed");
+        const result = await node.unary(method, request, deadline - this.runner.platform.now(), stop);
+        if (result.kind === "answered") return result.response;
+        if (result.kind === "refused") throw classifyFailure(result.error, "read", url).error;
+        throw result.kind === "stopped"
           ? interruption("not-applied")
-          : await this.silent(url, answer.kind === "unsent");
+          : await this.noResponseError(url, result.kind === "unsent");
       } finally {
         if (known === undefined) node.retire();
       }
     });
   }
 
-  private async silent(url: string, unreachable: boolean): Promise<QuorateError> {
+  private async noResponseError(url: string, unreachable: boolean): Promise<QuorateError> {
     const why = unreachable ? "is unreachable" : "did not respond before the timeout";
-    const mistake = unreachable ? await this.runner.transport.diagnose([url]) : "";
-    return new QuorateError(`${url} ${why}${mistake}`, {
+    const diagnosis = unreachable ? await this.runner.transport.diagnose([url]) : "";
+    return new QuorateError(`${url} ${why}${diagnosis}`, {
       reason: unreachable ? "UNREACHABLE" : "DEADLINE",
       outcome: "not-applied",
       retryable: true,
@@ -177,5 +177,5 @@ export class Nodes {
 
 /** The fields of a response header, which identify the responding node. */
 export function responderOf(header: ResponseHeaderReceived | null): Pick<NodeStatus, "clusterId" | "member" | "epoch"> {
-  return { clusterId: header?.clusterId ?? "", member: header?.member ?? "", epoch: integer(header?.epoch ?? "0") };
+  return { clusterId: header?.clusterId ?? "", member: header?.member ?? "", epoch: parseUint64(header?.epoch ?? "0") };
 }

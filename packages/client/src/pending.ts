@@ -1,7 +1,7 @@
 import type { Json } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
 import { requireOptions, requireText } from "./input/validate.ts";
-import { type PendingAlarm, alarmOf, inputOf } from "./machines.ts";
+import { type PendingAlarm, decodeAlarm, decodeInput } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** A message that has not been delivered yet. `machine` and `id` name its receiver. */
@@ -42,7 +42,7 @@ export interface PendingWork {
 }
 
 /** Atomically reads the pending work of an instance. */
-export async function pendingOf(
+export async function fetchPendingWork(
   runner: Runner,
   machine: string,
   id: string,
@@ -53,15 +53,15 @@ export async function pendingOf(
   const method = services.Machine.Pending;
   const { alarms, messages, effects } = await runner.unary({ name: "pending", kind: "read", method, request }, options);
   return {
-    alarms: alarms.map(alarmOf),
+    alarms: alarms.map(decodeAlarm),
     messages: messages.map(({ inputJson, sentAtMs, ...others }) => ({
       ...others,
-      input: inputOf(inputJson),
+      input: decodeInput(inputJson),
       sentAt: new Date(Number(sentAtMs)),
     })),
     effects: effects.map(({ inputJson, running, atMs, queue, error, ...others }) => ({
       ...others,
-      input: inputOf(inputJson),
+      input: decodeInput(inputJson),
       status: running ? "running" : "waiting",
       at: new Date(Number(atMs)),
       ...(queue !== "" && { queue }),

@@ -2,24 +2,24 @@ import { offAbort, onAbort } from "./abort.ts";
 import type { Platform } from "./platform.ts";
 
 /** The result of a wait: the promise's value, a timeout (`late`), or an aborted signal (`stopped`). */
-export type Waited<Value> =
+export type WaitResult<Value> =
   | { readonly kind: "value"; readonly value: Value }
   | { readonly kind: "late" }
   | { readonly kind: "stopped" };
 
 /** Waits for a promise until the timeout expires or the signal is aborted. The promise must not reject. */
-export function within<Value>(
+export function waitWithTimeout<Value>(
   platform: Platform,
   promise: Promise<Value>,
   limitMs: number,
   signal: AbortSignal,
-): Promise<Waited<Value>> {
+): Promise<WaitResult<Value>> {
   return new Promise((resolve) => {
     if (signal.aborted) {
       resolve({ kind: "stopped" });
       return;
     }
-    const finish = (waited: Waited<Value>): void => {
+    const finish = (waited: WaitResult<Value>): void => {
       platform.clear(timer);
       offAbort(signal, stop);
       resolve(waited);
@@ -32,6 +32,6 @@ export function within<Value>(
 }
 
 /** Sleeps for the given time, or until the signal is aborted. */
-export async function pause(platform: Platform, ms: number, signal: AbortSignal): Promise<void> {
-  await within(platform, new Promise<never>(() => {}), ms, signal);
+export async function sleep(platform: Platform, ms: number, signal: AbortSignal): Promise<void> {
+  await waitWithTimeout(platform, new Promise<never>(() => {}), ms, signal);
 }

@@ -1,18 +1,18 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { Batches, type Weighed } from "./batches.ts";
+import { Batcher, type BatchItem } from "./batches.ts";
 
 it("leaves no unhandled rejection when the batch of a cancelled append fails", async () => {
   const onRejection = vi.fn<(error: unknown) => void>();
   process.on("unhandledRejection", onRejection);
   onTestFinished(() => void process.off("unhandledRejection", onRejection));
   const stop = new AbortController();
-  const batches = new Batches<Weighed, number>(async () => {
+  const batches = new Batcher<BatchItem, number>(async () => {
     stop.abort();
     throw new Error("no quorum");
   });
 
-  await expect(batches.ask({ events: 1, bytes: 1 }, { signal: stop.signal })).rejects.toMatchObject({
+  await expect(batches.submit({ events: 1, bytes: 1 }, { signal: stop.signal })).rejects.toMatchObject({
     reason: "CANCELLED",
     outcome: "unknown",
   });

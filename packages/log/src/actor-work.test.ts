@@ -1,7 +1,7 @@
 import { defineMachine, message } from "@quorate/machine";
 import { expect, it } from "vitest";
 import { logMachine } from "./machine.ts";
-import { Memory } from "./memory.test-support.ts";
+import { FakeCluster } from "./memory.test-support.ts";
 
 const order = defineMachine({
   name: "order",
@@ -16,9 +16,9 @@ const order = defineMachine({
 });
 
 it("logMachine passes the instance ID to a transition, also on replay", async () => {
-  const memory = new Memory();
-  await logMachine(memory.client(), order, "a").execute("name");
-  expect((await logMachine(memory.client(), order, "a").get()).state).toBe("order/a");
+  const cluster = new FakeCluster();
+  await logMachine(cluster.client(), order, "a").execute("name");
+  expect((await logMachine(cluster.client(), order, "a").get()).state).toBe("order/a");
 });
 
 it.each([
@@ -29,7 +29,7 @@ it.each([
 ])(
   "logMachine rejects the unsupported or internal transition %s and appends nothing",
   async (transition, reason, text) => {
-    const machine = logMachine(new Memory().client(), order, "a");
+    const machine = logMachine(new FakeCluster().client(), order, "a");
     const error = { reason, message: expect.stringContaining(text) };
     await expect(machine.execute(transition as "send")).rejects.toMatchObject(error);
     expect(await machine.get()).toMatchObject({ state: "", version: 0 });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@quorate/client";
-import { factsOf, uncertain } from "./error.ts";
-import type { Patience } from "./deadline.ts";
+import { reasonAndOutcomeOf, outcomeUnknownError } from "./error.ts";
+import type { Deadline } from "./deadline.ts";
 
 /** The client methods that this package requires. */
 export type Registers = Pick<Client, "get" | "compareAndSet" | "delete" | "update" | "list" | "listKeys" | "watch">;
@@ -13,7 +13,7 @@ export interface Claim {
    * The error of an earlier attempt with an unknown outcome. That attempt may have won, and the register been deleted
    * since.
    */
-  readonly doubt: Error | undefined;
+  readonly inDoubtError: Error | undefined;
 }
 
 const pauseMsMax = 50;
@@ -22,29 +22,31 @@ const pauseMsMax = 50;
  * Creates a register if it does not exist. An attempt with an unknown outcome is retried, and the stored value then
  * identifies the winner, so every writer must use a unique value.
  */
-export async function claim(
+export async function claimRegister(
   client: Pick<Client, "get" | "compareAndSet">,
   key: string,
   value: string,
-  patience: Patience,
+  deadline: Deadline,
 ): Promise<Claim> {
-  let doubt: Error | undefined;
+  let inDoubtError: Error | undefined;
   for (;;) {
     try {
-      await client.compareAndSet(key, { absent: true }, value, patience.left());
-      return { isMine: true, doubt };
+      await client.compareAndSet(key, { absent: true }, value, deadline.remainingOptions());
+      return { isMine: true, inDoubtError };
     } catch (error) {
-      const { reason, outcome } = factsOf(error);
-      if (outcome === "applied") return { isMine: true, doubt };
+      const { reason, outcome } = reasonAndOutcomeOf(error);
+      if (outcome === "applied") return { isMine: true, inDoubtError };
       if (reason === "KEY_EXISTS") {
-        if (doubt === undefined) return { isMine: false, doubt };
-        const found = await client.get(key, patience.left()).catch((cause: unknown) => {
-          throw uncertain(`could not read ${key} to determine whether the write was applied`, cause);
+        if (inDoubtError === undefined) return { isMine: false, inDoubtError };
+        const found = await client.get(key, deadline.remainingOptions()).catch((cause: unknown) => {
+          throw outcomeUnknownError(`could not read ${key} to determine whether the write was applied`, cause);
         });
-        if (found !== undefined) return { isMine: Buffer.from(found.value).equals(Buffer.from(value)), doubt };
+        if (found !== undefined) return { isMine: Buffer.from(found.value).equals(Buffer.from(value)), inDoubtError };
       } else if (outcome !== "unknown" || reason === "DEADLINE" || reason === "CANCELLED") {
-        throw doubt === undefined ? error : uncertain(`the outcome of the write to ${key} is unknown`, error);
-      } else doubt = error as Error;
+        throw inDoubtError === undefined
+          ? error
+          : outcomeUnknownError(`the outcome of the write to ${key} is unknown`, error);
+      } else inDoubtError = error as Error;
     }
     await sleep(Math.random() * pauseMsMax);
   }

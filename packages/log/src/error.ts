@@ -16,7 +16,7 @@ const codes = {
 } as const;
 
 /** Creates a QuorateError, by default with the outcome not-applied. */
-export function failure(
+export function createError(
   reason: keyof typeof codes,
   message: string,
   facts: Partial<Omit<ErrorFacts, "reason" | "code">> = {},
@@ -28,19 +28,19 @@ export function failure(
  * Returns the reason and outcome of an error. Avoids instanceof, because the error can come from another copy of the
  * client.
  */
-export function factsOf(error: unknown): { readonly reason: string; readonly outcome: Outcome } {
+export function reasonAndOutcomeOf(error: unknown): { readonly reason: string; readonly outcome: Outcome } {
   const { reason = "", outcome = "unknown" } = error instanceof Error ? (error as Partial<QuorateError>) : {};
   return { reason, outcome };
 }
 
 /** Creates the error for a read before the start of a trimmed log. */
-export function trimmed(name: string, begin: number): QuorateError {
+export function logTrimmedError(name: string, begin: number): QuorateError {
   const position = String(positionOf(begin));
   const message = `the requested events were trimmed from log ${name}, which now begins at position ${position}`;
-  return failure("LOG_TRIMMED", message, { metadata: { begin: position } });
+  return createError("LOG_TRIMMED", message, { metadata: { begin: position } });
 }
 
 /** Creates the error for an operation whose outcome cannot be determined. */
-export function uncertain(message: string, cause: unknown): QuorateError {
-  return failure("OUTCOME_UNKNOWN", message, { outcome: "unknown", cause });
+export function outcomeUnknownError(message: string, cause: unknown): QuorateError {
+  return createError("OUTCOME_UNKNOWN", message, { outcome: "unknown", cause });
 }

@@ -10,11 +10,11 @@ import {
   runTransition,
   versionOf,
 } from "@quorate/machine";
-import type { Answer, Weighed } from "./batches.ts";
+import type { ResultThunk, BatchItem } from "./batches.ts";
 import type { Registers } from "./claim.ts";
-import { factsOf, failure } from "./error.ts";
-import { type Journal, folderOf } from "./journal.ts";
-import type { Patience } from "./deadline.ts";
+import { reasonAndOutcomeOf, createError } from "./error.ts";
+import { type Journal, keyPrefixOf } from "./journal.ts";
+import type { Deadline } from "./deadline.ts";
 
 /**
  * An event in the log of a state machine: a transition that changed the state, with the input that its `apply`
@@ -26,30 +26,30 @@ export interface Transition {
 }
 
 /** A transition to run, or a read of the state if `step` is undefined. */
-export interface Command extends Weighed {
+export interface Command extends BatchItem {
   readonly step: Transition | undefined;
 }
 
 /** The JSON state after all batches before `next`. `version` is the number of events in those batches. */
-export interface Moment {
+export interface ReplayState {
   readonly state: string;
   readonly version: number;
   readonly next: number;
 }
 
 /** The output of a command, and the state after it. */
-export interface Done extends Pick<Moment, "state" | "version"> {
+export interface CommandResult extends Pick<ReplayState, "state" | "version"> {
   readonly output: string;
 }
 
 /** The result of running commands on the cached state, before it is committed. */
-interface Attempt {
-  readonly after: Moment;
+interface Evaluation {
+  readonly after: ReplayState;
   readonly events: readonly string[];
-  readonly answers: readonly Answer<Done>[];
+  readonly results: readonly ResultThunk<CommandResult>[];
 }
 
-interface Snapshot extends Omit<Moment, "state"> {
+interface Snapshot extends Omit<ReplayState, "state"> {
   readonly state: Json;
   /** The version of the machine that wrote the state. Release 0.2.0 did not record it. */
   readonly machineVersion?: number;
@@ -64,7 +64,7 @@ export class Fold {
   private readonly snapshotKey: string;
   /** The machine version of a snapshot that records none; undefined if it is not known. */
   private readonly legacySnapshotVersion: number | undefined;
-  private now: Moment | undefined;
+  private cached: ReplayState | undefined;
 
   constructor(
     client: Registers,
@@ -78,27 +78,27 @@ export class Fold {
     this.definition = definition;
     this.id = id;
     this.journal = journal;
-    this.snapshotKey = `${folderOf(journal.name)}snapshot`;
+    this.snapshotKey = `${keyPrefixOf(journal.name)}snapshot`;
   }
 
   /** Runs the commands, and retries on the new state whenever another writer appends first. */
-  async run(commands: readonly Command[], patience: Patience): Promise<Attempt> {
+  async run(commands: readonly Command[], deadline: Deadline): Promise<Evaluation> {
     for (let isCurrent = false; ; isCurrent = true) {
-      const now = this.now;
-      if (now !== undefined) {
-        const attempt = this.attempt(now, commands);
+      const cached = this.cached;
+      if (cached !== undefined) {
+        const evaluation = this.evaluate(cached, commands);
         // Without events there is no write to validate the results, so they count only after catching up.
-        if (attempt.events.length === 0 && isCurrent) return attempt;
+        if (evaluation.events.length === 0 && isCurrent) return evaluation;
         const version = versionOf(this.definition);
         if (
-          attempt.events.length > 0 &&
-          (await this.journal.place(now.next, attempt.events, patience, version)) === "placed"
+          evaluation.events.length > 0 &&
+          (await this.journal.tryWriteBatch(cached.next, evaluation.events, deadline, version)) === "placed"
         ) {
-          this.now = attempt.after;
-          return attempt;
+          this.cached = evaluation.after;
+          return evaluation;
         }
       }
-      await this.catchUp(patience);
+      await this.catchUp(deadline);
     }
   }
 
@@ -106,69 +106,72 @@ export class Fold {
    * Stores the cached state as the snapshot, unless a newer one exists. Resolves with the first batch after the
    * snapshot.
    */
-  async save(options: CallOptions): Promise<number> {
-    const { state, ...place } = this.now ?? this.initial();
-    const mine = { ...place, machineVersion: versionOf(this.definition), state: JSON.parse(state) as Json };
-    const later = (old: Snapshot = mine): Snapshot => (old.next > mine.next ? old : mine);
-    const { value } = await this.client.update<Snapshot>(this.snapshotKey, later, options);
+  async saveSnapshot(options: CallOptions): Promise<number> {
+    const { state, ...position } = this.cached ?? this.initialState();
+    const mine = { ...position, machineVersion: versionOf(this.definition), state: JSON.parse(state) as Json };
+    const keepNewer = (old: Snapshot = mine): Snapshot => (old.next > mine.next ? old : mine);
+    const { value } = await this.client.update<Snapshot>(this.snapshotKey, keepNewer, options);
     return value.next;
   }
 
-  private attempt(now: Moment, commands: readonly Command[]): Attempt {
-    let { state, version } = now;
+  private evaluate(cached: ReplayState, commands: readonly Command[]): Evaluation {
+    let { state, version } = cached;
     const events: string[] = [];
-    const answers = commands.map(({ step }): Answer<Done> => {
-      if (step === undefined) return answerOf({ state, version, output: "null" });
-      const made = withoutPendingWork(this.make(state, step));
-      if (made.kind === "rejected") {
+    const results = commands.map(({ step }): ResultThunk<CommandResult> => {
+      if (step === undefined) return constantResult({ state, version, output: "null" });
+      const result = rejectPendingWork(this.applyTransition(state, step));
+      if (result.kind === "rejected") {
         return () => {
-          throw refusalOf(`${this.definition.name}.${step.transition}`, made);
+          throw rejectionError(`${this.definition.name}.${step.transition}`, result);
         };
       }
-      if (made.state !== undefined) {
-        state = made.state;
+      if (result.state !== undefined) {
+        state = result.state;
         version++;
         events.push(JSON.stringify(step));
       }
-      return answerOf({ state, version, output: made.output });
+      return constantResult({ state, version, output: result.output });
     });
-    return { after: { state, version, next: now.next + 1 }, events, answers };
+    return { after: { state, version, next: cached.next + 1 }, events, results };
   }
 
   /** Replays the batches after the cached state. */
-  private async catchUp(patience: Patience): Promise<void> {
-    let now = this.now ?? (await this.snapshot(patience));
+  private async catchUp(deadline: Deadline): Promise<void> {
+    let cached = this.cached ?? (await this.loadSnapshot(deadline));
     for (;;) {
       try {
-        for await (const { number, events, machineVersion = 1 } of this.journal.batches(now.next, patience.left())) {
+        for await (const { number, events, machineVersion = 1 } of this.journal.readBatches(
+          cached.next,
+          deadline.remainingOptions(),
+        )) {
           this.requireVersion(machineVersion);
-          let { state, version } = now;
-          for (const event of events) state = this.again(state, event as unknown as Transition, ++version);
-          now = { state, version, next: number + 1 };
+          let { state, version } = cached;
+          for (const event of events) state = this.replayEvent(state, event as unknown as Transition, ++version);
+          cached = { state, version, next: number + 1 };
         }
-        this.now = now;
+        this.cached = cached;
         return;
       } catch (error) {
-        if (factsOf(error).reason !== "LOG_TRIMMED") throw error;
+        if (reasonAndOutcomeOf(error).reason !== "LOG_TRIMMED") throw error;
         // A log is trimmed only up to a snapshot, so a newer snapshot should exist.
-        const later = await this.snapshot(patience);
-        if (later.next <= now.next) throw error;
-        now = later;
+        const later = await this.loadSnapshot(deadline);
+        if (later.next <= cached.next) throw error;
+        cached = later;
       }
     }
   }
 
   /** Replays an event that the machine accepted earlier, and returns the new state. */
-  private again(state: string, event: Transition, version: number): string {
+  private replayEvent(state: string, event: Transition, version: number): string {
     const { name, transitions } = this.definition;
     const isKnown = Object.hasOwn(transitions, event.transition);
-    const made = isKnown ? this.make(state, event, replayTransition) : undefined;
-    if (made?.kind === "applied") return made.state ?? state;
+    const result = isKnown ? this.applyTransition(state, event, replayTransition) : undefined;
+    if (result?.kind === "applied") return result.state ?? state;
     const what = `state machine ${name} cannot replay event ${version} of its log (transition ${event.transition})`;
-    throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "the transition is no longer defined"}`);
+    throw createError("TRANSITION_FAILED", `${what}: ${result?.message ?? "the transition is no longer defined"}`);
   }
 
-  private make(
+  private applyTransition(
     state: string,
     { transition, input }: Transition,
     run: typeof replayTransition = runTransition,
@@ -179,19 +182,20 @@ export class Fold {
   }
 
   /** The stored snapshot, migrated to this version of the machine; the initial state if there is no usable one. */
-  private async snapshot(patience: Patience): Promise<Moment> {
-    const entry = await this.client.get(this.snapshotKey, patience.left());
-    if (entry === undefined) return this.initial();
+  private async loadSnapshot(deadline: Deadline): Promise<ReplayState> {
+    const entry = await this.client.get(this.snapshotKey, deadline.remainingOptions());
+    if (entry === undefined) return this.initialState();
     const stored = JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot;
     const { state, version, next, machineVersion: known = this.legacySnapshotVersion } = stored;
     // Release 0.2.0 recorded no machine version. A complete log does not need such a snapshot. With a trimmed log it is
     // read as that release read it, without migration, so that existing programs keep working.
-    if (known === undefined && (await this.journal.bounds(patience.left())).begin === 0) return this.initial();
+    if (known === undefined && (await this.journal.readBounds(deadline.remainingOptions())).begin === 0)
+      return this.initialState();
     const machineVersion = known ?? versionOf(this.definition);
     this.requireVersion(machineVersion);
-    const made = migrated(this.definition, JSON.stringify(state), machineVersion);
-    if (made.kind === "rejected") throw refusalOf(`${this.definition.name}.migrate`, made);
-    return { state: made.state, version, next };
+    const result = migrated(this.definition, JSON.stringify(state), machineVersion);
+    if (result.kind === "rejected") throw rejectionError(`${this.definition.name}.migrate`, result);
+    return { state: result.state, version, next };
   }
 
   /** Older code must not interpret, or write on top of, what a newer version of the machine stored (R30). */
@@ -199,10 +203,10 @@ export class Fold {
     const here = versionOf(this.definition);
     if (written <= here) return;
     const message = `version ${written} of the machine wrote ${this.journal.name}, but this process runs version ${here}`;
-    throw failure("MACHINE_OUTDATED", message, { metadata: { machine: this.definition.name } });
+    throw createError("MACHINE_OUTDATED", message, { metadata: { machine: this.definition.name } });
   }
 
-  private initial(): Moment {
+  private initialState(): ReplayState {
     return { version: 0, next: 0, state: JSON.stringify(this.definition.initial) };
   }
 }
@@ -211,11 +215,11 @@ export class Fold {
  * Rejects a transition that sets an alarm, sends a message, starts an effect or deletes its instance: no node knows the
  * machine, so none of these would happen. Events that are already in the log are replayed without this check.
  */
-function withoutPendingWork(made: TransitionRun): TransitionRun {
-  if (made.kind === "rejected") return made;
-  const [alarm] = Object.entries(made.alarms ?? {}).find(([, set]) => set !== null) ?? [];
-  const work = actorWorkIn(made);
-  if (alarm === undefined && work === undefined) return made;
+function rejectPendingWork(result: TransitionRun): TransitionRun {
+  if (result.kind === "rejected") return result;
+  const [alarm] = Object.entries(result.alarms ?? {}).find(([, set]) => set !== null) ?? [];
+  const work = actorWorkIn(result);
+  if (alarm === undefined && work === undefined) return result;
   const problem =
     alarm === undefined
       ? `it ${work}, but logMachine does not support messages, effects or deletion`
@@ -223,13 +227,13 @@ function withoutPendingWork(made: TransitionRun): TransitionRun {
   return { kind: "rejected", message: `${problem}; use client.machine`, isMistake: true };
 }
 
-function answerOf(done: Done): Answer<Done> {
+function constantResult(done: CommandResult): ResultThunk<CommandResult> {
   return () => done;
 }
 
 /** Creates the same errors that a node returns for a rejected or failed transition. */
-function refusalOf(place: string, { message, code, details, isMistake }: Rejection): Error {
-  if (isMistake === true) return failure("TRANSITION_FAILED", `${place} failed: ${message}`);
+function rejectionError(location: string, { message, code, details, isMistake }: Rejection): Error {
+  if (isMistake === true) return createError("TRANSITION_FAILED", `${location} failed: ${message}`);
   const refusal = code === undefined ? undefined : { code, details };
-  return failure("REJECTED_BY_TRANSITION", message, { refusal });
+  return createError("REJECTED_BY_TRANSITION", message, { refusal });
 }

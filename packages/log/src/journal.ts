@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallOptions, KeyEvent, ListOptions, Watching } from "@quorate/client";
 import type { Json } from "@quorate/machine";
-import { type Registers, claim } from "./claim.ts";
-import { failure, trimmed, uncertain } from "./error.ts";
-import type { Patience } from "./deadline.ts";
+import { type Registers, claimRegister } from "./claim.ts";
+import { createError, logTrimmedError, outcomeUnknownError } from "./error.ts";
+import type { Deadline } from "./deadline.ts";
 
 /** Events that were appended together, in one register. The registers of a log are numbered without a gap. */
 export interface Batch {
@@ -36,7 +36,7 @@ const lossesMax = 4;
  * The length of that pause, as a multiple of the pausing writer's last append. The starving writer has to read before
  * it can write.
  */
-const politeness = 3;
+const pauseFactor = 3;
 /** The limits on the batches that a reader buffers before it checks the bounds. */
 const chunkMax = 10_000;
 const chunkBytesMax = 4_194_304;
@@ -57,7 +57,7 @@ export class Journal {
   private readonly prefix: string;
   private readonly boundsKey: string;
   private losses = 0;
-  private heard: number | undefined;
+  private lastSeenLate: number | undefined;
   private pauseMs = 0;
   /** The highest `begin` that was read. */
   private knownBegin = 0;
@@ -67,27 +67,28 @@ export class Journal {
   constructor(client: Registers, name: string) {
     this.client = client;
     this.name = name;
-    this.prefix = `${folderOf(name)}events/`;
-    this.boundsKey = `${folderOf(name)}bounds`;
+    this.prefix = `${keyPrefixOf(name)}events/`;
+    this.boundsKey = `${keyPrefixOf(name)}bounds`;
   }
 
-  async bounds(options: CallOptions): Promise<Bounds> {
-    const bounds = boundsIn((await this.client.get(this.boundsKey, options))?.value);
-    this.knownBegin = Math.max(this.knownBegin, bounds.begin);
+  async readBounds(options: CallOptions): Promise<Bounds> {
+    const readBounds = parseBounds((await this.client.get(this.boundsKey, options))?.value);
+    this.knownBegin = Math.max(this.knownBegin, readBounds.begin);
     this.activeAt = performance.now();
-    return bounds;
+    return readBounds;
   }
 
   /**
    * Appends JSON-encoded events as one batch. `known` is an earlier end of the log, used as a hint. Resolves with the
    * batch number.
    */
-  async append(known: number | undefined, events: readonly string[], patience: Patience): Promise<number> {
-    let at = known ?? (await this.end(patience.left()));
+  async append(known: number | undefined, events: readonly string[], deadline: Deadline): Promise<number> {
+    let at = known ?? (await this.findEnd(deadline.remainingOptions()));
     for (;;) {
-      const placed = await this.place(at, events, patience);
+      const placed = await this.tryWriteBatch(at, events, deadline);
       if (placed === "placed") return at;
-      at = placed === "taken" && this.losses % lossesMax !== 0 ? at + 1 : await this.end(patience.left());
+      at =
+        placed === "taken" && this.losses % lossesMax !== 0 ? at + 1 : await this.findEnd(deadline.remainingOptions());
     }
   }
 
@@ -95,87 +96,94 @@ export class Journal {
    * Writes events as the batch with this number, whose predecessor must exist. `taken` means that another writer was
    * first, and `trimmed` that the log begins after it; in both cases the events are certainly not in the log.
    */
-  async place(
+  async tryWriteBatch(
     at: number,
     events: readonly string[],
-    patience: Patience,
+    deadline: Deadline,
     machineVersion = 1,
   ): Promise<"placed" | "taken" | "trimmed"> {
     if (this.pauseMs > 0) await sleep(this.pauseMs);
     this.pauseMs = 0;
-    if (performance.now() - this.activeAt > idleMs) await this.bounds(patience.left());
+    if (performance.now() - this.activeAt > idleMs) await this.readBounds(deadline.remainingOptions());
     if (this.knownBegin > at) return "trimmed";
     const startedAt = performance.now();
-    const id = drawId();
+    const id = randomBatchId();
     const version = machineVersion === 1 ? "" : `"machineVersion":${machineVersion},`;
     const value = `{"id":"${id}",${version}"events":[${events.join()}]}`;
-    const { isMine, doubt } = await claim(this.client, this.keyOf(at), value, patience);
+    const { isMine, inDoubtError } = await claimRegister(this.client, this.keyOf(at), value, deadline);
     this.activeAt = performance.now();
-    if (!isMine && doubt === undefined) return await this.lose(patience);
-    const { begin, late, trimmedIds } = await this.bounds(patience.left()).catch((cause: unknown) => {
-      throw uncertain(`could not check whether batch ${at} of log ${this.name} was trimmed`, cause);
+    if (!isMine && inDoubtError === undefined) return await this.recordLostRace(deadline);
+    const { begin, late, trimmedIds } = await this.readBounds(deadline.remainingOptions()).catch((cause: unknown) => {
+      throw outcomeUnknownError(`could not check whether batch ${at} of log ${this.name} was trimmed`, cause);
     });
     if (begin > at) {
       // Either the batch was appended and then trimmed, possibly after a consumer read it, or the write came after the
       // trim and recreated a key that no reader sees. Only in the second case may the events be written again.
-      await this.client.delete(this.keyOf(at), patience.left()).catch(() => undefined);
+      await this.client.delete(this.keyOf(at), deadline.remainingOptions()).catch(() => undefined);
       const trimmedId = trimmedIds?.[at];
       if (trimmedId === undefined) {
-        throw uncertain(`batch ${at} of log ${this.name} was trimmed before the append could be confirmed`, doubt);
+        throw outcomeUnknownError(
+          `batch ${at} of log ${this.name} was trimmed before the append could be confirmed`,
+          inDoubtError,
+        );
       }
       if (trimmedId !== id) return "trimmed";
-    } else if (!isMine) return await this.lose(patience);
+    } else if (!isMine) return await this.recordLostRace(deadline);
     this.losses = 0;
-    if (late > (this.heard ?? late)) this.pauseMs = politeness * (performance.now() - startedAt);
-    this.heard = late;
+    if (late > (this.lastSeenLate ?? late)) this.pauseMs = pauseFactor * (performance.now() - startedAt);
+    this.lastSeenLate = late;
     // The hint is best-effort: without it, finding the end only takes longer.
-    if (at % hintEvery === hintEvery - 1) this.advance({ reached: at }, {}).catch(() => undefined);
+    if (at % hintEvery === hintEvery - 1) this.advanceBounds({ reached: at }, {}).catch(() => undefined);
     return "placed";
   }
 
   /** Returns the number of the next batch, which a concurrent writer may take first. */
-  async end(options: CallOptions): Promise<number> {
-    const { begin, reached } = await this.bounds(options);
-    let end = Math.max(begin, reached);
-    for await (const key of this.client.listKeys(this.from(end, options))) end = this.numberOf(key) + 1;
+  async findEnd(options: CallOptions): Promise<number> {
+    const { begin, reached } = await this.readBounds(options);
+    let findEnd = Math.max(begin, reached);
+    for await (const key of this.client.listKeys(this.listOptionsFrom(findEnd, options)))
+      findEnd = this.numberOf(key) + 1;
     this.activeAt = performance.now();
-    return end;
+    return findEnd;
   }
 
   /** Yields all batches from this one to the end. Rejects with LOG_TRIMMED if they are trimmed meanwhile. */
-  async *batches(from: number, options: CallOptions): AsyncGenerator<Batch, void> {
-    let next = from;
+  async *readBatches(listOptionsFrom: number, options: CallOptions): AsyncGenerator<Batch, void> {
+    let next = listOptionsFrom;
     for (let attempts = 1; ; attempts++) {
       const before = next;
-      let isWhole = true;
-      for await (const chunk of this.chunks(next, options)) {
+      let isContiguous = true;
+      for await (const chunk of this.readChunks(next, options)) {
         // A late write can recreate a trimmed key, and is not part of the log.
-        const { begin } = await this.bounds(options);
-        if (begin > next) throw trimmed(this.name, begin);
+        const { begin } = await this.readBounds(options);
+        if (begin > next) throw logTrimmedError(this.name, begin);
         for (const batch of chunk) {
           // A listing can skip batches that are appended while it runs.
-          isWhole = batch.number === next;
-          if (!isWhole) break;
+          isContiguous = batch.number === next;
+          if (!isContiguous) break;
           next++;
           yield batch;
         }
-        if (!isWhole) break;
+        if (!isContiguous) break;
       }
-      if (isWhole) return;
+      if (isContiguous) return;
       if (next > before) attempts = 0;
-      else if (attempts > 1) throw failure("CORRUPT", `log ${this.name} is corrupt: batch ${next} is missing`);
+      else if (attempts > 1) throw createError("CORRUPT", `log ${this.name} is corrupt: batch ${next} is missing`);
     }
   }
 
   /** Resolves when this batch exists or has been trimmed. */
-  async has(number: number, options: CallOptions): Promise<void> {
+  async waitForBatch(number: number, options: CallOptions): Promise<void> {
     const entry = this.client.watch({ key: this.keyOf(number) }, options);
-    const bounds = this.client.watch({ key: this.boundsKey }, options);
+    const readBounds = this.client.watch({ key: this.boundsKey }, options);
     try {
-      await Promise.race([until(entry, () => true), until(bounds, ({ value }) => boundsIn(value).begin > number)]);
+      await Promise.race([
+        waitForPut(entry, () => true),
+        waitForPut(readBounds, ({ value }) => parseBounds(value).begin > number),
+      ]);
     } finally {
       entry.close();
-      bounds.close();
+      readBounds.close();
     }
   }
 
@@ -184,11 +192,11 @@ export class Journal {
    * left.
    */
   async trim(begin: number, options: CallOptions): Promise<void> {
-    await this.advance({ begin, trimmedIds: await this.idsBefore(begin, options) }, options);
+    await this.advanceBounds({ begin, trimmedIds: await this.readIdsBefore(begin, options) }, options);
     // A delete that started while the listing was awaited could reject before it had a handler, and end the process.
     const deleteAll = (keys: string[]) => Promise.all(keys.map((key) => this.client.delete(key, options)));
     const pending: string[] = [];
-    for await (const key of this.client.listKeys(this.from(0, options))) {
+    for await (const key of this.client.listKeys(this.listOptionsFrom(0, options))) {
       if (this.numberOf(key) >= begin) break;
       if (pending.push(key) === deletesMax) await deleteAll(pending.splice(0));
     }
@@ -196,29 +204,32 @@ export class Journal {
   }
 
   /** Records a lost race. A writer that never pauses would otherwise starve writers that have to read first. */
-  private async lose(patience: Patience): Promise<"taken"> {
+  private async recordLostRace(deadline: Deadline): Promise<"taken"> {
     if (++this.losses % lossesMax !== 0) return "taken";
     // The append was not applied, regardless of the outcome of this update.
-    const bounds = await this.advance({ late: 1 }, patience.left()).catch(() => undefined);
-    this.heard = bounds?.late ?? this.heard;
+    const readBounds = await this.advanceBounds({ late: 1 }, deadline.remainingOptions()).catch(() => undefined);
+    this.lastSeenLate = readBounds?.late ?? this.lastSeenLate;
     return "taken";
   }
 
   /** The ids of the last batches before this one. */
-  private async idsBefore(end: number, options: CallOptions): Promise<Record<number, string>> {
+  private async readIdsBefore(findEnd: number, options: CallOptions): Promise<Record<number, string>> {
     const ids: Record<number, string> = {};
-    const first = Math.max(this.knownBegin, end - trimmedIdsMax);
-    if (first >= end) return ids;
-    for await (const { key, value } of this.client.list({ ...this.from(first, options), limit: end - first })) {
-      const [number, id] = [this.numberOf(key), idIn(value)];
-      if (number < end && id !== undefined) ids[number] = id;
+    const first = Math.max(this.knownBegin, findEnd - trimmedIdsMax);
+    if (first >= findEnd) return ids;
+    for await (const { key, value } of this.client.list({
+      ...this.listOptionsFrom(first, options),
+      limit: findEnd - first,
+    })) {
+      const [number, id] = [this.numberOf(key), parseBatchId(value)];
+      if (number < findEnd && id !== undefined) ids[number] = id;
     }
     return ids;
   }
 
-  private async advance(to: Partial<Bounds>, options: CallOptions): Promise<Bounds> {
+  private async advanceBounds(to: Partial<Bounds>, options: CallOptions): Promise<Bounds> {
     const { begin = 0, reached = 0, late = 0, trimmedIds = {} } = to;
-    const later = (old: Bounds = none): Bounds => {
+    const merge = (old: Bounds = initialBounds): Bounds => {
       const first = Math.max(old.begin, begin);
       // A key that a concurrent trim had already deleted may have held a late write when its id was read.
       const added = Object.entries(trimmedIds).filter(([number]) => Number(number) >= old.begin);
@@ -231,14 +242,14 @@ export class Journal {
         ...(kept.length > 0 && { trimmedIds: Object.fromEntries(kept) }),
       };
     };
-    return (await this.client.update<Bounds>(this.boundsKey, later, options)).value;
+    return (await this.client.update<Bounds>(this.boundsKey, merge, options)).value;
   }
 
   /** Always yields at least one chunk. The last chunk may be empty. */
-  private async *chunks(from: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
+  private async *readChunks(listOptionsFrom: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
     let [chunk, bytes]: [Batch[], number] = [[], 0];
-    for await (const { key, value } of this.client.list(this.from(from, options))) {
-      const { events, machineVersion } = JSON.parse(text.decode(value)) as Omit<Batch, "number">;
+    for await (const { key, value } of this.client.list(this.listOptionsFrom(listOptionsFrom, options))) {
+      const { events, machineVersion } = JSON.parse(decoder.decode(value)) as Omit<Batch, "number">;
       chunk.push({ number: this.numberOf(key), events, machineVersion });
       bytes += value.length;
       if (chunk.length < chunkMax && bytes < chunkBytesMax) continue;
@@ -248,7 +259,7 @@ export class Journal {
     yield chunk;
   }
 
-  private from(number: number, options: CallOptions): ListOptions {
+  private listOptionsFrom(number: number, options: CallOptions): ListOptions {
     return { prefix: this.prefix, ...(number === 0 ? {} : { after: this.keyOf(number - 1) }), ...options };
   }
 
@@ -261,33 +272,33 @@ export class Journal {
   }
 }
 
-const none: Bounds = { begin: 0, reached: 0, late: 0 };
-const text = new TextDecoder();
+const initialBounds: Bounds = { begin: 0, reached: 0, late: 0 };
+const decoder = new TextDecoder();
 /** The number of digits in Number.MAX_SAFE_INTEGER. */
 const digits = 16;
 
 /** Returns the key prefix of all of a log's registers. */
-export function folderOf(name: string): string {
+export function keyPrefixOf(name: string): string {
   // Escape slashes, so that one log's prefix never contains another log.
   return `log/${name.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
 }
 
-function boundsIn(value: Uint8Array | undefined): Bounds {
-  return value === undefined ? none : (JSON.parse(text.decode(value)) as Bounds);
+function parseBounds(value: Uint8Array | undefined): Bounds {
+  return value === undefined ? initialBounds : (JSON.parse(decoder.decode(value)) as Bounds);
 }
 
 /** Reads only the start of a batch, so that a large or corrupt one does not hold up a trim. */
-function idIn(value: Uint8Array): string | undefined {
-  return /^\{"id":"(\d+)"/.exec(text.decode(value.subarray(0, 32)))?.[1];
+function parseBatchId(value: Uint8Array): string | undefined {
+  return /^\{"id":"(\d+)"/.exec(decoder.decode(value.subarray(0, 32)))?.[1];
 }
 
-function drawId(): string {
+function randomBatchId(): string {
   return crypto.getRandomValues(new BigUint64Array(1)).join("");
 }
 
-async function until(
+async function waitForPut(
   watching: Watching<KeyEvent>,
-  isEnough: (event: KeyEvent & { readonly type: "put" }) => boolean,
+  predicate: (event: KeyEvent & { readonly type: "put" }) => boolean,
 ): Promise<void> {
-  for await (const event of watching) if (event.type === "put" && isEnough(event)) return;
+  for await (const event of watching) if (event.type === "put" && predicate(event)) return;
 }

@@ -2,22 +2,22 @@ import { setImmediate } from "node:timers/promises";
 import type { ListOptions } from "@quorate/client";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Log, type LogEntry, openLog, type ReadOptions } from "./log.ts";
-import { Memory } from "./memory.test-support.ts";
+import { FakeCluster } from "./memory.test-support.ts";
 
 type Note = string;
 
 const notes = (count: number, from = 0): Note[] => Array.from({ length: count }, (_, index) => `note ${from + index}`);
 
-async function all<Event>(entries: AsyncIterable<LogEntry<Event>>): Promise<LogEntry<Event>[]> {
+async function collect<Event>(entries: AsyncIterable<LogEntry<Event>>): Promise<LogEntry<Event>[]> {
   const found: LogEntry<Event>[] = [];
   for await (const entry of entries) found.push(entry);
   return found;
 }
 
-const readAll = <Event>(log: Log<Event>, options?: ReadOptions) => all(log.read(options));
+const readAll = <Event>(log: Log<Event>, options?: ReadOptions) => collect(log.read(options));
 
 /** The expected entries if each event was appended in a batch of its own. */
-const alone = (events: readonly Note[], from = 0): LogEntry<Note>[] =>
+const singleEventEntries = (events: readonly Note[], from = 0): LogEntry<Note>[] =>
   events.map((event, index) => ({ position: (from + index) * 1_000, event }));
 
 /** The key of the batch with this number. */
@@ -29,7 +29,7 @@ afterEach(() => void vi.useRealTimers());
 
 describe("a log", () => {
   it("returns events in append order from any position", async () => {
-    const log = openLog<Note>(new Memory().client(), "notes");
+    const log = openLog<Note>(new FakeCluster().client(), "notes");
     expect(await readAll(log)).toEqual([]);
     expect(await log.bounds()).toEqual({ begin: 0, end: 0 });
     expect(await log.append(notes(3))).toEqual({ position: 0 });
@@ -45,39 +45,39 @@ describe("a log", () => {
   });
 
   it("needs two round trips for an uncontended append, and batches concurrent appends into one write", async () => {
-    const memory = new Memory();
-    const log = openLog<Note>(memory.client(), "notes");
+    const cluster = new FakeCluster();
+    const log = openLog<Note>(cluster.client(), "notes");
     await log.append(["first"]);
-    memory.calls.length = 0;
+    cluster.calls.length = 0;
     await log.append(["second"]);
-    expect(memory.calls).toEqual([`compareAndSet ${keyOf(1)}`, "get log/notes/bounds"]);
-    memory.calls.length = 0;
+    expect(cluster.calls).toEqual([`compareAndSet ${keyOf(1)}`, "get log/notes/bounds"]);
+    cluster.calls.length = 0;
     const positions = await Promise.all(notes(100).map((note) => log.append([note])));
     expect(positions.map(({ position }) => position)).toEqual(notes(100).map((_, index) => 2_000 + index));
-    expect(memory.calls).toHaveLength(2);
+    expect(cluster.calls).toHaveLength(2);
   });
 
   it("adds no reads between the attempts of a writer that loses races on a slow cluster", async () => {
-    const memory = new Memory();
-    const [log, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    const cluster = new FakeCluster();
+    const [log, other] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await log.append(["first"]);
     for (const note of notes(5)) await other.append([note]);
-    memory.calls.length = 0;
-    memory.meddle = () => void vi.advanceTimersByTime(500);
+    cluster.calls.length = 0;
+    cluster.beforeCall = () => void vi.advanceTimersByTime(500);
     expect(await log.append(["mine"])).toEqual({ position: 6_000 });
-    const kinds = memory.calls.map((call) => call.split(" ")[0]).join(" ");
+    const kinds = cluster.calls.map((call) => call.split(" ")[0]).join(" ");
     expect(kinds).toBe(`${"compareAndSet ".repeat(4)}update get list compareAndSet get`);
   });
 
   it("stores the events of concurrent writers exactly once and in each writer's order", async () => {
-    const memory = new Memory();
-    const writers = ["a", "b", "c"].map((name) => ({ name, log: openLog<string>(memory.client(), "notes") }));
+    const cluster = new FakeCluster();
+    const writers = ["a", "b", "c"].map((name) => ({ name, log: openLog<string>(cluster.client(), "notes") }));
     await Promise.all(
       writers.map(async ({ name, log }) => {
         for (let turn = 0; turn < 50; turn++) await log.append([`${name}${turn}`, `${name}${turn}'`]);
       }),
     );
-    const events = (await readAll(openLog<string>(memory.client(), "notes"))).map(({ event }) => event);
+    const events = (await readAll(openLog<string>(cluster.client(), "notes"))).map(({ event }) => event);
     expect(events).toHaveLength(300);
     for (const { name } of writers) {
       const own = Array.from({ length: 50 }, (_, turn) => [`${name}${turn}`, `${name}${turn}'`]).flat();
@@ -88,50 +88,50 @@ describe("a log", () => {
   it.each(["lost-before", "lost-after"] as const)(
     "appends exactly once after a connection failure (%s)",
     async (fault) => {
-      const memory = new Memory();
-      const log = openLog<Note>(memory.client(), "notes");
+      const cluster = new FakeCluster();
+      const log = openLog<Note>(cluster.client(), "notes");
       await log.append(["first"]);
       let faults = 2;
-      memory.meddle = (call) => (call === `compareAndSet ${keyOf(1)}` && faults-- > 0 ? fault : undefined);
+      cluster.beforeCall = (call) => (call === `compareAndSet ${keyOf(1)}` && faults-- > 0 ? fault : undefined);
       expect(await log.append(["second"])).toEqual({ position: 1_000 });
       await log.append(["third"]);
-      expect(await readAll(log)).toEqual(alone(["first", "second", "third"]));
+      expect(await readAll(log)).toEqual(singleEventEntries(["first", "second", "third"]));
     },
   );
 
   it("retries at the next position if its write was lost and another writer took the position", async () => {
-    const memory = new Memory();
-    const [log, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    const cluster = new FakeCluster();
+    const [log, other] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await log.append(["first"]);
     let isFirst = true;
-    memory.meddle = async (call) => {
+    cluster.beforeCall = async (call) => {
       if (!isFirst || call !== `compareAndSet ${keyOf(1)}`) return undefined;
       isFirst = false;
       await other.append(["theirs"]);
       return "lost-before";
     };
     expect(await log.append(["mine"])).toEqual({ position: 2_000 });
-    expect(await readAll(log)).toEqual(alone(["first", "theirs", "mine"]));
+    expect(await readAll(log)).toEqual(singleEventEntries(["first", "theirs", "mine"]));
   });
 
   it("finds its end without listing all batches", async () => {
-    const memory = new Memory();
-    const [log, writer] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
-    const late = openLog<Note>(memory.client(), "notes");
+    const cluster = new FakeCluster();
+    const [log, writer] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
+    const late = openLog<Note>(cluster.client(), "notes");
     for (let turn = 0; turn < 2_500; turn++) await (turn === 0 ? late : writer).append([`note ${turn}`]);
-    for (const log of [late, openLog<Note>(memory.client(), "notes")]) {
-      memory.calls.length = 0;
+    for (const log of [late, openLog<Note>(cluster.client(), "notes")]) {
+      cluster.calls.length = 0;
       await log.append(["mine"]);
-      expect(memory.calls.length).toBeLessThan(10);
-      expect(memory.calls.filter((call) => call.startsWith("list"))).toEqual([`list ${keyOf(1_998)}`]);
+      expect(cluster.calls.length).toBeLessThan(10);
+      expect(cluster.calls.filter((call) => call.startsWith("list"))).toEqual([`list ${keyOf(1_998)}`]);
     }
     expect((await log.bounds()).end).toBe(2_502_000);
   });
 
   it("splits batches if a node rejects them as too large", async () => {
-    const memory = new Memory();
-    memory.valueBytesMax = 3_000;
-    const log = openLog<string>(memory.client(), "notes");
+    const cluster = new FakeCluster();
+    cluster.valueBytesMax = 3_000;
+    const log = openLog<string>(cluster.client(), "notes");
     const large = notes(20).map((note) => note.padEnd(1_000, "."));
     await Promise.all(large.map((note) => log.append([note])));
     expect((await readAll(log)).map(({ event }) => event)).toEqual(large);
@@ -139,16 +139,16 @@ describe("a log", () => {
   });
 
   it("is isolated from other logs whose names overlap or contain slashes", async () => {
-    const client = new Memory().client();
+    const client = new FakeCluster().client();
     const names = ["a", "a/events", "a/b", "a%2Fb", "log/a"];
     for (const name of names) await openLog<string>(client, name).append([name]);
-    for (const name of names) expect(await readAll(openLog<string>(client, name))).toEqual(alone([name]));
+    for (const name of names) expect(await readAll(openLog<string>(client, name))).toEqual(singleEventEntries([name]));
   });
 
   it("rejects invalid arguments without writing", async () => {
-    const memory = new Memory();
-    const log = openLog<unknown>(memory.client(), "notes");
-    const refusals: readonly [Promise<unknown>, string][] = [
+    const cluster = new FakeCluster();
+    const log = openLog<unknown>(cluster.client(), "notes");
+    const rejections: readonly [Promise<unknown>, string][] = [
       [log.append([]), "1 to 1000 events"],
       [log.append(notes(1_001)), "1 to 1000 events"],
       [log.append([{ at: Number.NaN }]), "NaN at events[0].at is not JSON-serializable"],
@@ -156,27 +156,27 @@ describe("a log", () => {
       [readAll(log, { from: -1 }), "from must be"],
       [log.trim(0.5), "before must be"],
     ];
-    for (const [refused, message] of refusals) {
-      await expect(refused).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
-      await expect(refused).rejects.toThrow(message);
+    for (const [rejected, message] of rejections) {
+      await expect(rejected).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
+      await expect(rejected).rejects.toThrow(message);
     }
-    expect(memory.held.size).toBe(0);
+    expect(cluster.entries.size).toBe(0);
     await log.append(["a"]);
     await expect(log.trim(2_000)).rejects.toThrow(/at most 1000.*notes.*got 2000/);
-    expect(() => openLog(memory.client(), "")).toThrow(TypeError);
+    expect(() => openLog(cluster.client(), "")).toThrow(TypeError);
   });
 });
 
 describe("a stalled append", () => {
   it("rejects on timeout or abort, with outcome unknown if it was sent and not-applied otherwise", async () => {
-    const memory = new Memory();
-    const log = openLog<Note>(memory.client(), "notes");
+    const cluster = new FakeCluster();
+    const log = openLog<Note>(cluster.client(), "notes");
     await log.append(["first"]);
-    let goOn = (): void => {};
+    let unblock = (): void => {};
     const stuck = new Promise<undefined>((resolve) => {
-      goOn = () => resolve(undefined);
+      unblock = () => resolve(undefined);
     });
-    memory.meddle = (call) => (call.startsWith("compareAndSet") ? stuck : undefined);
+    cluster.beforeCall = (call) => (call.startsWith("compareAndSet") ? stuck : undefined);
     const stop = new AbortController();
     const [late, begun] = [log.append(["late"], { timeoutMs: 1 }), log.append(["b"], { signal: stop.signal })];
     await expect(late).rejects.toMatchObject({ reason: "DEADLINE", outcome: "unknown" });
@@ -184,7 +184,7 @@ describe("a stalled append", () => {
     stop.abort("enough");
     await expect(begun).rejects.toMatchObject({ reason: "CANCELLED", outcome: "unknown", cause: "enough" });
     await expect(waiting).rejects.toMatchObject({ reason: "CANCELLED", outcome: "not-applied" });
-    goOn();
+    unblock();
     expect(await log.append(["last"])).toEqual({ position: 2_000 });
     expect((await readAll(log)).map(({ event }) => event)).toEqual(["first", "late", "b", "last"]);
   });
@@ -192,8 +192,8 @@ describe("a stalled append", () => {
 
 describe("a trimmed log", () => {
   it("begins at the batch that contains the trim position", async () => {
-    const memory = new Memory();
-    const log = openLog<Note>(memory.client(), "notes");
+    const cluster = new FakeCluster();
+    const log = openLog<Note>(cluster.client(), "notes");
     for (const from of [0, 3, 6]) await log.append(notes(3, from));
     const entries = await readAll(log);
     expect(await log.trim(1_001)).toEqual({ begin: 1_000 });
@@ -202,13 +202,13 @@ describe("a trimmed log", () => {
     expect(await log.trim(0)).toEqual({ begin: 2_000 });
     expect(await log.trim(3_000)).toEqual({ begin: 3_000 });
     expect(await readAll(log)).toEqual([]);
-    expect([...memory.held.keys()]).toEqual(["log/notes/bounds"]);
+    expect([...cluster.entries.keys()]).toEqual(["log/notes/bounds"]);
     expect(await log.bounds()).toEqual({ begin: 3_000, end: 3_000 });
-    expect(await openLog<Note>(memory.client(), "notes").append(["next"])).toEqual({ position: 3_000 });
+    expect(await openLog<Note>(cluster.client(), "notes").append(["next"])).toEqual({ position: 3_000 });
   });
 
   it("fails reads before its start with LOG_TRIMMED, including reads in progress", async () => {
-    const log = openLog<Note>(new Memory().client(), "notes");
+    const log = openLog<Note>(new FakeCluster().client(), "notes");
     const large = "x".repeat(1_000_000);
     for (let turn = 0; turn < 12; turn++) await log.append([large]);
     const reading = log.read();
@@ -217,25 +217,25 @@ describe("a trimmed log", () => {
     await log.trim(11_000);
     const error = { reason: "LOG_TRIMMED", outcome: "not-applied", metadata: { begin: "11000" } };
     await expect(readAll(log, { from: 10_999 })).rejects.toMatchObject(error);
-    await expect(all(reading)).rejects.toMatchObject(error);
+    await expect(collect(reading)).rejects.toMatchObject(error);
     await log.append(["next"]);
     expect((await next).value).toEqual({ position: 12_000, event: "next" });
   });
 
   it("moves the append of a writer with a stale position to the new end", async () => {
-    const memory = new Memory();
-    const [sleeper, log] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    const cluster = new FakeCluster();
+    const [sleeper, log] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await sleeper.append(["first"]);
     for (let turn = 1; turn < 10; turn++) await log.append([`note ${turn}`]);
     await log.trim(10_000);
     expect(await sleeper.append(["late"])).toEqual({ position: 10_000 });
     expect(await readAll(log)).toEqual([{ position: 10_000, event: "late" }]);
-    expect([...memory.held.keys()].toSorted()).toEqual(["log/notes/bounds", keyOf(10)]);
+    expect([...cluster.entries.keys()].toSorted()).toEqual(["log/notes/bounds", keyOf(10)]);
   });
 
   it("reports a delete that fails during a slow listing without an unhandled rejection", async () => {
-    const memory = new Memory();
-    const client = memory.client();
+    const cluster = new FakeCluster();
+    const client = cluster.client();
     async function* listKeys(options?: ListOptions) {
       for await (const key of client.listKeys(options)) {
         yield key;
@@ -249,21 +249,21 @@ describe("a trimmed log", () => {
     process.on("unhandledRejection", onUnhandled);
     onTestFinished(() => void process.off("unhandledRejection", onUnhandled));
 
-    memory.meddle = (call) => (call === `delete ${keyOf(0)}` ? "lost-before" : undefined);
+    cluster.beforeCall = (call) => (call === `delete ${keyOf(0)}` ? "lost-before" : undefined);
     await expect(log.trim(2_000)).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN" });
     expect(onUnhandled).not.toHaveBeenCalled();
 
-    memory.meddle = () => undefined;
+    cluster.beforeCall = () => undefined;
     await log.trim(2_000);
-    expect(memory.held.has(keyOf(0))).toBe(false);
+    expect(cluster.entries.has(keyOf(0))).toBe(false);
   });
 
   it("confirms an append whose reply was lost and whose batch was trimmed before the retry", async () => {
-    const memory = new Memory();
-    const [log, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    const cluster = new FakeCluster();
+    const [log, other] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await log.append(["first"]);
     let attempts = 0;
-    memory.meddle = async (call) => {
+    cluster.beforeCall = async (call) => {
       if (call !== `compareAndSet ${keyOf(1)}`) return undefined;
       if (attempts++ === 0) return "lost-after";
       await other.append(["theirs"]);
@@ -272,26 +272,26 @@ describe("a trimmed log", () => {
     };
     expect(await log.append(["mine"])).toEqual({ position: 1_000 });
     expect(await readAll(log)).toEqual([]);
-    expect([...memory.held.keys()]).toEqual(["log/notes/bounds"]);
+    expect([...cluster.entries.keys()]).toEqual(["log/notes/bounds"]);
   });
 
   it("accepts an append from a writer that was idle during a long trim", async () => {
-    const memory = new Memory();
-    const [idle, log] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    const cluster = new FakeCluster();
+    const [idle, log] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await idle.append(["first"]);
     for (const note of notes(299)) await log.append([note]);
     await log.trim(300_000);
     vi.advanceTimersByTime(101);
     expect(await idle.append(["late"])).toEqual({ position: 300_000 });
-    expect(memory.held.get("log/notes/bounds")?.value.length).toBeLessThan(4_096);
+    expect(cluster.entries.get("log/notes/bounds")?.value.length).toBeLessThan(4_096);
   });
 });
 
 describe("an append that races with a trim", () => {
   /** A producer that has appended once, and a consumer that reads and trims everything. */
-  async function queue() {
-    const memory = new Memory();
-    const [producer, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+  async function createProducerAndConsumer() {
+    const cluster = new FakeCluster();
+    const [producer, other] = [openLog<Note>(cluster.client(), "notes"), openLog<Note>(cluster.client(), "notes")];
     await producer.append(["first"]);
     const consumed: Note[] = [];
     const consume = async (): Promise<void> => {
@@ -300,22 +300,22 @@ describe("an append that races with a trim", () => {
     };
     /** Runs `action` once, before the next call that equals `wanted`. */
     const before = (wanted: string, action: () => Promise<unknown>): void => {
-      memory.meddle = async (call) => {
+      cluster.beforeCall = async (call) => {
         if (call !== wanted) return undefined;
-        memory.meddle = () => undefined;
+        cluster.beforeCall = () => undefined;
         await action();
         return undefined;
       };
     };
-    const copies = async (): Promise<number> => {
+    const countCopies = async (): Promise<number> => {
       await consume();
       return consumed.filter((event) => event === "mine").length;
     };
-    return { memory, producer, other, consume, before, copies };
+    return { memory: cluster, producer, other, consume, before, copies: countCopies };
   }
 
   it.each([0, 99])("is applied once if it is consumed with %i later batches before it is confirmed", async (later) => {
-    const { producer, other, consume, before, copies } = await queue();
+    const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
     before("get log/notes/bounds", async () => {
       for (const note of notes(later)) {
         await other.append([note]);
@@ -324,55 +324,55 @@ describe("an append that races with a trim", () => {
       await consume();
     });
     expect(await producer.append(["mine"])).toEqual({ position: 1_000 });
-    expect(await copies()).toBe(1);
+    expect(await countCopies()).toBe(1);
   });
 
   it("is retried if another writer's batch was trimmed from its position first", async () => {
-    const { producer, other, consume, before, copies } = await queue();
+    const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
     before(`compareAndSet ${keyOf(1)}`, () => other.append(["theirs"]).then(consume));
     expect(await producer.append(["mine"])).toEqual({ position: 2_000 });
-    expect(await copies()).toBe(1);
+    expect(await countCopies()).toBe(1);
   });
 
   it("is not confirmed by a second, slower trim that read its late write", async () => {
-    const { memory, producer, other, consume, copies } = await queue();
+    const { memory: cluster, producer, other, consume, copies: countCopies } = await createProducerAndConsumer();
     await other.append(["theirs"]);
     const [listing, written] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
     let lists = 0;
     // The first list finds the end of the log; the second reads the ids.
-    memory.meddle = (call) => {
+    cluster.beforeCall = (call) => {
       if (!call.startsWith("list") || ++lists < 2) return undefined;
-      memory.meddle = () => undefined;
+      cluster.beforeCall = () => undefined;
       listing.resolve(undefined);
       return written.promise;
     };
-    const slowTrim = openLog<Note>(memory.client(), "notes").trim(2_000);
+    const slowTrim = openLog<Note>(cluster.client(), "notes").trim(2_000);
     await listing.promise;
     await consume();
-    memory.meddle = (call) => {
+    cluster.beforeCall = (call) => {
       if (call !== "get log/notes/bounds") return undefined;
       written.resolve(undefined);
       return slowTrim.then(() => undefined);
     };
     expect(await producer.append(["mine"])).toEqual({ position: 2_000 });
-    expect(await copies()).toBe(1);
+    expect(await countCopies()).toBe(1);
   });
 
   it("has an unknown outcome, and is not repeated, once its id is no longer recorded", async () => {
-    const { producer, other, consume, before, copies } = await queue();
+    const { producer, other, consume, before, copies: countCopies } = await createProducerAndConsumer();
     before("get log/notes/bounds", async () => {
       for (const note of notes(100)) await other.append([note]);
       await consume();
     });
     await expect(producer.append(["mine"])).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
     expect(await producer.append(["next"])).toEqual({ position: 102_000 });
-    expect(await copies()).toBe(1);
+    expect(await countCopies()).toBe(1);
   });
 
   it("has an unknown outcome if release 0.2.0 trimmed it, which records no ids", async () => {
-    const { memory, producer, before } = await queue();
+    const { memory: cluster, producer, before } = await createProducerAndConsumer();
     before("get log/notes/bounds", () =>
-      memory.client().update("log/notes/bounds", () => ({ begin: 2, reached: 0, late: 0 })),
+      cluster.client().update("log/notes/bounds", () => ({ begin: 2, reached: 0, late: 0 })),
     );
     await expect(producer.append(["mine"])).rejects.toMatchObject({ outcome: "unknown" });
     expect(await readAll(producer)).toEqual([]);
@@ -381,7 +381,7 @@ describe("an append that races with a trim", () => {
 
 describe("following a log", () => {
   it("yields the existing events and then new ones, until the loop exits", async () => {
-    const log = openLog<Note>(new Memory().client(), "notes");
+    const log = openLog<Note>(new FakeCluster().client(), "notes");
     for (const note of notes(2)) await log.append([note]);
     const seen: LogEntry<Note>[] = [];
     const over = (async () => {
@@ -391,20 +391,20 @@ describe("following a log", () => {
     for (const note of notes(2, 2)) await log.append([note]);
     await log.append(["last"]);
     await over;
-    expect(seen).toEqual(alone([...notes(4), "last"]).slice(1));
+    expect(seen).toEqual(singleEventEntries([...notes(4), "last"]).slice(1));
   });
 
   it("rejects when its signal is aborted or the awaited position is trimmed", async () => {
-    const memory = new Memory();
-    const log = openLog<Note>(memory.client(), "notes");
+    const cluster = new FakeCluster();
+    const log = openLog<Note>(cluster.client(), "notes");
     const stop = new AbortController();
     const stopped = log.follow({ signal: stop.signal }).next();
     const behind = log.follow().next();
-    await expect.poll(() => memory.calls.filter((call) => call.startsWith("list")).length).toBe(2);
+    await expect.poll(() => cluster.calls.filter((call) => call.startsWith("list")).length).toBe(2);
     stop.abort();
     await expect(stopped).rejects.toMatchObject({ reason: "CANCELLED" });
     // The follower sees only the new bounds, not the trimmed batches.
-    await memory.client().update("log/notes/bounds", () => ({ begin: 7, reached: 7, late: 0 }));
+    await cluster.client().update("log/notes/bounds", () => ({ begin: 7, reached: 7, late: 0 }));
     await expect(behind).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
   });
 });

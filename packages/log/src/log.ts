@@ -1,11 +1,11 @@
 import type { CallOptions } from "@quorate/client";
 import { type Json, encodeJson } from "@quorate/machine";
-import { Batches, type Weighed } from "./batches.ts";
+import { Batcher, type BatchItem } from "./batches.ts";
 import type { Registers } from "./claim.ts";
-import { failure } from "./error.ts";
+import { createError } from "./error.ts";
 import { Journal } from "./journal.ts";
 import { checkOptions } from "./options.ts";
-import { eventsMax, placeOf, positionOf } from "./position.ts";
+import { eventsMax, splitPosition, positionOf } from "./position.ts";
 
 /**
  * An event and its position in the log. Positions increase but have gaps. To continue after an entry, read with `from:
@@ -46,7 +46,7 @@ export interface Log<Event> {
   bounds(options?: CallOptions): Promise<{ readonly begin: number; readonly end: number }>;
 }
 
-interface Appended extends Weighed {
+interface SerializedEvents extends BatchItem {
   readonly texts: readonly string[];
 }
 
@@ -56,9 +56,9 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
     throw new TypeError(`log name must be a non-empty string, got ${name === "" ? '""' : typeof name}`);
   const journal = new Journal(client, name);
   let known: number | undefined;
-  const batches = new Batches<Appended, number>(async (items, patience) => {
+  const batches = new Batcher<SerializedEvents, number>(async (items, deadline) => {
     const texts = items.flatMap((item) => item.texts);
-    const number = await journal.append(known, texts, patience);
+    const number = await journal.append(known, texts, deadline);
     known = number + 1;
     let index = 0;
     return items.map(({ events }) => {
@@ -71,49 +71,50 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
     name,
     async append(events, options = {}) {
       checkOptions("append", options);
-      return { position: await batches.ask(appendedOf(events), options) };
+      return { position: await batches.submit(serializeEvents(events), options) };
     },
-    read: (options = {}) => entries<Event>(journal, options, false),
-    follow: (options = {}) => entries<Event>(journal, options, true),
+    read: (options = {}) => readEntries<Event>(journal, options, false),
+    follow: (options = {}) => readEntries<Event>(journal, options, true),
     async trim(before, options = {}) {
       checkOptions("idempotent", options);
-      const [number] = placeOf(requirePosition("before", before));
-      const { begin } = await journal.bounds(options);
-      const end = number > begin ? await journal.end(options) : begin;
-      if (number > end) throw beyond(name, end, before);
+      const [number] = splitPosition(requirePosition("before", before));
+      const { begin } = await journal.readBounds(options);
+      const end = number > begin ? await journal.findEnd(options) : begin;
+      if (number > end) throw beyondEndError(name, end, before);
       await journal.trim(Math.max(begin, number), options);
       return { begin: positionOf(Math.max(begin, number)) };
     },
     async bounds(options = {}) {
       checkOptions("get", options);
-      const { begin } = await journal.bounds(options);
-      return { begin: positionOf(begin), end: positionOf(await journal.end(options)) };
+      const { begin } = await journal.readBounds(options);
+      return { begin: positionOf(begin), end: positionOf(await journal.findEnd(options)) };
     },
   };
 }
 
-async function* entries<Event>(
+async function* readEntries<Event>(
   journal: Journal,
   { from, ...options }: ReadOptions,
   isLive: boolean,
 ): AsyncGenerator<LogEntry<Event>, void> {
   checkOptions("read", options);
-  const first = from === undefined ? positionOf((await journal.bounds(options)).begin) : requirePosition("from", from);
-  let [next] = placeOf(first);
+  const first =
+    from === undefined ? positionOf((await journal.readBounds(options)).begin) : requirePosition("from", from);
+  let [next] = splitPosition(first);
   do {
-    for await (const { number, events } of journal.batches(next, options)) {
+    for await (const { number, events } of journal.readBatches(next, options)) {
       next = number + 1;
       for (const [index, event] of events.entries()) {
         const position = positionOf(number, index);
         if (position >= first) yield { position, event: event as Event };
       }
     }
-    if (isLive) await journal.has(next, options);
+    if (isLive) await journal.waitForBatch(next, options);
   } while (isLive);
 }
 
-function beyond(name: string, end: number, before: number): Error {
-  return failure(
+function beyondEndError(name: string, end: number, before: number): Error {
+  return createError(
     "INVALID_ARGUMENT",
     `before must be at most ${positionOf(end)}, the end of log ${name}, got ${before}`,
   );
@@ -121,20 +122,20 @@ function beyond(name: string, end: number, before: number): Error {
 
 function requirePosition(what: string, position: number): number {
   if (Number.isSafeInteger(position) && position >= 0) return position;
-  throw failure("INVALID_ARGUMENT", `${what} must be a non-negative integer position, got ${String(position)}`);
+  throw createError("INVALID_ARGUMENT", `${what} must be a non-negative integer position, got ${String(position)}`);
 }
 
 /** Serializes the events immediately, so that the caller can modify them afterwards. */
-function appendedOf(events: readonly unknown[]): Appended {
+function serializeEvents(events: readonly unknown[]): SerializedEvents {
   if (!Array.isArray(events) || events.length === 0 || events.length > eventsMax) {
-    throw failure(
+    throw createError(
       "INVALID_ARGUMENT",
       `events must be an array of 1 to ${eventsMax} events, got ${Array.isArray(events) ? events.length : typeof events}`,
     );
   }
   const texts = events.map((event: unknown, index) => {
     const encoded = encodeJson(event, `events[${index}]`);
-    if (encoded.kind === "not-json") throw failure("INVALID_ARGUMENT", encoded.message);
+    if (encoded.kind === "not-json") throw createError("INVALID_ARGUMENT", encoded.message);
     return encoded.text;
   });
   return { texts, events: texts.length, bytes: texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0) };

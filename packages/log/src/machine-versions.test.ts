@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { logMachine } from "./machine.ts";
-import { Memory } from "./memory.test-support.ts";
+import { FakeCluster } from "./memory.test-support.ts";
 
 const v1 = defineMachine({
   name: "tally",
@@ -18,8 +18,8 @@ const v2 = defineMachine({
 });
 
 /** A log with two events of version 1 and a snapshot of them. */
-async function snapshotted({ isTrimmed }: { readonly isTrimmed: boolean }) {
-  const client = new Memory().client();
+async function createSnapshottedLog({ isTrimmed }: { readonly isTrimmed: boolean }) {
+  const client = new FakeCluster().client();
   const old = logMachine(client, v1, "a");
   await old.execute("add");
   await old.execute("add");
@@ -30,7 +30,7 @@ async function snapshotted({ isTrimmed }: { readonly isTrimmed: boolean }) {
 
 describe("a new version of a log machine", () => {
   it("migrates an earlier snapshot once, and replays the events after it", async () => {
-    const { client, old } = await snapshotted({ isTrimmed: true });
+    const { client, old } = await createSnapshottedLog({ isTrimmed: true });
     await old.execute("add");
     const machine = logMachine(client, v2, "a");
     expect(await machine.get()).toMatchObject({ state: { total: 3 }, version: 3 });
@@ -39,7 +39,7 @@ describe("a new version of a log machine", () => {
   });
 
   it("migrates a snapshot that it loads because the log was trimmed past its position", async () => {
-    const { client, old } = await snapshotted({ isTrimmed: false });
+    const { client, old } = await createSnapshottedLog({ isTrimmed: false });
     const machine = logMachine(client, v2, "a");
     await machine.get();
     await old.execute("add");
@@ -48,7 +48,7 @@ describe("a new version of a log machine", () => {
   });
 
   it("fails if migrate throws", async () => {
-    const { client } = await snapshotted({ isTrimmed: true });
+    const { client } = await createSnapshottedLog({ isTrimmed: true });
     const migrate = (): never => {
       throw new Error("unexpected state");
     };
@@ -58,7 +58,7 @@ describe("a new version of a log machine", () => {
   });
 
   it("makes the old version fail with MACHINE_OUTDATED once it has written an event or a snapshot", async () => {
-    const { client, old } = await snapshotted({ isTrimmed: false });
+    const { client, old } = await createSnapshottedLog({ isTrimmed: false });
     const outdated = { reason: "MACHINE_OUTDATED", outcome: "not-applied" };
     const machine = logMachine(client, v2, "a");
     await machine.execute("add");
@@ -70,14 +70,16 @@ describe("a new version of a log machine", () => {
 });
 
 describe("a snapshot of release 0.2.0, which has no machine version", () => {
-  async function legacy(state: Record<string, number>, isTrimmed: boolean) {
-    const { client } = await snapshotted({ isTrimmed });
+  async function createLegacySnapshot(state: Record<string, number>, isTrimmed: boolean) {
+    const { client } = await createSnapshottedLog({ isTrimmed });
     await client.update("log/tally%2Fa/snapshot", () => ({ version: 2, next: 2, state }));
     return client;
   }
 
   it("is read without migration by machine version 1", async () => {
-    expect((await logMachine(await legacy({ count: 2 }, true), v1, "a").get()).state).toEqual({ count: 2 });
+    expect((await logMachine(await createLegacySnapshot({ count: 2 }, true), v1, "a").get()).state).toEqual({
+      count: 2,
+    });
   });
 
   it.each<[number, Record<string, number>]>([
@@ -86,8 +88,8 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
   ])(
     "written by version %i is skipped if the log is complete, and otherwise migrated given legacySnapshotVersion",
     async (version, state) => {
-      expect((await logMachine(await legacy(state, false), v2, "a").get()).state).toEqual({ total: 2 });
-      const client = await legacy(state, true);
+      expect((await logMachine(await createLegacySnapshot(state, false), v2, "a").get()).state).toEqual({ total: 2 });
+      const client = await createLegacySnapshot(state, true);
       expect((await logMachine(client, v2, "a").get()).state).toEqual(state);
       await logMachine(client, v2, "a", { legacySnapshotVersion: version }).snapshot();
       expect((await logMachine(client, v2, "a").get()).state).toEqual({ total: 2 });
@@ -95,6 +97,6 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
   );
 
   it("requires legacySnapshotVersion to be a positive integer", () => {
-    expect(() => logMachine(new Memory().client(), v2, "a", { legacySnapshotVersion: 0 })).toThrow("got 0");
+    expect(() => logMachine(new FakeCluster().client(), v2, "a", { legacySnapshotVersion: 0 })).toThrow("got 0");
   });
 });

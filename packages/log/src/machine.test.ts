@@ -3,7 +3,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { logMachine } from "./machine.ts";
-import { Memory } from "./memory.test-support.ts";
+import { FakeCluster } from "./memory.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -25,7 +25,7 @@ describe("logMachine", () => {
   it("has the same execute and get interface and results as client.machine", async () => {
     // The type annotation checks that a log machine can stand in for a TypedMachine.
     const machine: Pick<TypedMachine<typeof counter>, "execute" | "get"> = logMachine(
-      new Memory().client(),
+      new FakeCluster().client(),
       counter,
       "a",
     );
@@ -37,7 +37,7 @@ describe("logMachine", () => {
   });
 
   it("returns the same errors as a node for rejected transitions, and appends nothing", async () => {
-    const machine = logMachine(new Memory().client(), counter, "a");
+    const machine = logMachine(new FakeCluster().client(), counter, "a");
     const full = machine.execute("add", { by: 5_001 });
     await expect(full).rejects.toBeInstanceOf(QuorateError);
     await expect(full).rejects.toMatchObject({
@@ -56,8 +56,8 @@ describe("logMachine", () => {
   });
 
   it("applies each transition exactly once under concurrent writers", async () => {
-    const memory = new Memory();
-    const machines = [1, 2, 3].map(() => logMachine(memory.client(), counter, "a", { snapshotEvery: 10 }));
+    const cluster = new FakeCluster();
+    const machines = [1, 2, 3].map(() => logMachine(cluster.client(), counter, "a", { snapshotEvery: 10 }));
     const outputs = await Promise.all(
       machines.map(async (machine) => {
         const own: number[] = [];
@@ -73,46 +73,46 @@ describe("logMachine", () => {
   });
 
   it("does not reject a transition based on a stale cached state", async () => {
-    const memory = new Memory();
-    const [machine, other] = [logMachine(memory.client(), counter, "a"), logMachine(memory.client(), counter, "a")];
+    const cluster = new FakeCluster();
+    const [machine, other] = [logMachine(cluster.client(), counter, "a"), logMachine(cluster.client(), counter, "a")];
     await machine.execute("add", { by: 5_000 });
     await other.execute("reset");
     expect((await machine.execute("add", {})).output).toBe(1);
   });
 
   it("keeps the full event history, and replays only the events after the last snapshot", async () => {
-    const memory = new Memory();
-    const machine = logMachine(memory.client(), counter, "a", { snapshotEvery: 100 });
+    const cluster = new FakeCluster();
+    const machine = logMachine(cluster.client(), counter, "a", { snapshotEvery: 100 });
     for (let turn = 0; turn < 250; turn++) await machine.execute("add", {});
     const first = await machine.log.read().next();
     expect(first.value).toEqual({ position: 0, event: { transition: "add", input: { by: 1 } } });
-    memory.calls.length = 0;
-    expect((await logMachine(memory.client(), counter, "a").get()).state).toEqual({ value: 250 });
-    expect(memory.calls).toContain(`list log/counter%2Fa/events/${"199".padStart(16, "0")}`);
+    cluster.calls.length = 0;
+    expect((await logMachine(cluster.client(), counter, "a").get()).state).toEqual({ value: 250 });
+    expect(cluster.calls).toContain(`list log/counter%2Fa/events/${"199".padStart(16, "0")}`);
   });
 
   it("keeps its state after the log is trimmed up to a snapshot, also in a process with a stale cache", async () => {
-    const memory = new Memory();
-    const [machine, sleeper] = [logMachine(memory.client(), counter, "a"), logMachine(memory.client(), counter, "a")];
+    const cluster = new FakeCluster();
+    const [machine, sleeper] = [logMachine(cluster.client(), counter, "a"), logMachine(cluster.client(), counter, "a")];
     await sleeper.execute("add", {});
     for (let turn = 0; turn < 5; turn++) await machine.execute("add", {});
     const { position } = await machine.snapshot();
     expect(await machine.log.trim(position)).toEqual({ begin: 6_000 });
     expect((await sleeper.execute("add", {})).output).toBe(7);
-    const late = logMachine(memory.client(), counter, "a");
+    const late = logMachine(cluster.client(), counter, "a");
     expect(await late.get()).toEqual({ state: { value: 7 }, revision: "7", version: 7 });
     await machine.log.trim(7_000);
-    await expect(logMachine(memory.client(), counter, "a").get()).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
+    await expect(logMachine(cluster.client(), counter, "a").get()).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
   });
 
   it("applies a transition once if its event is trimmed before it is confirmed", async () => {
-    const memory = new Memory();
-    const [machine, other] = [logMachine(memory.client(), counter, "a"), logMachine(memory.client(), counter, "a")];
+    const cluster = new FakeCluster();
+    const [machine, other] = [logMachine(cluster.client(), counter, "a"), logMachine(cluster.client(), counter, "a")];
     await machine.execute("add", {});
-    memory.meddle = (call) => {
+    cluster.beforeCall = (call) => {
       if (!call.startsWith("compareAndSet")) return undefined;
-      memory.meddle = async () => {
-        memory.meddle = () => undefined;
+      cluster.beforeCall = async () => {
+        cluster.beforeCall = () => undefined;
         await other.log.trim((await other.snapshot()).position);
         return undefined;
       };
@@ -123,14 +123,14 @@ describe("logMachine", () => {
   });
 
   it("names the event that a changed definition can no longer replay", async () => {
-    const memory = new Memory();
-    await logMachine(memory.client(), counter, "a").execute("add", { by: 2 });
+    const cluster = new FakeCluster();
+    await logMachine(cluster.client(), counter, "a").execute("add", { by: 2 });
     const later = defineMachine({
       name: "counter",
       initial: { value: 0 },
       transitions: { reset: { apply: (state) => ({ state }) } },
     });
-    const read = logMachine(memory.client(), later, "a").get();
+    const read = logMachine(cluster.client(), later, "a").get();
     await expect(read).rejects.toMatchObject({ reason: "TRANSITION_FAILED" });
     await expect(read).rejects.toThrow(/counter cannot replay event 1 .*add.*no longer defined/);
   });
@@ -148,7 +148,7 @@ describe("logMachine with unsupported features", () => {
   });
 
   it("fails a transition that sets an alarm, without failing the rest of its batch", async () => {
-    const machine = logMachine(new Memory().client(), order, "a");
+    const machine = logMachine(new FakeCluster().client(), order, "a");
     const failed = { status: "rejected", reason: { reason: "TRANSITION_FAILED", outcome: "not-applied" } };
     const calls = [machine.execute("at"), machine.execute("after"), machine.execute("clear")];
     expect(await Promise.allSettled(calls)).toMatchObject([failed, failed, { value: { version: 1 } }]);
@@ -156,13 +156,13 @@ describe("logMachine with unsupported features", () => {
   });
 
   it("still replays a stored event that set an alarm", async () => {
-    const machine = logMachine(new Memory().client(), order, "a");
+    const machine = logMachine(new FakeCluster().client(), order, "a");
     await machine.log.append([{ transition: "at" }]);
     expect((await machine.get()).state).toBe(1);
   });
 
   it("rejects an idempotency key", async () => {
-    const machine = logMachine(new Memory().client(), counter, "a");
+    const machine = logMachine(new FakeCluster().client(), counter, "a");
     const executed = machine.execute("add", {}, { idempotencyKey: "k" });
     await expect(executed).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     expect((await machine.get()).version).toBe(0);

@@ -1,9 +1,9 @@
 import type { CallOptions, Executed, MachineState, TypedMachine } from "@quorate/client";
 import { type AnyMachine, type Json, checkTransition } from "@quorate/machine";
-import { Batches } from "./batches.ts";
+import { Batcher } from "./batches.ts";
 import type { Registers } from "./claim.ts";
-import { failure } from "./error.ts";
-import { type Command, type Done, Fold, type Transition } from "./fold.ts";
+import { createError } from "./error.ts";
+import { type Command, type CommandResult, Fold, type Transition } from "./fold.ts";
 import { Journal } from "./journal.ts";
 import { type Log, openLog } from "./log.ts";
 import { checkOptions } from "./options.ts";
@@ -55,19 +55,19 @@ export function logMachine<Machine extends AnyMachine>(
   }
   const name = `${definition.name}/${id}`;
   const fold = new Fold(client, definition, id, new Journal(client, name), legacySnapshotVersion);
-  const batches = new Batches<Command, Done>(async (commands, patience) => {
-    const { after, events, answers } = await fold.run(commands, patience);
+  const batches = new Batcher<Command, CommandResult>(async (commands, deadline) => {
+    const { after, events, results } = await fold.run(commands, deadline);
     const before = after.version - events.length;
     // Snapshots are best-effort: without one, replay only takes longer.
     if (Math.floor(after.version / snapshotEvery) > Math.floor(before / snapshotEvery))
-      fold.save({}).catch(() => undefined);
-    return answers;
+      fold.saveSnapshot({}).catch(() => undefined);
+    return results;
   });
   const machine = {
     log: openLog<Transition>(client, name),
     async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
       checkOptions("append", options);
-      const { output, version } = await batches.ask(commandOf(definition, transition, input), options);
+      const { output, version } = await batches.submit(parseCommand(definition, transition, input), options);
       return {
         output: JSON.parse(output) as Json,
         revision: version === 0 ? "" : String(version),
@@ -76,35 +76,35 @@ export function logMachine<Machine extends AnyMachine>(
     },
     async get(options: CallOptions = {}): Promise<MachineState<Json>> {
       checkOptions("get", options);
-      const { state, version } = await batches.ask(look, options);
+      const { state, version } = await batches.submit(readCommand, options);
       const revision = version === 0 ? undefined : String(version);
       return { state: JSON.parse(state) as Json, revision, version };
     },
     async snapshot(options: CallOptions = {}): Promise<{ readonly position: number }> {
       checkOptions("get", options);
-      await batches.ask(look, options);
-      return { position: positionOf(await fold.save(options)) };
+      await batches.submit(readCommand, options);
+      return { position: positionOf(await fold.saveSnapshot(options)) };
     },
   };
   return machine as unknown as LogMachine<Machine>;
 }
 
-const look: Command = { step: undefined, events: 0, bytes: 0 };
+const readCommand: Command = { step: undefined, events: 0, bytes: 0 };
 
-function commandOf(definition: AnyMachine, transition: string, input: unknown): Command {
+function parseCommand(definition: AnyMachine, transition: string, input: unknown): Command {
   const { name } = definition;
   const known = Object.keys(definition.transitions).filter((key) => definition.transitions[key]?.internal !== true);
-  const unknown = (problem: string): Error =>
-    failure("UNKNOWN_TRANSITION", problem, { metadata: { known: known.join() } });
+  const unknownTransitionError = (problem: string): Error =>
+    createError("UNKNOWN_TRANSITION", problem, { metadata: { known: known.join() } });
   if (Object.hasOwn(definition.transitions, transition) && !known.includes(transition)) {
-    throw unknown(`transition ${JSON.stringify(transition)} of state machine ${name} is internal`);
+    throw unknownTransitionError(`transition ${JSON.stringify(transition)} of state machine ${name} is internal`);
   }
   const checked = checkTransition(definition, transition, input);
   switch (checked.kind) {
     case "unknown-transition":
-      throw unknown(`state machine ${name} has no transition ${JSON.stringify(transition)}`);
+      throw unknownTransitionError(`state machine ${name} has no transition ${JSON.stringify(transition)}`);
     case "invalid-input":
-      throw failure("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${checked.message}`);
+      throw createError("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${checked.message}`);
     case "ok": {
       const step = checked.input === undefined ? { transition } : { transition, input: checked.input };
       return { step, events: 1, bytes: Buffer.byteLength(JSON.stringify(step)) };

@@ -1,7 +1,7 @@
 import { type CallOptions, type KeyEvent, type ListOptions, QuorateError, type Watching } from "@quorate/client";
 import type { Registers } from "./claim.ts";
 
-interface Held {
+interface StoredEntry {
   readonly value: Uint8Array;
   readonly revision: string;
   readonly version: number;
@@ -11,42 +11,42 @@ interface Held {
 export type Fault = "lost-before" | "lost-after";
 
 /** An in-memory stand-in for a cluster's keys, with fault injection. */
-export class Memory {
-  readonly held = new Map<string, Held>();
+export class FakeCluster {
+  readonly entries = new Map<string, StoredEntry>();
   valueBytesMax: number = Number.POSITIVE_INFINITY;
   /** A record of every call, in the form `get KEY`. */
   readonly calls: string[] = [];
   /** Called before each call. Returns the fault to inject, if any. */
-  meddle: (call: string) => Promise<Fault | undefined> | Fault | undefined = () => undefined;
+  beforeCall: (call: string) => Promise<Fault | undefined> | Fault | undefined = () => undefined;
   private readonly listeners = new Set<(key: string) => void>();
   private revisions = 0;
 
   /** Creates a client of this cluster. */
   client(): Registers {
     return {
-      get: (key) => this.call(`get ${key}`, () => this.held.get(key)),
+      get: (key) => this.call(`get ${key}`, () => this.entries.get(key)),
       compareAndSet: (key, { absent, revision }, value) =>
         this.call(`compareAndSet ${key}`, () => {
-          const found = this.held.get(key);
-          if (value.length > this.valueBytesMax) throw refused("VALUE_TOO_LARGE");
-          if (absent === true && found !== undefined) throw refused("KEY_EXISTS");
-          if (revision !== undefined && found?.revision !== revision) throw refused("REVISION_MISMATCH");
+          const found = this.entries.get(key);
+          if (value.length > this.valueBytesMax) throw notAppliedError("VALUE_TOO_LARGE");
+          if (absent === true && found !== undefined) throw notAppliedError("KEY_EXISTS");
+          if (revision !== undefined && found?.revision !== revision) throw notAppliedError("REVISION_MISMATCH");
           return this.put(key, value);
         }),
       delete: (key) =>
         this.call(`delete ${key}`, () => {
-          const deleted = Number(this.held.delete(key));
+          const deleted = Number(this.entries.delete(key));
           for (const listener of this.listeners) listener(key);
           return { deleted };
         }),
       update: (key, act) =>
         this.call(`update ${key}`, async () => {
-          const old = this.held.get(key);
+          const old = this.entries.get(key);
           const value = await act(old && JSON.parse(Buffer.from(old.value).toString()));
           return { value, ...this.put(key, JSON.stringify(value)) };
         }),
       list: ((options?: ListOptions) => this.list(options)) as Registers["list"],
-      listKeys: async function* (this: Memory, options?: ListOptions) {
+      listKeys: async function* (this: FakeCluster, options?: ListOptions) {
         for await (const { key } of this.list(options)) yield key;
       }.bind(this),
       watch: (({ key }: { readonly key: string }, options?: CallOptions) =>
@@ -56,17 +56,17 @@ export class Memory {
 
   private async call<Result>(call: string, act: () => Result | Promise<Result>): Promise<Result> {
     this.calls.push(call);
-    const fault = await this.meddle(call);
-    if (fault === "lost-before") throw lost();
+    const fault = await this.beforeCall(call);
+    if (fault === "lost-before") throw connectionLostError();
     const result = await act();
-    if (fault === "lost-after") throw lost();
+    if (fault === "lost-after") throw connectionLostError();
     return result;
   }
 
   private put(key: string, value: string | Uint8Array) {
-    const version = (this.held.get(key)?.version ?? 0) + 1;
+    const version = (this.entries.get(key)?.version ?? 0) + 1;
     const written = { revision: `r${++this.revisions}`, version };
-    this.held.set(key, { value: Buffer.from(value), ...written });
+    this.entries.set(key, { value: Buffer.from(value), ...written });
     for (const listener of this.listeners) listener(key);
     return written;
   }
@@ -74,37 +74,37 @@ export class Memory {
   /** Like a real listing, reads each key only when the iteration reaches it. */
   private async *list({ prefix = "", after = "", limit = Number.POSITIVE_INFINITY }: ListOptions = {}) {
     await this.call(`list ${after === "" ? prefix : after}`, () => undefined);
-    const keys = [...this.held.keys()].filter((key) => key.startsWith(prefix) && key > after).toSorted();
+    const keys = [...this.entries.keys()].filter((key) => key.startsWith(prefix) && key > after).toSorted();
     for (const key of keys.slice(0, limit)) {
-      const found = this.held.get(key);
+      const found = this.entries.get(key);
       if (found !== undefined) yield { key, ...found };
     }
   }
 
   private watch(key: string, { signal }: CallOptions = {}): Watching<KeyEvent> {
-    const [events, takers]: [KeyEvent[], (() => void)[]] = [[], []];
+    const [events, waiters]: [KeyEvent[], (() => void)[]] = [[], []];
     let isOver = false;
-    const wake = (): void => takers.splice(0).forEach((take) => take());
-    const look = (changed: string): void => {
-      const found = this.held.get(key);
+    const wake = (): void => waiters.splice(0).forEach((take) => take());
+    const onChange = (changed: string): void => {
+      const found = this.entries.get(key);
       if (changed !== key) return;
       events.push(found === undefined ? { type: "delete", key } : { type: "put", key, ...found });
       wake();
     };
     const close = (): void => {
       isOver = true;
-      this.listeners.delete(look);
+      this.listeners.delete(onChange);
       wake();
     };
-    if (this.held.has(key)) look(key);
-    this.listeners.add(look);
+    if (this.entries.has(key)) onChange(key);
+    this.listeners.add(onChange);
     signal?.addEventListener("abort", wake);
     const watching: Watching<KeyEvent> = {
       async next() {
         while (events.length === 0 && !isOver && signal?.aborted !== true) {
-          await new Promise<void>((resolve) => takers.push(resolve));
+          await new Promise<void>((resolve) => waiters.push(resolve));
         }
-        if (signal?.aborted === true) throw refused("CANCELLED");
+        if (signal?.aborted === true) throw notAppliedError("CANCELLED");
         const value = events.shift();
         return value === undefined ? { done: true, value: undefined } : { done: false, value };
       },
@@ -119,11 +119,11 @@ export class Memory {
   }
 }
 
-function refused(reason: string): QuorateError {
+function notAppliedError(reason: string): QuorateError {
   return new QuorateError(reason, { reason, outcome: "not-applied", retryable: false, code: 9 });
 }
 
-function lost(): QuorateError {
+function connectionLostError(): QuorateError {
   return new QuorateError("the connection broke", {
     reason: "OUTCOME_UNKNOWN",
     outcome: "unknown",

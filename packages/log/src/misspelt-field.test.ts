@@ -1,14 +1,14 @@
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { logMachine } from "./machine.ts";
-import { Memory } from "./memory.test-support.ts";
+import { FakeCluster } from "./memory.test-support.ts";
 
 it("replays a stored event whose result has a misspelt field, and rejects a new one", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const apply = (state: number) => ({ state: state + 1, alarm: { at: 1, transition: "add" } });
   const counter = defineMachine({ name: "counter", initial: 0, transitions: { add: { apply } } });
-  const machine = logMachine(new Memory().client(), counter, "a");
+  const machine = logMachine(new FakeCluster().client(), counter, "a");
   await machine.log.append([{ transition: "add" }]);
   await expect(machine.execute("add")).rejects.toThrow('did you mean "alarms"?');
   expect((await machine.get()).state).toBe(1);

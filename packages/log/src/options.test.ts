@@ -2,7 +2,7 @@ import type { CallOptions } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type LogMachineOptions, logMachine, openLog, writeOnce } from "./index.ts";
-import { Memory } from "./memory.test-support.ts";
+import { FakeCluster } from "./memory.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -11,8 +11,8 @@ const counter = defineMachine({
 });
 
 it("R28: rejects an unknown option that would give a wrong result if ignored, before any request", async () => {
-  const memory = new Memory();
-  const client = memory.client();
+  const cluster = new FakeCluster();
+  const client = cluster.client();
   const [log, machine, once] = [openLog(client, "l"), logMachine(client, counter, "a"), writeOnce(client, "k")];
   const calls: Readonly<Record<string, (options: CallOptions) => Promise<unknown>>> = {
     expectedPosition: (options) => log.append([1], options),
@@ -31,13 +31,13 @@ it("R28: rejects an unknown option that would give a wrong result if ignored, be
       message,
     });
   }
-  expect(memory.calls).toEqual([]);
+  expect(cluster.calls).toEqual([]);
 });
 
 it("R28: ignores a harmless unknown option with one warning, as release 0.2.0 accepted it", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
-  const client = new Memory().client();
+  const client = new FakeCluster().client();
   const options = { requestId: 7 } as CallOptions & LogMachineOptions;
   const [log, machine, once] = [
     openLog(client, "l"),

@@ -7,6 +7,6 @@ export function positionOf(batch: number, index = 0): number {
 }
 
 /** Splits a position into its batch number and its index within the batch. */
-export function placeOf(position: number): readonly [batch: number, index: number] {
+export function splitPosition(position: number): readonly [batch: number, index: number] {
   return [Math.floor(position / eventsMax), position % eventsMax];
 }

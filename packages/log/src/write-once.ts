@@ -1,7 +1,7 @@
 import type { CallOptions, Client } from "@quorate/client";
-import { claim } from "./claim.ts";
+import { claimRegister } from "./claim.ts";
 import { checkOptions } from "./options.ts";
-import { patienceOf } from "./deadline.ts";
+import { deadlineOf } from "./deadline.ts";
 
 /** A register that keeps the first value written to it. */
 export interface WriteOnce {
@@ -26,11 +26,11 @@ export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: st
     read,
     async write(value, options = {}) {
       checkOptions("idempotent", options);
-      const patience = patienceOf(options);
+      const deadline = deadlineOf(options);
       for (;;) {
-        const { isMine } = await claim(client, key, value, patience);
-        const held = isMine ? value : await read(patience.left());
-        if (held !== undefined) return held;
+        const { isMine } = await claimRegister(client, key, value, deadline);
+        const stored = isMine ? value : await read(deadline.remainingOptions());
+        if (stored !== undefined) return stored;
       }
     },
   };

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { contextOf } from "./context.ts";
+import { createContext } from "./context.ts";
 import { defineMachine } from "./machine.ts";
 import { runTransition, transitionChange } from "./transition.ts";
 
 const moment = { now: 1_000, seed: 7 };
 
 /** Runs a transition that returns these alarms. */
-function setting(alarms: unknown) {
+function runWithAlarms(alarms: unknown) {
   const step = (state: number) => ({ state, output: null, alarms: alarms as never });
   const machine = defineMachine({
     name: "m",
@@ -23,7 +23,7 @@ describe("alarms of a transition", () => {
       later: { at: 5_000, transition: "ring", input: { a: [1] } },
       gone: null,
     };
-    expect(setting(alarms)).toEqual({
+    expect(runWithAlarms(alarms)).toEqual({
       kind: "applied",
       state: "0",
       output: "null",
@@ -33,12 +33,12 @@ describe("alarms of a transition", () => {
         gone: null,
       },
     });
-    expect(setting(undefined)).toEqual({ kind: "applied", state: undefined, output: "null" });
+    expect(runWithAlarms(undefined)).toEqual({ kind: "applied", state: undefined, output: "null" });
   });
 
   it("can have any name, including __proto__", () => {
     const alarms = { ["__proto__"]: { afterMs: 1, transition: "ring" } };
-    expect(JSON.stringify(setting(alarms))).toContain('"alarms":{"__proto__":{"at":1001,"transition":"ring"}}');
+    expect(JSON.stringify(runWithAlarms(alarms))).toContain('"alarms":{"__proto__":{"at":1001,"transition":"ring"}}');
   });
 
   it.each([
@@ -50,7 +50,7 @@ describe("alarms of a transition", () => {
     ["with an empty name", { "": { transition: "ring", afterMs: 1 } }],
     ["given as a number", { a: 5 }],
   ])("%s fail the transition as a bug in the machine", (_, alarms) => {
-    expect(setting(alarms)).toMatchObject({ kind: "rejected", isMistake: true });
+    expect(runWithAlarms(alarms)).toMatchObject({ kind: "rejected", isMistake: true });
   });
 });
 
@@ -72,7 +72,7 @@ describe("now and random in a transition's context", () => {
   });
 
   it("yield random numbers that are spread evenly over [0, 1)", () => {
-    const { random } = contextOf("m", { now: 0, seed: 3 });
+    const { random } = createContext("m", { now: 0, seed: 3 });
     const numbers = Array.from({ length: 10_000 }, random);
     expect(Math.min(...numbers)).toBeGreaterThanOrEqual(0);
     expect(Math.max(...numbers)).toBeLessThan(1);

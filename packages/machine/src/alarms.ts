@@ -43,7 +43,7 @@ function resemblesAlarm(value: unknown): boolean {
 }
 
 /** Returns the alarm changes in a transition's result, or an error message. `owner` is "machine.transition". */
-export function alarmChanges(
+export function parseAlarmChanges(
   alarms: unknown,
   owner: string,
   now: () => number,

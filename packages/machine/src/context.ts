@@ -46,23 +46,25 @@ export interface Moment {
 }
 
 /** A {@link Moment}, or only the instance's ID for a caller that has no time or random seed. */
-export type Circumstances = Moment | { readonly id: string };
+export type ContextSource = Moment | { readonly id: string };
 
 /** Builds a transition's context. Reading a value that `given` lacks throws, as `now` does when a log is replayed. */
-export function contextOf(machine: string, given: Circumstances | undefined): InstanceContext {
+export function createContext(machine: string, given: ContextSource | undefined): InstanceContext {
   const id = given?.id;
   const moment = given !== undefined && "now" in given ? given : undefined;
   const context =
-    moment === undefined ? timeless(machine, id) : { now: moment.now, random: randomFrom(moment.seed), machine, id };
+    moment === undefined
+      ? contextWithoutMoment(machine, id)
+      : { now: moment.now, random: createRandom(moment.seed), machine, id };
   // Not enumerable, so that a transition can still copy its context.
-  if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: noId });
+  if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: throwMissingId });
   if (moment?.effect === undefined) return context as InstanceContext;
   const { meta, ...source } = moment.effect;
   const effect = { ...source, ...(meta === undefined ? {} : { meta: JSON.parse(meta) as Json }) };
   return Object.assign(context as InstanceContext, { effect });
 }
 
-function randomFrom(seed: number): () => number {
+function createRandom(seed: number): () => number {
   let state = seed;
   return () => {
     // Mulberry32: deterministic on every node, and sufficient for non-cryptographic use.
@@ -73,26 +75,26 @@ function randomFrom(seed: number): () => number {
   };
 }
 
-function timeless(machine: string, id: string | undefined) {
+function contextWithoutMoment(machine: string, id: string | undefined) {
   return {
     get now(): number {
-      throw noMoment();
+      throw missingMomentError();
     },
     random: (): number => {
-      throw noMoment();
+      throw missingMomentError();
     },
     machine,
     id,
   };
 }
 
-function noId(): never {
+function throwMissingId(): never {
   throw new TypeError(
     "this transition cannot use `id`, because its caller provides none (`id` in the `moment` argument)",
   );
 }
 
-function noMoment(): TypeError {
+function missingMomentError(): TypeError {
   return new TypeError(
     "this transition cannot use `now`, `random` or `afterMs`, because its caller, such as @quorate/log, provides no time or random seed (the `moment` argument)",
   );

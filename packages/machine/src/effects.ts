@@ -1,6 +1,6 @@
-import { checkExactFields, isRecord, resembles, shown } from "./fields.ts";
-import { type Json, jsonText } from "./json.ts";
-import { type Named, checkName, checkTransitionName } from "./names.ts";
+import { checkExactFields, isRecord, resembles, describeValue } from "./fields.ts";
+import { type Json, encodeJsonOrThrow } from "./json.ts";
+import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
 
 /** Work with side effects, which a worker runs at least once after the transition is committed. */
@@ -99,10 +99,10 @@ const attemptsMax = 1_000_000;
 /** Whether a value is meant as effects by name, even if they are not valid ones. */
 export function resemblesEffects(value: unknown): boolean {
   if (!isRecord(value)) return false;
-  if (namesResult(value)) return true;
-  if (Array.isArray(value)) return value.some(namesResult);
+  if (hasResultTransition(value)) return true;
+  if (Array.isArray(value)) return value.some(hasResultTransition);
   const entries = Object.values(value);
-  return entries.some((entry) => namesResult(entry) || resemblesEffect(entry));
+  return entries.some((entry) => hasResultTransition(entry) || resemblesEffect(entry));
 }
 
 /** Whether a value consists of cancellations only, which may be none. */
@@ -111,7 +111,7 @@ export function onlyCancels(value: unknown): boolean {
   return Object.values(value).every((entry) => entry === null || entry === undefined);
 }
 
-function namesResult(value: unknown): boolean {
+function hasResultTransition(value: unknown): boolean {
   return isRecord(value) && (typeof value["onDone"] === "string" || typeof value["onError"] === "string");
 }
 
@@ -128,34 +128,34 @@ function resemblesEffect(value: unknown): boolean {
 }
 
 /** Validates and encodes the `effects` in a result of `machine`. Throws a TypeError if they are invalid. */
-export function effectChanges(effects: unknown, machine: Named): EffectChanges {
-  if (!isRecord(effects) || Array.isArray(effects) || namesResult(effects)) {
+export function parseEffectChanges(effects: unknown, machine: MachineNames): EffectChanges {
+  if (!isRecord(effects) || Array.isArray(effects) || hasResultTransition(effects)) {
     throw new TypeError("effects must be an object that maps names to effects: effects: { NAME: { type, input } }");
   }
   const changes = Object.entries(effects)
     .filter(([, effect]) => effect !== undefined)
     .map(([name, effect]) => {
-      const where = `effects[${JSON.stringify(label("an effect name", name))}]`;
-      return [name, effect === null ? null : startedEffect(effect, where, machine)] as const;
+      const where = `effects[${JSON.stringify(checkLabel("an effect name", name))}]`;
+      return [name, effect === null ? null : parseEffect(effect, where, machine)] as const;
     });
   // Plain assignment would drop an effect named "__proto__".
   return Object.fromEntries(changes);
 }
 
-function startedEffect(effect: unknown, where: string, machine: Named): StartedEffect {
+function parseEffect(effect: unknown, where: string, machine: MachineNames): StartedEffect {
   if (!isRecord(effect) || Array.isArray(effect)) {
-    throw new TypeError(`${where} must be an object or null, got ${shown(effect)}`);
+    throw new TypeError(`${where} must be an object or null, got ${describeValue(effect)}`);
   }
   checkExactFields(effect, effectFields, where);
   const { type, input, onDone, onError, queue, meta } = effect;
   return {
     type: checkName(`${where}.type`, type),
-    ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }),
+    ...(input === undefined ? {} : { input: encodeJsonOrThrow(input, `${where}.input`) }),
     ...(onDone === undefined ? {} : { onDone: checkTransitionName(`${where}.onDone`, onDone, machine) }),
     ...(onError === undefined ? {} : { onError: checkTransitionName(`${where}.onError`, onError, machine) }),
     ...checkEffectTiming(effect, where),
-    ...(queue === undefined ? {} : { queue: label(`${where}.queue`, queue) }),
-    ...(meta === undefined ? {} : { meta: jsonText(meta, `${where}.meta`) }),
+    ...(queue === undefined ? {} : { queue: checkLabel(`${where}.queue`, queue) }),
+    ...(meta === undefined ? {} : { meta: encodeJsonOrThrow(meta, `${where}.meta`) }),
   };
 }
 
@@ -168,20 +168,22 @@ export function checkEffectTiming(
   where: string,
 ): Pick<StartedEffect, "timeoutMs" | "attempts" | "delayMs" | "maxDelayMs"> {
   const { timeoutMs = 30_000, retry = {} } = effect;
-  return { timeoutMs: duration(`${where}.timeoutMs`, timeoutMs, 1), ...retryPolicy(retry, `${where}.retry`) };
+  return { timeoutMs: checkDuration(`${where}.timeoutMs`, timeoutMs, 1), ...parseRetryPolicy(retry, `${where}.retry`) };
 }
 
-function retryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
+function parseRetryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
   if (!isRecord(retry) || Array.isArray(retry)) {
-    throw new TypeError(`${where} must be an object { ${retryFields.join(", ")} }, got ${shown(retry)}`);
+    throw new TypeError(`${where} must be an object { ${retryFields.join(", ")} }, got ${describeValue(retry)}`);
   }
   checkExactFields(retry, retryFields, where);
   const { attempts = 5 } = retry;
   if (typeof attempts !== "number" || !Number.isInteger(attempts) || attempts < 1 || attempts > attemptsMax) {
-    throw new TypeError(`${where}.attempts must be an integer between 1 and ${attemptsMax}, got ${shown(attempts)}`);
+    throw new TypeError(
+      `${where}.attempts must be an integer between 1 and ${attemptsMax}, got ${describeValue(attempts)}`,
+    );
   }
   const [first, longest] = ["delayMs", "maxDelayMs"].map((field) =>
-    retry[field] === undefined ? undefined : duration(`${where}.${field}`, retry[field], 0),
+    retry[field] === undefined ? undefined : checkDuration(`${where}.${field}`, retry[field], 0),
   );
   const delayMs = first ?? Math.min(1_000, longest ?? durationMax);
   const maxDelayMs = longest ?? Math.max(60_000, delayMs);
@@ -191,12 +193,12 @@ function retryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attemp
   return { attempts, delayMs, maxDelayMs };
 }
 
-function duration(what: string, value: unknown, min: number): number {
+function checkDuration(what: string, value: unknown, min: number): number {
   if (typeof value === "number" && value >= min && value <= durationMax) return Math.round(value);
-  throw new TypeError(`${what} must be between ${min} and ${durationMax} (24h), got ${shown(value)}`);
+  throw new TypeError(`${what} must be between ${min} and ${durationMax} (24h), got ${describeValue(value)}`);
 }
 
-function label(what: string, value: unknown): string {
+function checkLabel(what: string, value: unknown): string {
   if (typeof value === "string" && value !== "" && value.length <= nameLengthMax) return value;
-  throw new TypeError(`${what} must be a string of 1 to ${nameLengthMax} characters, got ${shown(value)}`);
+  throw new TypeError(`${what} must be a string of 1 to ${nameLengthMax} characters, got ${describeValue(value)}`);
 }

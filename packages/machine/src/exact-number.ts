@@ -1,5 +1,5 @@
 /** Numbers of up to 15 digits without an exponent are always exact, so most documents need no further check. */
-const doubtful = /[\d.]{16}|\d[eE]/;
+const possiblyInexact = /[\d.]{16}|\d[eE]/;
 /** Matches the strings and numbers in valid JSON. */
 const token = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** Longer literals are treated as inexact. */
@@ -11,26 +11,26 @@ const precisionMax = 100;
  * none. A fraction may have more digits than necessary, as some languages print them.
  */
 export function inexactNumber(json: string): string | undefined {
-  if (!doubtful.test(json)) return undefined;
+  if (!possiblyInexact.test(json)) return undefined;
   for (const [found] of json.matchAll(token)) {
-    if (!found.startsWith('"') && !survives(found)) return found;
+    if (!found.startsWith('"') && !roundTrips(found)) return found;
   }
   return undefined;
 }
 
-function survives(written: string): boolean {
-  const value = Number(written);
-  if (written.length > lengthMax || !Number.isFinite(value)) return false;
-  const digits = digitsOf(written);
-  if (digitsOf(String(value)) === digits) return true;
+function roundTrips(literal: string): boolean {
+  const value = Number(literal);
+  if (literal.length > lengthMax || !Number.isFinite(value)) return false;
+  const digits = normalizeLiteral(literal);
+  if (normalizeLiteral(String(value)) === digits) return true;
   const precision = digits.indexOf("e");
   if (Number.isInteger(value) || precision > precisionMax) return false;
-  return digitsOf(value.toPrecision(precision)) === digits;
+  return normalizeLiteral(value.toPrecision(precision)) === digits;
 }
 
 /** Normalizes a number literal to its significant digits and exponent. */
-function digitsOf(written: string): string {
-  const [, whole = "", fraction = "", exponent = "0"] = /^-?(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(written) ?? [];
+function normalizeLiteral(literal: string): string {
+  const [, whole = "", fraction = "", exponent = "0"] = /^-?(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(literal) ?? [];
   const digits = `${whole}${fraction}`.replace(/^0+/, "");
   const significant = digits.replace(/0+$/, "");
   if (significant === "") return "0e0";

@@ -17,13 +17,17 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks());
 
 /** Each machine has its own name, because a warning is logged only once. */
-function returning(fields: object) {
+function machineReturning(fields: object) {
   const apply = () => ({ state: 1, ...fields });
   return defineMachine({ name: `m${++machines}`, initial: 0, transitions: { t: { apply } } });
 }
 
-const run = (fields: object) => runTransition(returning(fields), "t", undefined, undefined, moment);
-const mistake = (message: string) => ({ kind: "rejected", isMistake: true, message: expect.stringContaining(message) });
+const run = (fields: object) => runTransition(machineReturning(fields), "t", undefined, undefined, moment);
+const expectedMistake = (message: string) => ({
+  kind: "rejected",
+  isMistake: true,
+  message: expect.stringContaining(message),
+});
 
 describe("the result of a transition", () => {
   it.each([
@@ -31,9 +35,9 @@ describe("the result of a transition", () => {
     ["Alarms", "alarms"],
     ["alamrs", "alarms"],
   ])("is rejected if it has the misspelled field %s instead of %s", (field, meant) => {
-    expect(run({ [field]: alarms })).toEqual(mistake(`did you mean "${meant}"?`));
-    const decision = transitionChange(returning({ [field]: alarms }), "t", undefined, moment)(undefined);
-    expect(decision).toEqual({ kind: "keep", output: mistake(`unknown field "${field}"`) });
+    expect(run({ [field]: alarms })).toEqual(expectedMistake(`did you mean "${meant}"?`));
+    const decision = transitionChange(machineReturning({ [field]: alarms }), "t", undefined, moment)(undefined);
+    expect(decision).toEqual({ kind: "keep", output: expectedMistake(`unknown field "${field}"`) });
   });
 
   it.each([
@@ -46,7 +50,7 @@ describe("the result of a transition", () => {
     { alarm: { level: "high" } },
     { messages: [{ machine: "lathe", id: 7 }] },
   ])("is applied with one warning for %j", (fields) => {
-    const machine = returning(fields);
+    const machine = machineReturning(fields);
     for (const state of ["0", "2"]) {
       expect(runTransition(machine, "t", state, undefined, moment)).toMatchObject({ kind: "applied", state: "1" });
     }
@@ -60,18 +64,18 @@ describe("the result of a transition", () => {
   });
 
   it("is replayed despite a misspelled field, because it was accepted before", () => {
-    expect(replayTransition(returning({ alarm: alarms }), "t", "0", undefined)).toMatchObject({ state: "1" });
+    expect(replayTransition(machineReturning({ alarm: alarms }), "t", "0", undefined)).toMatchObject({ state: "1" });
     expect(warnings).toEqual([expect.stringContaining('did you mean "alarms"?')]);
   });
 
   it("causes a warning if it has alarms that transitionChange cannot store", () => {
-    expect(transitionChange(returning({ alarms }), "t", undefined, moment)(undefined).kind).toBe("write");
+    expect(transitionChange(machineReturning({ alarms }), "t", undefined, moment)(undefined).kind).toBe("write");
     expect(warnings).toEqual([expect.stringContaining("transitionChange does not store alarms")]);
   });
 });
 
 describe("an alarm", () => {
-  const setting = (alarm: object) => run({ alarms: { expire: { transition: "t", ...alarm } } });
+  const runWithAlarm = (alarm: object) => run({ alarms: { expire: { transition: "t", ...alarm } } });
 
   it.each([
     [{ after_ms: 5 }, 'did you mean "afterMs"?'],
@@ -79,7 +83,7 @@ describe("an alarm", () => {
     [{ afterMs: "" }, "must have a valid time"],
     [{ afterMs: true }, "must have a valid time"],
   ])("fails the transition if its time is given as %j", (alarm, message) => {
-    expect(setting(alarm)).toEqual(mistake(message));
+    expect(runWithAlarm(alarm)).toEqual(expectedMistake(message));
   });
 
   it.each([
@@ -88,7 +92,7 @@ describe("an alarm", () => {
     [{ at: 9_000, after_ms: 5 }, 9_000, 'is ignored; did you mean "afterMs"?'],
     [{ afterMs: 5, at: 9_000 }, 9_000, "afterMs is ignored"],
   ])("is set with a warning for %j", (alarm, at, message) => {
-    expect(setting(alarm)).toMatchObject({ alarms: { expire: { at } } });
+    expect(runWithAlarm(alarm)).toMatchObject({ alarms: { expire: { at } } });
     expect(warnings).toEqual([expect.stringContaining(message)]);
   });
 });

@@ -1,4 +1,4 @@
-import { bounded } from "./text.ts";
+import { truncateMessage } from "./text.ts";
 
 // Every JavaScript host has a console, but this package compiles without the types of any host.
 declare const console: { warn(message: string): void };
@@ -50,7 +50,7 @@ export function checkFields(
         warnOnce(`"${field}" in ${where()} is ignored; it must be ${exact.form}`);
       continue;
     }
-    const problem = bounded(`unknown field ${JSON.stringify(field)} in ${where()}`);
+    const problem = truncateMessage(`unknown field ${JSON.stringify(field)} in ${where()}`);
     const names = [...known, ...Object.keys(added)];
     const meant = names.find(
       (name) =>
@@ -76,7 +76,7 @@ export function checkExactFields(
   if (field === undefined) return;
   const meant = known.find((name) => resembles(field, name));
   const hint = meant === undefined ? `the fields are ${known.join(", ")}` : `did you mean "${meant}"?`;
-  throw new TypeError(`unknown field ${shown(field)} in ${where}; ${hint}`);
+  throw new TypeError(`unknown field ${describeValue(field)} in ${where}; ${hint}`);
 }
 
 /** Whether a value is an object, including an array. */
@@ -85,7 +85,7 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 }
 
 /** Describes an invalid value briefly, for an error message. */
-export function shown(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
   if (isRecord(value)) return Array.isArray(value) ? "an array" : "an object";
   return ["function", "bigint", "symbol"].includes(typeof value) ? `a ${typeof value}` : String(value);

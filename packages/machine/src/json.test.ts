@@ -5,13 +5,13 @@ import { encodeJson } from "./json.ts";
 const seed = Number(process.env["SEED"]);
 const property = { seed, numRuns: 500 };
 
-function textOf(value: unknown): string {
+function encodeOrThrow(value: unknown): string {
   const encoded = encodeJson(value, "state");
   if (encoded.kind === "not-json") throw new Error(encoded.message);
   return encoded.text;
 }
 
-function messageOf(value: unknown): string {
+function errorMessageFor(value: unknown): string {
   const encoded = encodeJson(value, "state");
   return encoded.kind === "not-json" ? encoded.message : `accepted as ${encoded.text}`;
 }
@@ -24,7 +24,7 @@ describe(`encodeJson (seed ${seed})`, () => {
   it("writes what JSON.stringify writes for every JSON value", () => {
     fc.assert(
       fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
-        expect(textOf(value)).toBe(JSON.stringify(value));
+        expect(encodeOrThrow(value)).toBe(JSON.stringify(value));
       }),
       property,
     );
@@ -36,7 +36,7 @@ describe(`encodeJson (seed ${seed})`, () => {
         const encoded = encodeJson(value, "state");
         if (encoded.kind === "not-json") return;
         const back: unknown = JSON.parse(encoded.text);
-        expect(textOf(back)).toBe(encoded.text);
+        expect(encodeOrThrow(back)).toBe(encoded.text);
         // Undefined properties are omitted, which `toEqual` treats as equal.
         expect(withoutNegativeZero(back)).toEqual(withoutNegativeZero(value));
       }),
@@ -64,25 +64,25 @@ describe(`encodeJson (seed ${seed})`, () => {
       "an array with named properties at state is not JSON-serializable",
     ],
   ])("rejects %s and reports its path", (_name, value, message) => {
-    expect(messageOf(value)).toBe(message);
+    expect(errorMessageFor(value)).toBe(message);
   });
 
   it("omits an undefined property, as JSON.stringify does", () => {
-    expect(textOf({ ok: true, error: undefined, deep: [{ at: undefined }] })).toBe('{"ok":true,"deep":[{}]}');
+    expect(encodeOrThrow({ ok: true, error: undefined, deep: [{ at: undefined }] })).toBe('{"ok":true,"deep":[{}]}');
   });
 
   it("rejects a cycle, but accepts the same object twice", () => {
     const shared = { a: 1 };
     const cycle: { inner: { back?: unknown } } = { inner: {} };
     cycle.inner.back = cycle;
-    expect(messageOf(cycle)).toBe("a cycle at state.inner.back is not JSON-serializable");
-    expect(textOf([shared, shared])).toBe('[{"a":1},{"a":1}]');
+    expect(errorMessageFor(cycle)).toBe("a cycle at state.inner.back is not JSON-serializable");
+    expect(encodeOrThrow([shared, shared])).toBe('[{"a":1},{"a":1}]');
   });
 
   it("rejects a value that is nested too deeply instead of overflowing the stack", () => {
     let deep: unknown = 1;
     for (let level = 0; level < 100_000; level++) deep = [deep];
-    expect(messageOf(deep)).toMatch(/nested more than 200 levels deep$/);
+    expect(errorMessageFor(deep)).toMatch(/nested more than 200 levels deep$/);
   });
 
   it("rejects a value whose getter throws", () => {
@@ -91,13 +91,13 @@ describe(`encodeJson (seed ${seed})`, () => {
         throw new Error("no reading");
       },
     };
-    expect(messageOf(value)).toBe("state cannot be read: no reading");
+    expect(errorMessageFor(value)).toBe("state cannot be read: no reading");
   });
 
   it("preserves a key named __proto__, and ignores an inherited toJSON", () => {
     const tricky: unknown = JSON.parse('{"__proto__":{"admin":true}}');
-    expect(textOf(tricky)).toBe('{"__proto__":{"admin":true}}');
-    expect(textOf(Object.create({ __proto__: null, toJSON: () => "gone" }))).toBe("{}");
+    expect(encodeOrThrow(tricky)).toBe('{"__proto__":{"admin":true}}');
+    expect(encodeOrThrow(Object.create({ __proto__: null, toJSON: () => "gone" }))).toBe("{}");
   });
 });
 

@@ -33,75 +33,76 @@ export function encodeJson(value: unknown, name: string): Encoded {
     return { kind: "ok", text: encodeValue(value, { name, parent: undefined, value: undefined, depth: 0 }) };
   } catch (thrown) {
     // A getter or a proxy inside the value can also throw.
-    const message = thrown instanceof Refusal ? thrown.message : `${name} cannot be read: ${describeThrown(thrown)}`;
+    const message =
+      thrown instanceof NotJsonError ? thrown.message : `${name} cannot be read: ${describeThrown(thrown)}`;
     return { kind: "not-json", message };
   }
 }
 
 /** Like {@link encodeJson}, but throws a TypeError for a value that is not JSON. */
-export function jsonText(value: unknown, name: string): string {
+export function encodeJsonOrThrow(value: unknown, name: string): string {
   const encoded = encodeJson(value, name);
   if (encoded.kind === "not-json") throw new TypeError(encoded.message);
   return encoded.text;
 }
 
 /** The location of a value. `value` is its container, which is used to detect cycles. */
-interface Place {
+interface JsonPath {
   readonly name: string | number;
-  readonly parent: Place | undefined;
+  readonly parent: JsonPath | undefined;
   readonly value: object | undefined;
   readonly depth: number;
 }
 
-class Refusal extends Error {}
+class NotJsonError extends Error {}
 
-function encodeValue(value: unknown, place: Place): string {
+function encodeValue(value: unknown, path: JsonPath): string {
   switch (typeof value) {
     case "string":
     case "boolean":
       return JSON.stringify(value);
     case "number":
-      if (!Number.isFinite(value)) throw refusal(String(value), place);
+      if (!Number.isFinite(value)) throw notJsonError(String(value), path);
       return JSON.stringify(value);
     case "object":
-      return value === null ? "null" : encodeContainer(value, place);
+      return value === null ? "null" : encodeContainer(value, path);
     case "undefined":
-      throw refusal("undefined", place);
+      throw notJsonError("undefined", path);
     default:
-      throw refusal(`a ${typeof value}`, place);
+      throw notJsonError(`a ${typeof value}`, path);
   }
 }
 
-function encodeContainer(value: object, place: Place): string {
-  if (place.depth > depthMax)
-    throw new Refusal(`${nameOf(place).slice(0, 100)}… is nested more than ${depthMax} levels deep`);
-  for (let outer: Place | undefined = place; outer !== undefined; outer = outer.parent) {
-    if (outer.value === value) throw refusal("a cycle", place);
+function encodeContainer(value: object, path: JsonPath): string {
+  if (path.depth > depthMax)
+    throw new NotJsonError(`${formatPath(path).slice(0, 100)}… is nested more than ${depthMax} levels deep`);
+  for (let outer: JsonPath | undefined = path; outer !== undefined; outer = outer.parent) {
+    if (outer.value === value) throw notJsonError("a cycle", path);
   }
-  return Array.isArray(value) ? encodeArray(value, place) : encodeObject(value, place);
+  return Array.isArray(value) ? encodeArray(value, path) : encodeObject(value, path);
 }
 
-function encodeArray(value: readonly unknown[], place: Place): string {
-  if (Object.keys(value).length > value.length) throw refusal("an array with named properties", place);
+function encodeArray(value: readonly unknown[], path: JsonPath): string {
+  if (Object.keys(value).length > value.length) throw notJsonError("an array with named properties", path);
   const items: string[] = [];
   for (let index = 0; index < value.length; index++) {
-    items.push(encodeValue(value[index], inside(value, index, place)));
+    items.push(encodeValue(value[index], childPath(value, index, path)));
   }
   return `[${items.join(",")}]`;
 }
 
-function encodeObject(value: object, place: Place): string {
-  if (!isPlain(value)) throw refusal(`an instance of ${className(value)}`, place);
-  if (Object.getOwnPropertySymbols(value).length > 0) throw refusal("an object with symbol keys", place);
+function encodeObject(value: object, path: JsonPath): string {
+  if (!isPlain(value)) throw notJsonError(`an instance of ${className(value)}`, path);
+  if (Object.getOwnPropertySymbols(value).length > 0) throw notJsonError("an object with symbol keys", path);
   const fields: string[] = [];
   for (const [key, field] of Object.entries(value)) {
     if (field === undefined) continue;
-    fields.push(`${JSON.stringify(key)}:${encodeValue(field, inside(value, key, place))}`);
+    fields.push(`${JSON.stringify(key)}:${encodeValue(field, childPath(value, key, path))}`);
   }
   return `{${fields.join(",")}}`;
 }
 
-function inside(value: object, name: string | number, parent: Place): Place {
+function childPath(value: object, name: string | number, parent: JsonPath): JsonPath {
   return { name, parent, value, depth: parent.depth + 1 };
 }
 
@@ -116,12 +117,12 @@ function className(value: object): string {
   return typeof name === "string" && name !== "" ? name : "a class";
 }
 
-function refusal(what: string, place: Place): Refusal {
-  return new Refusal(`${what} at ${nameOf(place)} is not JSON-serializable`);
+function notJsonError(what: string, path: JsonPath): NotJsonError {
+  return new NotJsonError(`${what} at ${formatPath(path)} is not JSON-serializable`);
 }
 
-function nameOf(place: Place): string {
-  const { name, parent } = place;
+function formatPath(path: JsonPath): string {
+  const { name, parent } = path;
   if (parent === undefined) return String(name);
   const step =
     typeof name === "number"
@@ -129,5 +130,5 @@ function nameOf(place: Place): string {
       : /^[\p{L}_$][\p{L}\p{N}_$]*$/u.test(name)
         ? `.${name}`
         : `[${JSON.stringify(name)}]`;
-  return `${nameOf(parent)}${step}`;
+  return `${formatPath(parent)}${step}`;
 }

@@ -63,13 +63,13 @@ describe(`the key-value machine (seed ${seed})`, () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 12 }), (operations) => {
         let cell: Current | undefined;
-        let twin: string | undefined;
+        let modelRevision: string | undefined;
         operations.forEach((one, index) => {
           const written = `r${index + 1}`;
-          cell = after(changeOf(one), cell, written);
-          if (one.kind === "put" || (one.kind === "set" && one.expected === twin)) twin = written;
-          if (one.kind === "delete" && (one.ifRevision ?? twin) === twin) twin = undefined;
-          expect(cell?.revision).toBe(twin);
+          cell = applyChange(changeOf(one), cell, written);
+          if (one.kind === "put" || (one.kind === "set" && one.expected === modelRevision)) modelRevision = written;
+          if (one.kind === "delete" && (one.ifRevision ?? modelRevision) === modelRevision) modelRevision = undefined;
+          expect(cell?.revision).toBe(modelRevision);
         });
       }),
       { seed, numRuns: 500 },
@@ -92,7 +92,7 @@ function changeOf(operation: Operation): Change<unknown> {
   );
 }
 
-function after(change: Change<unknown>, current: Current | undefined, revision: string): Current | undefined {
+function applyChange(change: Change<unknown>, current: Current | undefined, revision: string): Current | undefined {
   const decision = change(current);
   if (decision.kind === "keep") return current;
   return decision.kind === "delete" ? undefined : { payload: decision.payload, revision, version: 1 };

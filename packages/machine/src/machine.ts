@@ -2,7 +2,7 @@ import type { Alarms } from "./alarms.ts";
 import type { Checked, NoKeys } from "./checks.ts";
 import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
-import { type AddedFields, checkFields, isRecord, shown, warnOnce } from "./fields.ts";
+import { type AddedFields, checkFields, isRecord, describeValue, warnOnce } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
 import { encodeJson } from "./json.ts";
 import type { Message } from "./send.ts";
@@ -335,7 +335,7 @@ function isSchema(value: unknown): boolean {
 }
 
 /** Whether a value has the type of an option, so that ignoring it under a similar name would change the machine. */
-export function fitsOption(option: string, value: unknown): boolean {
+export function hasOptionType(option: string, value: unknown): boolean {
   if (option === "name") return typeof value === "string";
   if (option === "version") return Number.isSafeInteger(value) && value !== 1;
   if (option === "input") return isSchema(value);
@@ -343,7 +343,7 @@ export function fitsOption(option: string, value: unknown): boolean {
 }
 
 function checkDefinition(fields: object, known: readonly string[], added: AddedFields, where: string): void {
-  const problem = checkFields(fields, known, () => where, added, fitsOption);
+  const problem = checkFields(fields, known, () => where, added, hasOptionType);
   if (problem !== undefined) throw new TypeError(problem);
 }
 
@@ -353,7 +353,7 @@ function checkHandlers(handlers: unknown, owner: string): Pick<AnyMachine, "hand
   for (const [type, handler] of entries) {
     if (isFunction(handler)) continue;
     warnOnce(
-      `the handler ${JSON.stringify(type)} of ${owner} is ignored; it must be a function, got ${shown(handler)}`,
+      `the handler ${JSON.stringify(type)} of ${owner} is ignored; it must be a function, got ${describeValue(handler)}`,
     );
   }
   return { handlers: Object.freeze(Object.fromEntries(entries.filter(([, handler]) => isFunction(handler)))) };

@@ -1,4 +1,4 @@
-import { isRecord, shown } from "./fields.ts";
+import { isRecord, describeValue } from "./fields.ts";
 import type { AnyMachine, DeclaredTransitionName, InputOf } from "./machine.ts";
 import { checkTransitionName } from "./names.ts";
 import type { Message } from "./send.ts";
@@ -29,7 +29,9 @@ export function message(machine: AnyMachine | string, id: string, transition: st
   const given = input === undefined ? {} : { input };
   if (typeof machine === "string") return { machine, id, transition, ...given };
   if (!isRecord(machine) || machine.kind !== "quorate-machine") {
-    throw new TypeError(`the receiver of a message must be a machine definition or its name, got ${shown(machine)}`);
+    throw new TypeError(
+      `the receiver of a message must be a machine definition or its name, got ${describeValue(machine)}`,
+    );
   }
   checkTransitionName("a message", transition, machine);
   // Not enumerable, so that the message equals one that names its receiver.

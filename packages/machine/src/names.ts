@@ -1,4 +1,4 @@
-import { shown } from "./fields.ts";
+import { describeValue } from "./fields.ts";
 
 const nameLengthMax = 128;
 
@@ -16,13 +16,13 @@ export function checkName(what: string, name: unknown): string {
 }
 
 /** The names in a machine definition. */
-export interface Named {
+export interface MachineNames {
   readonly name: string;
   readonly transitions: object;
 }
 
 /** Returns `name` if it is a transition of the machine, and throws a TypeError otherwise. */
-export function checkTransitionName(what: string, name: unknown, machine: Named): string {
+export function checkTransitionName(what: string, name: unknown, machine: MachineNames): string {
   if (typeof name === "string" && Object.hasOwn(machine.transitions, name)) return name;
-  throw new TypeError(`${what} must name a transition of ${machine.name}, got ${shown(name)}`);
+  throw new TypeError(`${what} must name a transition of ${machine.name}, got ${describeValue(name)}`);
 }

@@ -4,7 +4,7 @@ import {
   type MachineOptions,
   type TransitionStep,
   defineMachine,
-  fitsOption,
+  hasOptionType,
 } from "./machine.ts";
 import type { StandardSchema } from "./schema.ts";
 import { typed } from "./typed.ts";
@@ -39,7 +39,7 @@ export function fromReducer<State, Action extends { readonly type: string }>(
   initial: State = reducer(undefined, { type: "@@quorate/INIT" } as Action),
   options: FromReducerOptions<State> = {},
 ): FromReducer<State, Action> {
-  checkOptions(options, ["name", "version", "migrate"], "the options of fromReducer", fitsOption);
+  checkOptions(options, ["name", "version", "migrate"], "the options of fromReducer", hasOptionType);
   const { name = "reducer", version, migrate } = options;
   const apply = (before: State, action: Action) => {
     const state = reducer(before, action);

@@ -32,7 +32,7 @@ export function reject(code: string, details?: unknown, message: string = code):
   if (typeof code !== "string" || !/^[\x21-\x7e]+$/.test(code) || code.length > codeLengthMax) {
     throw new TypeError(`a rejection code must be 1 to ${codeLengthMax} printable ASCII characters without spaces`);
   }
-  throw new Refusal(code, details === undefined ? undefined : checkedDetails(details), message);
+  throw new Refusal(code, details === undefined ? undefined : checkDetails(details), message);
 }
 
 class Refusal extends Error {
@@ -49,7 +49,7 @@ class Refusal extends Error {
   }
 }
 
-function checkedDetails(details: unknown): Json {
+function checkDetails(details: unknown): Json {
   const encoded = encodeJson(details, "details");
   if (encoded.kind === "not-json") throw new TypeError(encoded.message);
   const length = encoded.text.replaceAll(/[^\x20-\x7e]/g, "\\uffff").length;
@@ -63,7 +63,7 @@ function checkedDetails(details: unknown): Json {
  * The error classes that JavaScript itself throws for bugs. Any other error counts as a deliberate rejection, so that a
  * machine can reject with a plain `throw` as well as with {@link reject}.
  */
-const mistakes: ReadonlySet<unknown> = new Set([
+const bugErrorClasses: ReadonlySet<unknown> = new Set([
   TypeError,
   RangeError,
   ReferenceError,
@@ -75,25 +75,25 @@ const mistakes: ReadonlySet<unknown> = new Set([
 /** Converts an error thrown by `apply`, or while processing its result, to a rejection. */
 export function rejectionOf(thrown: unknown): Rejection {
   const message = describeThrown(thrown);
-  if (isRefusal(thrown)) {
+  if (isRejectError(thrown)) {
     const { code, details } = thrown;
     return { kind: "rejected", message, code, ...(details === undefined ? {} : { details }) };
   }
   const rejection = { kind: "rejected", message, stack: stackOf(thrown) } as const;
-  return isMistake(thrown) ? { ...rejection, isMistake: true } : rejection;
+  return isBugError(thrown) ? { ...rejection, isMistake: true } : rejection;
 }
 
 /** Converts an error to a rejection that is always marked as a bug, for code such as `migrate` that may not reject. */
-export function mistakeOf(thrown: unknown, where: string): Rejection {
-  return { ...mistaken(`${where}: ${describeThrown(thrown)}`), stack: stackOf(thrown) };
+export function bugRejectionOf(thrown: unknown, where: string): Rejection {
+  return { ...bugRejection(`${where}: ${describeThrown(thrown)}`), stack: stackOf(thrown) };
 }
 
 /** Returns a rejection that reports a bug in the machine. */
-export function mistaken(message: string): Rejection {
+export function bugRejection(message: string): Rejection {
   return { kind: "rejected", message, isMistake: true };
 }
 
-function isRefusal(thrown: unknown): thrown is Refusal {
+function isRejectError(thrown: unknown): thrown is Refusal {
   try {
     return thrown instanceof Error && (thrown as Partial<Refusal>).kind === "quorate-refusal";
   } catch {
@@ -101,9 +101,9 @@ function isRefusal(thrown: unknown): thrown is Refusal {
   }
 }
 
-function isMistake(thrown: unknown): boolean {
+function isBugError(thrown: unknown): boolean {
   try {
-    return thrown instanceof Error && mistakes.has(thrown.constructor);
+    return thrown instanceof Error && bugErrorClasses.has(thrown.constructor);
   } catch {
     return true;
   }

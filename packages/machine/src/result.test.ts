@@ -32,15 +32,19 @@ function machineOf(make: (context: InstanceContext) => object): AnyMachine {
   return defineMachine({ name: `result${++machines}`, initial: 0, transitions: { t: { apply } } });
 }
 
-const returning = (fields: object) => machineOf(() => fields);
-const run = (fields: object) => runTransition(returning(fields), "t", "0", undefined, moment);
-const applied = (work: object) => ({ kind: "applied", state: "0", output: "null", ...work });
-const mistake = (text: string) => ({ kind: "rejected", isMistake: true, message: expect.stringContaining(text) });
+const machineReturning = (fields: object) => machineOf(() => fields);
+const run = (fields: object) => runTransition(machineReturning(fields), "t", "0", undefined, moment);
+const expectedApplied = (work: object) => ({ kind: "applied", state: "0", output: "null", ...work });
+const expectedMistake = (text: string) => ({
+  kind: "rejected",
+  isMistake: true,
+  message: expect.stringContaining(text),
+});
 
 describe("the send field of a transition's result", () => {
   it("is returned in order, with the state even if that is unchanged", () => {
     expect(run({ send: [...send, message("mailbox", "b", "put", { n: [1] })] })).toStrictEqual(
-      applied({
+      expectedApplied({
         send: [
           { machine: "article", id: "a", transition: "t" },
           { machine: "mailbox", id: "b", transition: "put", input: '{"n":[1]}' },
@@ -60,12 +64,12 @@ describe("the send field of a transition's result", () => {
     [[{ ...send[0], inputs: 1 }], 'unknown field "inputs" in send[0]; did you mean "input"?'],
     [[message("a", "a", "t", { n: Number.NaN })], "NaN at send[0].input.n is not JSON-serializable"],
   ])("fails the transition if it is %j", (given, text) => {
-    expect(run({ send: given })).toEqual(mistake(text));
+    expect(run({ send: given })).toEqual(expectedMistake(text));
   });
 
   it("fails the transition if a message to its own machine names an unknown transition", () => {
     const machine = machineOf((context) => ({ send: [message(context.machine, "b", "toString")] }));
-    expect(runTransition(machine, "t", "0", undefined)).toEqual(mistake("send[0] must name a transition of"));
+    expect(runTransition(machine, "t", "0", undefined)).toEqual(expectedMistake("send[0] must name a transition of"));
   });
 
   it("throws a descriptive error if the receiver is undefined, as after a circular import", () => {
@@ -83,7 +87,7 @@ describe("the effects in a transition's result", () => {
       ["__proto__"]: { ...full, ...retry, input: "[1]", meta: '"m"' },
       gone: null,
     };
-    expect(run({ effects: given })).toStrictEqual(applied({ effects: started }));
+    expect(run({ effects: given })).toStrictEqual(expectedApplied({ effects: started }));
   });
 
   it.each([
@@ -111,13 +115,13 @@ describe("the effects in a transition's result", () => {
     [{ queue: "" }, "queue must be a string of 1 to 512 characters"],
     [{ input: new Date(0) }, 'an instance of Date at effects["e"].input'],
   ])("fail the transition if an effect has %j", (fields, text) => {
-    expect(run({ effects: { e: { type: "a", ...fields } } })).toEqual(mistake(text));
+    expect(run({ effects: { e: { type: "a", ...fields } } })).toEqual(expectedMistake(text));
   });
 
   it.each([[{ type: "a", onDone: "t" }], [[{ type: "a", onDone: "t" }]]])(
     "fail the transition if they are not keyed by name: %j",
     (given) => {
-      expect(run({ effects: given })).toEqual(mistake("effects must be an object that maps names to effects"));
+      expect(run({ effects: given })).toEqual(expectedMistake("effects must be an object that maps names to effects"));
     },
   );
 });
@@ -125,20 +129,20 @@ describe("the effects in a transition's result", () => {
 describe("delete: true in a transition's result", () => {
   it("needs no state, and keeps the output, the messages and cancellations", () => {
     const result = { state: undefined, delete: true, output: 1, send, effects: { e: null } };
-    expect(run(result)).toStrictEqual(applied({ output: "1", isDeleted: true, send, effects: { e: null } }));
+    expect(run(result)).toStrictEqual(expectedApplied({ output: "1", isDeleted: true, send, effects: { e: null } }));
   });
 
   it.each([
     [{ effects }, 'cannot start the effect "mail"'],
     [{ alarms: { a: { at: 1, transition: "t" } } }, 'cannot set the alarm "a"'],
   ])("fails the transition if combined with %j", (fields, text) => {
-    expect(run({ delete: true, ...fields })).toEqual(mistake(text));
+    expect(run({ delete: true, ...fields })).toEqual(expectedMistake(text));
   });
 });
 
 it("a result with empty send, effects and delete fields causes no write and no warning", () => {
-  expect(run({ send: [], effects: {}, delete: false })).toStrictEqual(applied({ state: undefined }));
-  expect(run({ send: null, effects: null })).toStrictEqual(applied({ state: undefined }));
+  expect(run({ send: [], effects: {}, delete: false })).toStrictEqual(expectedApplied({ state: undefined }));
+  expect(run({ send: null, effects: null })).toStrictEqual(expectedApplied({ state: undefined }));
   expect(warnings).toEqual([]);
 });
 
@@ -151,7 +155,7 @@ describe("a field that resembles one added after release 0.2.0", () => {
     [{ effect: { type: "email", onDone: "t" } }, "effects"],
     [{ delte: true }, "delete"],
   ])("is rejected as a misspelling in %j", (fields, meant) => {
-    expect(run(fields)).toEqual(mistake(`did you mean "${meant}"?`));
+    expect(run(fields)).toEqual(expectedMistake(`did you mean "${meant}"?`));
   });
 
   it.each([
@@ -168,7 +172,7 @@ describe("a field that resembles one added after release 0.2.0", () => {
     { effects: { sound: "beep", light: null } },
     { delete: ["a"] },
   ])("is ignored with a warning in %j, as in release 0.2.0", (fields) => {
-    expect(run(fields)).toStrictEqual(applied({ state: undefined }));
+    expect(run(fields)).toStrictEqual(expectedApplied({ state: undefined }));
     expect(warnings).toEqual([expect.stringContaining(`"${Object.keys(fields).join()}" in the result of`)]);
   });
 
@@ -191,9 +195,9 @@ it.each([
   [{ effects }, 'starts the effect "mail"'],
   [{ delete: true }, "deletes its instance"],
 ])("transitionChange rejects %j, and a replay of an accepted event ignores it", (fields, text) => {
-  const machine = returning({ state: 1, ...fields });
-  expect(transitionChange(machine, "t", undefined)(undefined)).toEqual({ kind: "keep", output: mistake(text) });
-  expect(replayTransition(machine, "t", "0", undefined)).toStrictEqual(applied({ state: "1" }));
+  const machine = machineReturning({ state: 1, ...fields });
+  expect(transitionChange(machine, "t", undefined)(undefined)).toEqual({ kind: "keep", output: expectedMistake(text) });
+  expect(replayTransition(machine, "t", "0", undefined)).toStrictEqual(expectedApplied({ state: "1" }));
 });
 
 describe("a transition's context", () => {
@@ -207,7 +211,7 @@ describe("a transition's context", () => {
   it("fails a transition that reads a missing id, but not one that copies the context", () => {
     const outcome = (make: (context: InstanceContext) => object) =>
       runTransition(machineOf(make), "t", "0", undefined, { now: 1, seed: 1 });
-    expect(outcome(({ id }) => ({ output: id }))).toMatchObject(mistake("cannot use `id`"));
+    expect(outcome(({ id }) => ({ output: id }))).toMatchObject(expectedMistake("cannot use `id`"));
     expect(outcome((context) => ({ output: Object.keys({ ...context }) }))).toMatchObject({ kind: "applied" });
   });
 });

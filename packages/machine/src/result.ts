@@ -1,11 +1,11 @@
-import { type AlarmChanges, alarmChanges, resemblesAlarms } from "./alarms.ts";
+import { type AlarmChanges, parseAlarmChanges, resemblesAlarms } from "./alarms.ts";
 import type { TransitionContext } from "./context.ts";
-import { type EffectChanges, effectChanges, onlyCancels, resemblesEffects } from "./effects.ts";
+import { type EffectChanges, parseEffectChanges, onlyCancels, resemblesEffects } from "./effects.ts";
 import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import { type AnyMachine, findTransition } from "./machine.ts";
-import { type SentMessage, resemblesMessages, sentMessages } from "./send.ts";
-import { type Rejection, mistaken } from "./refusal.ts";
+import { type SentMessage, resemblesMessages, parseMessages } from "./send.ts";
+import { type Rejection, bugRejection } from "./refusal.ts";
 import { describeThrown } from "./text.ts";
 
 /** What a transition requests besides its state and output. Each field is absent if there is nothing to do. */
@@ -69,57 +69,63 @@ function losesAlarms(meant: string, value: unknown): boolean {
 }
 
 /** Validates and encodes what `apply` returned for the JSON-encoded state `before`. */
-export function encodeResult(made: unknown, before: string, source: Source, context: TransitionContext): TransitionRun {
-  if (!isRecord(made) || !("state" in made || made["delete"] === true)) {
-    const hint = isRecord(made) && made["deleted"] === true ? '; to delete the instance, return "delete: true"' : "";
-    return mistaken(`apply must return an object { state, output }${hint}`);
+export function encodeResult(
+  result: unknown,
+  before: string,
+  source: Source,
+  context: TransitionContext,
+): TransitionRun {
+  if (!isRecord(result) || !("state" in result || result["delete"] === true)) {
+    const hint =
+      isRecord(result) && result["deleted"] === true ? '; to delete the instance, return "delete: true"' : "";
+    return bugRejection(`apply must return an object { state, output }${hint}`);
   }
   const where = (): string => `the result of ${source.machine.name}.${source.name}`;
-  const misspelt = checkFields(made, resultFields, where, addedFields, losesAlarms);
+  const misspelt = checkFields(result, resultFields, where, addedFields, losesAlarms);
   if (misspelt !== undefined) {
-    if (!source.isReplay) return mistaken(misspelt);
+    if (!source.isReplay) return bugRejection(misspelt);
     warnOnce(misspelt);
   }
-  const isOmitted = made["delete"] === true && made["state"] === undefined;
-  const state = isOmitted ? ({ kind: "ok", text: before } as const) : encodeJson(made["state"], "state");
-  if (state.kind === "not-json") return mistaken(state.message);
-  const output = encodeJson("output" in made ? made["output"] : null, "output");
-  if (output.kind === "not-json") return mistaken(output.message);
-  const work = workOf(made, source, context);
-  if (typeof work === "string") return mistaken(work);
+  const isOmitted = result["delete"] === true && result["state"] === undefined;
+  const state = isOmitted ? ({ kind: "ok", text: before } as const) : encodeJson(result["state"], "state");
+  if (state.kind === "not-json") return bugRejection(state.message);
+  const output = encodeJson("output" in result ? result["output"] : null, "output");
+  if (output.kind === "not-json") return bugRejection(output.message);
+  const work = parseWork(result, source, context);
+  if (typeof work === "string") return bugRejection(work);
   if (work !== undefined) return { kind: "applied", state: state.text, output: output.text, ...work };
   return { kind: "applied", state: state.text === before ? undefined : state.text, output: output.text };
 }
 
 /** Returns the work in a result, undefined if there is none, or an error message. */
-function workOf(made: Result, source: Source, context: TransitionContext): TransitionWork | string | undefined {
+function parseWork(result: Result, source: Source, context: TransitionContext): TransitionWork | string | undefined {
   const { machine, name, isReplay } = source;
   const isTransition = (called: string): boolean => findTransition(machine, called) !== undefined;
   const alarms =
-    made["alarms"] === undefined
+    result["alarms"] === undefined
       ? undefined
-      : alarmChanges(made["alarms"], `${machine.name}.${name}`, () => context.now, isTransition);
+      : parseAlarmChanges(result["alarms"], `${machine.name}.${name}`, () => context.now, isTransition);
   if (typeof alarms === "string") return alarms;
   const timers = alarms === undefined ? undefined : { alarms };
-  if (isReplay || (made["send"] === undefined && made["effects"] === undefined && made["delete"] !== true)) {
+  if (isReplay || (result["send"] === undefined && result["effects"] === undefined && result["delete"] !== true)) {
     return timers;
   }
   try {
-    const work = { ...timers, ...actorWork(made, machine) };
+    const work = { ...timers, ...parseActorWork(result, machine) };
     return work.isDeleted ? (conflictWithDeletion(work) ?? work) : Object.keys(work).length > 0 ? work : undefined;
   } catch (thrown) {
     return describeThrown(thrown);
   }
 }
 
-function actorWork(made: Result, machine: AnyMachine): TransitionWork {
-  const has = (field: string): boolean => addedFields[field]?.accepts(made[field]) === true;
-  const send = has("send") ? sentMessages(made["send"], machine) : [];
-  const changes = has("effects") ? effectChanges(made["effects"], machine) : {};
+function parseActorWork(result: Result, machine: AnyMachine): TransitionWork {
+  const has = (field: string): boolean => addedFields[field]?.accepts(result[field]) === true;
+  const send = has("send") ? parseMessages(result["send"], machine) : [];
+  const changes = has("effects") ? parseEffectChanges(result["effects"], machine) : {};
   return {
     ...(send.length > 0 ? { send } : {}),
     ...(Object.keys(changes).length > 0 ? { effects: changes } : {}),
-    ...(made["delete"] === true ? { isDeleted: true } : {}),
+    ...(result["delete"] === true ? { isDeleted: true } : {}),
   };
 }
 

@@ -1,6 +1,6 @@
 import { encodeJson } from "./json.ts";
 import type { Json } from "./json.ts";
-import { bounded, describeThrown } from "./text.ts";
+import { truncateMessage, describeThrown } from "./text.ts";
 
 /**
  * The subset of Standard Schema v1 (https://standardschema.dev) that machines use. Zod, Valibot and other libraries
@@ -43,48 +43,48 @@ const issuesMax = 5;
 export function checkInput(schema: StandardSchema<unknown, unknown> | undefined, input: unknown): CheckedInput {
   if (schema === undefined) {
     if (input === undefined || input === null) return { kind: "ok", input: undefined };
-    return invalid("the transition takes no input");
+    return invalidInput("the transition takes no input");
   }
   let result: unknown;
   try {
     result = schema["~standard"].validate(input);
   } catch (thrown) {
-    return invalid(`the input schema threw: ${describeThrown(thrown)}`);
+    return invalidInput(`the input schema threw: ${describeThrown(thrown)}`);
   }
   if (result instanceof Promise) {
     result.catch(() => {
       // Nothing awaits this promise, and an unhandled rejection would terminate the process.
     });
-    return invalid("the input schema must be synchronous, but it returned a promise");
+    return invalidInput("the input schema must be synchronous, but it returned a promise");
   }
   try {
     const { issues, value } = result as { readonly issues?: readonly StandardIssue[]; readonly value?: unknown };
-    if (issues !== undefined) return invalid(describeIssues(issues));
-    return value === undefined ? { kind: "ok", input: undefined } : freshInput(value);
+    if (issues !== undefined) return invalidInput(describeIssues(issues));
+    return value === undefined ? { kind: "ok", input: undefined } : copyAsJson(value);
   } catch (thrown) {
-    return invalid(
+    return invalidInput(
       `the input schema must return a Standard Schema result, { value } or { issues }: ${describeThrown(thrown)}`,
     );
   }
 }
 
-function freshInput(value: unknown): CheckedInput {
+function copyAsJson(value: unknown): CheckedInput {
   const encoded = encodeJson(value, "input");
-  if (encoded.kind === "not-json") return invalid(encoded.message);
+  if (encoded.kind === "not-json") return invalidInput(encoded.message);
   return { kind: "ok", input: JSON.parse(encoded.text) as Json };
 }
 
-function invalid(message: string): CheckedInput {
+function invalidInput(message: string): CheckedInput {
   return { kind: "invalid-input", message };
 }
 
 function describeIssues(issues: readonly StandardIssue[]): string {
-  const words = issues.slice(0, issuesMax).map(({ message, path }) => `${pathOf(path)}: ${message}`);
+  const words = issues.slice(0, issuesMax).map(({ message, path }) => `${formatIssuePath(path)}: ${message}`);
   const rest = issues.length - words.length;
-  return bounded(rest > 0 ? `${words.join("; ")}; and ${rest} more` : words.join("; "));
+  return truncateMessage(rest > 0 ? `${words.join("; ")}; and ${rest} more` : words.join("; "));
 }
 
-function pathOf(path: StandardIssue["path"]): string {
+function formatIssuePath(path: StandardIssue["path"]): string {
   const steps = (path ?? []).map((step) => (typeof step === "object" ? step.key : step));
   return ["input", ...steps.map(String)].join(".");
 }

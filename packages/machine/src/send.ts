@@ -1,6 +1,6 @@
-import { checkExactFields, isRecord, shown } from "./fields.ts";
-import { jsonText } from "./json.ts";
-import { type Named, checkName, checkTransitionName } from "./names.ts";
+import { checkExactFields, isRecord, describeValue } from "./fields.ts";
+import { encodeJsonOrThrow } from "./json.ts";
+import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 
 /** A call of a transition of an instance, as returned by `message`. */
 export interface Message {
@@ -37,30 +37,31 @@ function resemblesMessage(value: unknown): boolean {
 }
 
 /** Validates and encodes the `send` list in a result of `sender`. Throws a TypeError if it is invalid. */
-export function sentMessages(send: unknown, sender: Named): readonly SentMessage[] {
+export function parseMessages(send: unknown, sender: MachineNames): readonly SentMessage[] {
   if (!Array.isArray(send)) throw new TypeError("send must be an array of messages: send: [message(...)]");
   // Unlike map, Array.from visits the holes of a sparse array.
-  return Array.from(send, (item: unknown, index) => sentMessage(item, `send[${index}]`, sender));
+  return Array.from(send, (item: unknown, index) => parseMessage(item, `send[${index}]`, sender));
 }
 
-function sentMessage(item: unknown, where: string, sender: Named): SentMessage {
-  if (!isRecord(item) || Array.isArray(item)) throw new TypeError(`${where} must be a message, got ${shown(item)}`);
+function parseMessage(item: unknown, where: string, sender: MachineNames): SentMessage {
+  if (!isRecord(item) || Array.isArray(item))
+    throw new TypeError(`${where} must be a message, got ${describeValue(item)}`);
   checkExactFields(item, messageFields, where);
   const { id, input, version } = item;
   const machine = checkName(`${where}.machine`, item["machine"]);
   const transition = checkName(`${where}.transition`, item["transition"]);
   if (typeof id !== "string" || id === "") {
-    throw new TypeError(`${where}.id must be a non-empty string, got ${shown(id)}`);
+    throw new TypeError(`${where}.id must be a non-empty string, got ${describeValue(id)}`);
   }
   if (machine === sender.name) checkTransitionName(where, transition, sender);
   if (version !== undefined && !(Number.isSafeInteger(version) && Number(version) >= 1)) {
-    throw new TypeError(`${where}.version must be a positive integer, got ${shown(version)}`);
+    throw new TypeError(`${where}.version must be a positive integer, got ${describeValue(version)}`);
   }
   const sent = {
     machine,
     id,
     transition,
-    ...(input === undefined ? {} : { input: jsonText(input, `${where}.input`) }),
+    ...(input === undefined ? {} : { input: encodeJsonOrThrow(input, `${where}.input`) }),
   };
   // Not enumerable, because tests written for release 0.3.0 compare messages field by field.
   return version === undefined ? sent : Object.defineProperty(sent, "version", { value: version });

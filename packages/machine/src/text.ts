@@ -23,7 +23,7 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /** Truncates a message from user code so that it fits in a response. */
-export function bounded(message: string): string {
+export function truncateMessage(message: string): string {
   if (message.length <= messageLengthMax) return message;
   // Do not split a surrogate pair.
   return `${message.slice(0, messageLengthMax).replace(/[\ud800-\udbff]$/, "")}…`;
@@ -34,7 +34,7 @@ export function describeThrown(thrown: unknown): string {
   try {
     const message: unknown = thrown instanceof Error ? thrown.message : thrown;
     const words = String(message);
-    return bounded(words === "" ? "an error without a message" : words);
+    return truncateMessage(words === "" ? "an error without a message" : words);
   } catch {
     return "a thrown value that cannot be converted to a string";
   }

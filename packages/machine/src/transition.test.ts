@@ -13,12 +13,12 @@ import { checkTransition, decodeState, runTransition, transitionChange } from ".
 const seed = Number(process.env["SEED"]);
 const text = new TextDecoder();
 
-function holding(payload: Uint8Array): Current {
+function registerWith(payload: Uint8Array): Current {
   return { payload, revision: "r", version: 1 };
 }
 
-function stored(state: unknown): Current {
-  return holding(new TextEncoder().encode(JSON.stringify(state)));
+function registerWithState(state: unknown): Current {
+  return registerWith(new TextEncoder().encode(JSON.stringify(state)));
 }
 
 function schemaOf(validate: StandardSchema["~standard"]["validate"]): StandardSchema {
@@ -123,7 +123,10 @@ describe("transitionChange", () => {
     expect(first).toMatchObject({ kind: "write", output: { kind: "applied", output: 1 } });
     const payload = first.kind === "write" ? first.payload : new Uint8Array();
     expect(text.decode(payload)).toBe('{"n":2}');
-    expect(run(machine, holding(payload))).toMatchObject({ kind: "write", output: { kind: "applied", output: 2 } });
+    expect(run(machine, registerWith(payload))).toMatchObject({
+      kind: "write",
+      output: { kind: "applied", output: 2 },
+    });
   });
 
   it("returns null for a transition without an output", () => {
@@ -134,7 +137,7 @@ describe("transitionChange", () => {
     const machine = machineOf({ n: 1 }, (state) => ({ state, output: "same" }));
     const kept = { kind: "keep", output: { kind: "applied", output: "same" } };
     expect(run(machine)).toEqual(kept);
-    expect(run(machine, stored({ n: 5 }))).toEqual(kept);
+    expect(run(machine, registerWithState({ n: 5 }))).toEqual(kept);
   });
 
   it.each<[string, (state: never) => unknown, string]>([
@@ -221,10 +224,10 @@ describe("transitionChange", () => {
     });
     class TooLate extends RangeError {}
     for (const thrown of [new Error("no"), new TooLate("no")]) {
-      const refuse = () => {
+      const throwError = () => {
         throw thrown;
       };
-      const outcome = outcomeOf(refuse);
+      const outcome = outcomeOf(throwError);
       expect(outcome).toEqual({ kind: "rejected", message: "no", stack: expect.stringContaining("no") });
     }
     const mistakes = [
@@ -255,7 +258,7 @@ describe("transitionChange", () => {
   it("rejects the transition if the stored value is not a valid state", () => {
     const machine = machineOf({ n: 1 }, (state) => ({ state }));
     for (const payload of [Uint8Array.of(0xff), new TextEncoder().encode("{")]) {
-      expect(run(machine, holding(payload))).toMatchObject({ kind: "keep", output: { kind: "rejected" } });
+      expect(run(machine, registerWith(payload))).toMatchObject({ kind: "keep", output: { kind: "rejected" } });
       expect(() => decodeState(machine, payload)).toThrow(/machine "m" is not a valid state/);
     }
   });
@@ -271,7 +274,7 @@ describe("transitionChange", () => {
     );
     const input = { items: [1, 2] };
     const change = transitionChange(machine, "t", input);
-    const runs = [change(undefined), change(undefined), change(stored({ list: [9] }))];
+    const runs = [change(undefined), change(undefined), change(registerWithState({ list: [9] }))];
     const states = runs.map((decision) => (decision.kind === "write" ? text.decode(decision.payload) : decision.kind));
     expect(states).toEqual(['{"list":[0,1,2]}', '{"list":[0,1,2]}', '{"list":[9,1,2]}']);
     expect(input).toEqual({ items: [1, 2] });
@@ -300,11 +303,11 @@ describe("transitionChange", () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (state, output) => {
         const asText: unknown = JSON.parse(JSON.stringify({ state, output }));
-        const decision = run(machine, stored("before"), asText);
+        const decision = run(machine, registerWithState("before"), asText);
         if (decision.kind !== "write") throw new Error(JSON.stringify(decision));
         expect(decision.output).toEqual({ kind: "applied", output: (asText as { output: unknown }).output });
         expect(decodeState(machine, decision.payload)).toEqual((asText as { state: unknown }).state);
-        expect(run(machine, holding(decision.payload), asText).kind).toBe("keep");
+        expect(run(machine, registerWith(decision.payload), asText).kind).toBe("keep");
       }),
       { seed, numRuns: 500 },
     );

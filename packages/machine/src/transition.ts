@@ -1,11 +1,11 @@
 import type { Change, Decision } from "./change.ts";
-import { type Circumstances, type InstanceContext, type Moment, contextOf } from "./context.ts";
+import { type ContextSource, type InstanceContext, type Moment, createContext } from "./context.ts";
 import { warnOnce } from "./fields.ts";
-import { encodeJson, jsonText } from "./json.ts";
+import { encodeJson, encodeJsonOrThrow } from "./json.ts";
 import type { Json } from "./json.ts";
 import { findTransition } from "./machine.ts";
 import type { AnyMachine, AnyTransition } from "./machine.ts";
-import { type Rejection, mistakeOf, mistaken, rejectionOf } from "./refusal.ts";
+import { type Rejection, bugRejectionOf, bugRejection, rejectionOf } from "./refusal.ts";
 import { type Source, type TransitionRun, actorWorkIn, encodeResult } from "./result.ts";
 import { checkInput } from "./schema.ts";
 import { decodeText, describeThrown, encodeText } from "./text.ts";
@@ -40,9 +40,12 @@ export function checkTransition(
   if (version >= versionOf(machine) || typeof found.migrateInput !== "function") return checkInput(found.input, input);
   const where = `migrateInput from version ${version}`;
   try {
-    const made = found.migrateInput(input, version);
-    if (!(made instanceof Promise)) return checkInput(found.input, made);
-    const { message } = promised(made, `${where} must return the input synchronously, but it returned a promise`);
+    const result = found.migrateInput(input, version);
+    if (!(result instanceof Promise)) return checkInput(found.input, result);
+    const { message } = rejectAsyncResult(
+      result,
+      `${where} must return the input synchronously, but it returned a promise`,
+    );
     return { kind: "invalid-input", message };
   } catch (thrown) {
     return { kind: "invalid-input", message: `${where} threw: ${describeThrown(thrown)}` };
@@ -62,22 +65,22 @@ export function transitionChange(
   input: unknown,
   moment?: Moment,
 ): Change<TransitionResult> {
-  const found = transitionOf(machine, transition);
-  const inputText = input === undefined ? undefined : jsonText(input, "input");
+  const found = resolveTransition(machine, transition);
+  const inputText = input === undefined ? undefined : encodeJsonOrThrow(input, "input");
   return (current) =>
-    decide(() => {
-      const made = step(found, stateText(machine, current?.payload), inputText, moment);
-      if (made.kind === "rejected") return made;
-      const unsupported = actorWorkIn(made);
+    toDecision(() => {
+      const result = applyTransition(found, stateText(machine, current?.payload), inputText, moment);
+      if (result.kind === "rejected") return result;
+      const unsupported = actorWorkIn(result);
       if (unsupported !== undefined) {
-        return mistaken(
+        return bugRejection(
           `${machine.name}.${transition} ${unsupported}, which transitionChange cannot store; use runTransition or a node`,
         );
       }
-      if (made.alarms !== undefined) {
+      if (result.alarms !== undefined) {
         warnOnce(`transitionChange does not store alarms, so those of ${machine.name}.${transition} are ignored`);
       }
-      return made;
+      return result;
     });
 }
 
@@ -92,10 +95,10 @@ export function runTransition(
   transition: string,
   state: string | undefined,
   input: string | undefined,
-  moment?: Circumstances,
+  moment?: ContextSource,
   version: number = versionOf(machine),
 ): TransitionRun {
-  return run(transitionOf(machine, transition), state, input, moment, version);
+  return migrateAndApply(resolveTransition(machine, transition), state, input, moment, version);
 }
 
 /**
@@ -109,30 +112,36 @@ export function replayTransition(
   input: string | undefined,
   instance?: { readonly id: string },
 ): TransitionRun {
-  return run({ ...transitionOf(machine, transition), isReplay: true }, state, input, instance, versionOf(machine));
+  return migrateAndApply(
+    { ...resolveTransition(machine, transition), isReplay: true },
+    state,
+    input,
+    instance,
+    versionOf(machine),
+  );
 }
 
 /** A transition that is about to run. */
-interface Found extends Source {
+interface ResolvedTransition extends Source {
   readonly transition: AnyTransition;
 }
 
-function run(
-  found: Found,
+function migrateAndApply(
+  found: ResolvedTransition,
   state: string | undefined,
   input: string | undefined,
-  moment: Circumstances | undefined,
+  moment: ContextSource | undefined,
   version: number,
 ): TransitionRun {
   const { machine } = found;
   try {
     const start = state === undefined ? undefined : migrated(machine, state, version);
     if (start?.kind === "rejected") return start;
-    const before = start?.state ?? jsonText(machine.initial, "initial");
-    const made = step(found, before, input, moment);
+    const before = start?.state ?? encodeJsonOrThrow(machine.initial, "initial");
+    const result = applyTransition(found, before, input, moment);
     // A migrated state is stored even if the transition does not change it.
     const isNew = state !== undefined && version !== versionOf(machine);
-    return made.kind === "applied" && isNew ? { ...made, state: made.state ?? before } : made;
+    return result.kind === "applied" && isNew ? { ...result, state: result.state ?? before } : result;
   } catch (thrown) {
     return rejectionOf(thrown);
   }
@@ -154,14 +163,14 @@ export function migrated(machine: AnyMachine, state: string, version: number): M
   if (version >= versionOf(machine) || machine.migrate === undefined) return { kind: "applied", state, output: "null" };
   const where = `migrate from version ${version}`;
   try {
-    const made: unknown = machine.migrate(parsed(machine, state) as never, version);
-    if (made instanceof Promise)
-      return promised(made, `${where} must return the state synchronously, but it returned a promise`);
-    const encoded = encodeJson(made, "state");
-    if (encoded.kind === "not-json") return mistaken(`${where}: ${encoded.message}`);
+    const result: unknown = machine.migrate(parseState(machine, state) as never, version);
+    if (result instanceof Promise)
+      return rejectAsyncResult(result, `${where} must return the state synchronously, but it returned a promise`);
+    const encoded = encodeJson(result, "state");
+    if (encoded.kind === "not-json") return bugRejection(`${where}: ${encoded.message}`);
     return { kind: "applied", state: encoded.text, output: "null" };
   } catch (thrown) {
-    return mistakeOf(thrown, where);
+    return bugRejectionOf(thrown, where);
   }
 }
 
@@ -173,72 +182,72 @@ export function decodeState<State>(
   machine: { readonly initial: State } & Stateful,
   payload: Uint8Array | undefined,
 ): State {
-  return parsed(machine, stateText(machine, payload)) as State;
+  return parseState(machine, stateText(machine, payload)) as State;
 }
 
-function transitionOf(machine: AnyMachine, name: string): Found {
+function resolveTransition(machine: AnyMachine, name: string): ResolvedTransition {
   const transition = findTransition(machine, name);
   if (transition !== undefined) return { machine, name, transition };
   throw new TypeError(`state machine ${JSON.stringify(machine.name)} has no transition ${JSON.stringify(name)}`);
 }
 
-function decide(make: () => TransitionRun): Decision<TransitionResult> {
-  let made: TransitionRun;
+function toDecision(make: () => TransitionRun): Decision<TransitionResult> {
+  let result: TransitionRun;
   try {
-    made = make();
+    result = make();
   } catch (thrown) {
-    made = rejectionOf(thrown);
+    result = rejectionOf(thrown);
   }
-  if (made.kind === "rejected") return { kind: "keep", output: made };
+  if (result.kind === "rejected") return { kind: "keep", output: result };
   // The caller's output must not be an object that the machine's code still holds.
-  const output = { kind: "applied", output: JSON.parse(made.output) as Json } as const;
-  return made.state === undefined
+  const output = { kind: "applied", output: JSON.parse(result.output) as Json } as const;
+  return result.state === undefined
     ? { kind: "keep", output }
-    : { kind: "write", payload: encodeText(made.state), output };
+    : { kind: "write", payload: encodeText(result.state), output };
 }
 
 /** Decodes the state and input on every run, because `apply` may keep or mutate them and a change may be retried. */
-function step(
-  found: Found,
+function applyTransition(
+  found: ResolvedTransition,
   before: string,
   input: string | undefined,
-  moment: Circumstances | undefined,
+  moment: ContextSource | undefined,
 ): TransitionRun {
   const apply = found.transition.apply as (state: unknown, input: unknown, context: InstanceContext) => unknown;
-  const context = contextOf(found.machine.name, moment);
-  const made = apply(parsed(found.machine, before), input === undefined ? undefined : JSON.parse(input), context);
-  if (made instanceof Promise) {
-    return promised(made, "apply must return { state, output } synchronously, but it returned a promise");
+  const context = createContext(found.machine.name, moment);
+  const result = apply(parseState(found.machine, before), input === undefined ? undefined : JSON.parse(input), context);
+  if (result instanceof Promise) {
+    return rejectAsyncResult(result, "apply must return { state, output } synchronously, but it returned a promise");
   }
-  return encodeResult(made, before, found, context);
+  return encodeResult(result, before, found, context);
 }
 
-function promised(made: Promise<unknown>, message: string): Rejection {
-  made.catch(() => {
+function rejectAsyncResult(promise: Promise<unknown>, message: string): Rejection {
+  promise.catch(() => {
     // Nothing awaits this promise, and an unhandled rejection would terminate the process.
   });
-  return mistaken(message);
+  return bugRejection(message);
 }
 
 function stateText(machine: Stateful, payload: Uint8Array | undefined): string {
-  if (payload === undefined) return jsonText(machine.initial, "initial");
+  if (payload === undefined) return encodeJsonOrThrow(machine.initial, "initial");
   try {
     return decodeText(payload);
   } catch (cause) {
-    throw notAState(machine, cause);
+    throw invalidStateError(machine, cause);
   }
 }
 
-function parsed(machine: Stateful, state: string): unknown {
+function parseState(machine: Stateful, state: string): unknown {
   try {
     return JSON.parse(state);
   } catch (cause) {
-    throw notAState(machine, cause);
+    throw invalidStateError(machine, cause);
   }
 }
 
 /** The error for a stored value that this machine did not write. */
-function notAState({ name }: Stateful, cause: unknown): TypeError {
+function invalidStateError({ name }: Stateful, cause: unknown): TypeError {
   const what = `the value stored for state machine ${JSON.stringify(name)} is not a valid state`;
   return new TypeError(`${what}: ${describeThrown(cause)}`, { cause });
 }

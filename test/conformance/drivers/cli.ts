@@ -1,5 +1,5 @@
 import { connect } from "@quorate/client";
-import { quorate } from "../../../apps/node/src/cli/fake-cluster.test-support.ts";
+import { runCli } from "../../../apps/node/src/cli/fake-cluster.test-support.ts";
 import { type Call, type Calls, type Driver, type Result, type Target, callFor, stepResult } from "../request.ts";
 
 type Output = Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
@@ -20,7 +20,7 @@ function command(
   return {
     omits,
     async send({ url, token, ca }) {
-      const { stdout, stderr } = await quorate(
+      const { stdout, stderr } = await runCli(
         [...argv, ...flags({ endpoints: url, token, timeout: "60s", writeOut: "json" })],
         {
           stdin: [Buffer.from(stdin)],

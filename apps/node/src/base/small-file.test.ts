@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
 import { leaveNote, notesIn, removeNotes } from "../start/security/auth-recovery-file.ts";
 import { registerMemberToken } from "../start/security/member-token.ts";
-import { keepToken } from "../cli/token.ts";
+import { saveNewToken } from "../cli/token.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
 import { damageNote, removedNote } from "../start/member-note.ts";
@@ -67,7 +67,7 @@ const writers: readonly (readonly [name: string, write: () => Promise<unknown>])
   ["quorate-removed.json", () => removedNote.write(directory, { node: "n1", store: "s1" })],
   ["quorate-users.json", () => leaveNote(directory, { kind: "disable" })],
   ["n1.key", () => writeCertificates({ folder: directory, nodes: [{ name: "n1", hosts: [] }], clients: [], days: 1 })],
-  ["token", () => keepToken(join(directory, "token"), async () => "secret")],
+  ["token", () => saveNewToken(join(directory, "token"), async () => "secret")],
 ];
 
 it.each(writers)("writing %s syncs its directory after the file is complete", async (name, write) => {

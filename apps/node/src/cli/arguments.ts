@@ -13,61 +13,61 @@ export interface NamedUrl {
 const WRITE_OUTS: readonly string[] = ["simple", "json", "table"];
 
 /** Parses a duration. Every parser in this file throws commander's InvalidArgumentError, which exits with code 64. */
-export function durationArgument(text: string): number {
-  return read(parseDurationMs, text);
+export function parseDurationArgument(text: string): number {
+  return parseArgument(parseDurationMs, text);
 }
 
 /** Reads `simple`, `json` or `table`. */
-export function writeOutArgument(text: string): WriteOut {
+export function parseWriteOutArgument(text: string): WriteOut {
   if (!WRITE_OUTS.includes(text)) throw new InvalidArgumentError(`It must be simple, json or table, got "${text}".`);
   return text as WriteOut;
 }
 
 /** Reads `ascend` or `descend`, in any case. */
-export function orderArgument(text: string): "ascend" | "descend" {
+export function parseOrderArgument(text: string): "ascend" | "descend" {
   const order = text.toLowerCase();
   if (order === "ascend" || order === "descend") return order;
   throw new InvalidArgumentError(`It must be ascend or descend, got "${text}".`);
 }
 
 /** Parses a comma-separated list of `host:port` or `http://host:port`. */
-export function endpointsArgument(text: string): string[] {
+export function parseEndpointsArgument(text: string): string[] {
   const endpoints = text.split(",").map((entry) => entry.trim());
   const urls = endpoints.map((endpoint) =>
-    read(parsePeerUrl, endpoint.includes("://") ? endpoint : `http://${endpoint}`),
+    parseArgument(parsePeerUrl, endpoint.includes("://") ? endpoint : `http://${endpoint}`),
   );
   return [...new Set(urls)];
 }
 
 /** Parses a member's peer URL. */
-export function urlArgument(text: string): string {
-  return read(parsePeerUrl, text);
+export function parseUrlArgument(text: string): string {
+  return parseArgument(parsePeerUrl, text);
 }
 
 /** Parses `n1=http://…,n2=http://…`. Names must be unique. */
-export function membersArgument(text: string): NamedUrl[] {
+export function parseMembersArgument(text: string): NamedUrl[] {
   const members = text.split(",").map((entry) => {
     const separator = entry.indexOf("=");
     const name = entry.slice(0, Math.max(separator, 0)).trim();
     if (name === "")
       throw new InvalidArgumentError(`Each member must be NAME=URL, such as n1=http://10.0.0.1:4270, got "${entry}".`);
-    return { name, peerUrl: urlArgument(entry.slice(separator + 1).trim()) };
+    return { name, peerUrl: parseUrlArgument(entry.slice(separator + 1).trim()) };
   });
   const names = members.map(({ name }) => name);
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new InvalidArgumentError(`Member names must be unique, got "${twice}" twice.`);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate !== undefined) throw new InvalidArgumentError(`Member names must be unique, got "${duplicate}" twice.`);
   return members;
 }
 
 /** Parses a positive integer. */
-export function countArgument(text: string): number {
+export function parseCountArgument(text: string): number {
   const count = /^\d{1,15}$/.test(text) ? Number(text) : 0;
   if (count < 1) throw new InvalidArgumentError(`It must be a positive integer, got "${text}".`);
   return count;
 }
 
 /** Parses a configuration epoch, which is a positive integer. */
-export function epochArgument(text: string): number {
+export function parseEpochArgument(text: string): number {
   const epoch = /^\d{1,15}$/.test(text) ? Number(text) : 0;
   if (epoch < 1)
     throw new InvalidArgumentError(
@@ -77,7 +77,7 @@ export function epochArgument(text: string): number {
 }
 
 /** Converts the errors of a shared parser to usage errors. */
-function read<Value>(parse: (text: string) => Value, text: string): Value {
+function parseArgument<Value>(parse: (text: string) => Value, text: string): Value {
   try {
     return parse(text);
   } catch (error) {

@@ -19,7 +19,7 @@ const printLoadedFiles = `process.getBuiltinModule("node:module").registerHooks(
 });`;
 
 /** Runs the built program. Returns its exit code, its errors and the files that it loaded. */
-function quorate(...args: readonly string[]): { status: number | null; stderr: string; files: readonly string[] } {
+function runBuiltCli(...args: readonly string[]): { status: number | null; stderr: string; files: readonly string[] } {
   const hook = `data:text/javascript,${encodeURIComponent(printLoadedFiles)}`;
   const argv = ["--import", hook, fileURLToPath(new URL("main.js", dist)), ...args];
   const options = { env: { HOME: home }, cwd: home, encoding: "utf8", timeout: 30_000 } as const;
@@ -33,7 +33,7 @@ it("runs quorate get without loading any module outside the bundle", async () =>
   await once(server, "listening");
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   // The client is loaded and rejects the empty key, so the server need not respond.
-  const { status, stderr, files } = quorate("get", "", "--endpoints", endpoint);
+  const { status, stderr, files } = runBuiltCli("get", "", "--endpoints", endpoint);
   expect(stderr).toContain("quorate get: key must");
   expect(status).toBe(3);
   expect(files).toEqual(["main.js", "load-bundle.js"]);
@@ -41,12 +41,12 @@ it("runs quorate get without loading any module outside the bundle", async () =>
 
 it("reuses a command's code cache, and replaces a cache written by another build", () => {
   const cache = join(home, ".cache/quorate/version");
-  expect(quorate("version").status).toBe(0);
+  expect(runBuiltCli("version").status).toBe(0);
   const { ino } = statSync(cache);
-  expect(quorate("version").status).toBe(0);
+  expect(runBuiltCli("version").status).toBe(0);
   expect(statSync(cache).ino).toBe(ino);
   writeFileSync(cache, "x", { flag: "r+" });
-  expect(quorate("version").status).toBe(0);
+  expect(runBuiltCli("version").status).toBe(0);
   expect(statSync(cache).ino).not.toBe(ino);
 });
 
@@ -54,5 +54,5 @@ it("runs a command even if the code cache cannot be written", () => {
   rmSync(join(home, ".cache"), { recursive: true, force: true });
   writeFileSync(join(home, ".cache"), "");
   onTestFinished(() => rmSync(join(home, ".cache")));
-  expect(quorate("version")).toMatchObject({ status: 0, stderr: "" });
+  expect(runBuiltCli("version")).toMatchObject({ status: 0, stderr: "" });
 });

@@ -42,6 +42,6 @@ const loaders: Readonly<Record<string, () => Promise<CommandFactory>>> = {
 /** Loads the command that the arguments start with. Help, completion and leading flags need all commands. */
 export function loadCommands([name = ""]: readonly string[]): Promise<readonly CommandFactory[]> {
   const named = Object.entries(loaders).filter(([each]) => each === name);
-  const isEnough = name === "start" || (named.length > 0 && name !== "completion");
-  return Promise.all((isEnough ? named : Object.entries(loaders)).map(([, load]) => load()));
+  const needsOnlyNamed = name === "start" || (named.length > 0 && name !== "completion");
+  return Promise.all((needsOnlyNamed ? named : Object.entries(loaders)).map(([, load]) => load()));
 }

@@ -1,12 +1,12 @@
 import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import { Command, InvalidArgumentError } from "commander";
-import { durationArgument, endpointsArgument, type WriteOut, writeOutArgument } from "./arguments.ts";
+import { parseDurationArgument, parseEndpointsArgument, type WriteOut, parseWriteOutArgument } from "./arguments.ts";
 import { InvalidInput, reportFailure } from "./failure.ts";
 import type { Shell } from "./shell.ts";
-import { tlsOf, tlsOptions } from "./tls-flags.ts";
+import { readTlsOptions, tlsOptions } from "./tls-flags.ts";
 import { peerServerName } from "../net/tls/names.ts";
-import { tokenFor, tokenOptions } from "./token.ts";
+import { resolveToken, tokenOptions } from "./token.ts";
 
 /** Whether a command writes, and its default timeout. */
 export interface CommandKind {
@@ -26,7 +26,7 @@ export const WRITE: CommandKind = { effect: "write", timeoutMs: 5_000 };
 export const CHANGE: CommandKind = { effect: "write", timeoutMs: 60_000, connectTimeoutMs: 5_000 };
 
 /** The options of every client command. A flag overrides the environment, which overrides the default. */
-export interface Common {
+export interface CommonOptions {
   readonly endpoints: string[];
   /** Whether the URLs that the members advertise are used in addition to the endpoints. */
   readonly discovery: boolean;
@@ -38,7 +38,7 @@ export interface Common {
 }
 
 /** The context of a running command: its options and a connected client. */
-export interface Session extends Common {
+export interface Session extends CommonOptions {
   readonly client: Client;
   /** The authentication token, if any. */
   readonly token: string | undefined;
@@ -59,7 +59,7 @@ export function defineCommand(name: string, description: string, examples: reado
   command.option(
     "--endpoints <urls>",
     `comma-separated node URLs (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
-    endpointsArgument,
+    parseEndpointsArgument,
   );
   command.option(
     "--no-discovery",
@@ -68,12 +68,12 @@ export function defineCommand(name: string, description: string, examples: reado
   command.option(
     "--timeout <duration>",
     "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock and elect)",
-    durationArgument,
+    parseDurationArgument,
   );
   command.option(
     "-w, --write-out <format>",
     "output format: simple, json or table (default simple; some lists default to table on a terminal)",
-    writeOutArgument,
+    parseWriteOutArgument,
   );
   for (const option of tlsOptions()) command.addOption(option);
   command.option("--as-node", "authenticate as a node; --cert must be a node's certificate");
@@ -83,29 +83,33 @@ export function defineCommand(name: string, description: string, examples: reado
 }
 
 /** Resolves the common options. A flag after the command name overrides the same flag before it. */
-export function common(command: Command, shell: Shell, kind: CommandKind): Common {
-  const tls = tlsFor(command, shell);
+export function resolveCommonOptions(command: Command, shell: Shell, kind: CommandKind): CommonOptions {
+  const tls = resolveTlsOptions(command, shell);
   return {
-    endpoints: flag<string[]>(command, "endpoints") ??
-      fromEnvironment(command, shell, "QUORATE_ENDPOINTS", endpointsArgument) ?? [
+    endpoints: findOptionValue<string[]>(command, "endpoints") ??
+      parseEnvironmentVariable(command, shell, "QUORATE_ENDPOINTS", parseEndpointsArgument) ?? [
         tls === undefined ? DEFAULT_ENDPOINT : DEFAULT_TLS_ENDPOINT,
       ],
     discovery:
-      !hasNoDiscovery(command) && (fromEnvironment(command, shell, "QUORATE_DISCOVERY", booleanArgument) ?? true),
+      !hasNoDiscovery(command) &&
+      (parseEnvironmentVariable(command, shell, "QUORATE_DISCOVERY", parseBooleanArgument) ?? true),
     timeoutMs: explicitTimeout(command, shell) ?? kind.timeoutMs,
     tls,
-    writeOut: flag<WriteOut>(command, "writeOut"),
+    writeOut: findOptionValue<WriteOut>(command, "writeOut"),
   };
 }
 
 function explicitTimeout(command: Command, shell: Shell): number | undefined {
-  return flag<number>(command, "timeout") ?? fromEnvironment(command, shell, "QUORATE_TIMEOUT", durationArgument);
+  return (
+    findOptionValue<number>(command, "timeout") ??
+    parseEnvironmentVariable(command, shell, "QUORATE_TIMEOUT", parseDurationArgument)
+  );
 }
 
-function tlsFor(command: Command, shell: Shell): TlsOptions | undefined {
-  const tls = tlsOf((name) => flag<string | true>(command, name), shell.env);
-  if (flag(command, "asNode") === undefined) return tls;
-  if (tls?.cert === undefined) usageError(command, "--as-node requires --cert and --key");
+function resolveTlsOptions(command: Command, shell: Shell): TlsOptions | undefined {
+  const tls = readTlsOptions((name) => findOptionValue<string | true>(command, name), shell.env);
+  if (findOptionValue(command, "asNode") === undefined) return tls;
+  if (tls?.cert === undefined) failWithUsageError(command, "--as-node requires --cert and --key");
   return { ...tls, serverName: peerServerName };
 }
 
@@ -117,38 +121,38 @@ function hasNoDiscovery(command: Command | null): boolean {
   return command !== null && (command.getOptionValue("discovery") === false || hasNoDiscovery(command.parent));
 }
 
-function booleanArgument(text: string): boolean {
+function parseBooleanArgument(text: string): boolean {
   if (text === "true" || text === "1") return true;
   if (text === "false" || text === "0") return false;
   throw new InvalidArgumentError(`It must be true or false, got "${text}".`);
 }
 
 /** Runs a command with a client and closes the client afterwards. A failure is printed and sets the exit code. */
-export async function run(
+export async function runWithClient(
   command: Command,
   shell: Shell,
   kind: CommandKind,
   subject: string,
-  act: (session: Session) => Promise<void>,
+  action: (session: Session) => Promise<void>,
 ): Promise<void> {
-  const options = common(command, shell, kind);
+  const options = resolveCommonOptions(command, shell, kind);
   if (options.timeoutMs > REQUEST_MS_MAX && Number.isFinite(kind.timeoutMs)) {
-    usageError(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
+    failWithUsageError(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
   }
   const connectMs = explicitTimeout(command, shell) ?? kind.connectTimeoutMs ?? kind.timeoutMs;
   let client: Client | undefined;
   try {
     checkEncoding(shell.argv);
     const { endpoints, tls } = options;
-    const token = await tokenFor((name) => flag(command, name), shell);
-    client = await connected(shell, {
+    const token = await resolveToken((name) => findOptionValue(command, name), shell);
+    client = await connectClient(shell, {
       endpoints,
       timeoutMs: Math.min(connectMs, REQUEST_MS_MAX),
       ...(options.discovery ? {} : { discovery: false }),
       ...(tls === undefined ? {} : { tls }),
       ...(token === undefined ? {} : { token }),
     });
-    await act({ ...options, client, token, shell });
+    await action({ ...options, client, token, shell });
   } catch (error) {
     reportFailure(shell, options.writeOut, error, { ...kind, ...options, command: commandName(command), subject });
   } finally {
@@ -157,7 +161,7 @@ export async function run(
 }
 
 /** Creates a client, and reports unusable TLS files as invalid input. */
-async function connected(shell: Shell, options: ConnectOptions): Promise<Client> {
+async function connectClient(shell: Shell, options: ConnectOptions): Promise<Client> {
   try {
     return await shell.connect(options);
   } catch (error) {
@@ -175,11 +179,11 @@ export function checkPrefix(command: Command, { argv }: Shell, prefix: string | 
   // The form --prefix=VALUE is unambiguous.
   if (prefix === undefined || !isFlag || argv.includes(`--prefix=${prefix}`)) return;
   const why = `--prefix requires a value, as in \`--prefix config/\`, got the flag ${prefix}`;
-  usageError(command, `${why}; if the keys really start with ${prefix}, write --prefix=${prefix}`);
+  failWithUsageError(command, `${why}; if the keys really start with ${prefix}, write --prefix=${prefix}`);
 }
 
 /** Ends the command with exit code 64 and this message. */
-export function usageError(command: Command, problem: string): never {
+export function failWithUsageError(command: Command, problem: string): never {
   return command.error(`error: ${problem}`, { code: "quorate.usage" });
 }
 
@@ -197,7 +201,7 @@ export function commandName(command: Command): string {
   return parent === null || parent.parent === null ? command.name() : `${commandName(parent)} ${command.name()}`;
 }
 
-function flag<Value>(command: Command, name: string): Value | undefined {
+function findOptionValue<Value>(command: Command, name: string): Value | undefined {
   for (let at: Command | null = command; at !== null; at = at.parent) {
     const value: unknown = at.getOptionValue(name);
     if (value !== undefined) return value as Value;
@@ -205,7 +209,7 @@ function flag<Value>(command: Command, name: string): Value | undefined {
   return undefined;
 }
 
-function fromEnvironment<Value>(
+function parseEnvironmentVariable<Value>(
   command: Command,
   shell: Shell,
   name: string,
@@ -217,6 +221,6 @@ function fromEnvironment<Value>(
     return parse(text);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
-    usageError(command, `the environment variable ${name} is invalid. ${error.message}`);
+    failWithUsageError(command, `the environment variable ${name} is invalid. ${error.message}`);
   }
 }

@@ -1,8 +1,8 @@
 import type { Shell } from "./shell.ts";
 
 /** The interval between updates on a terminal, and between lines elsewhere. */
-const everyMs = 100;
-const plainEveryMs = 10_000;
+const terminalIntervalMs = 100;
+const plainIntervalMs = 10_000;
 
 /** Reports progress on standard error. */
 export interface CountLine {
@@ -11,20 +11,24 @@ export interface CountLine {
   finish(): void;
 }
 
-export function countLine({ stderr, now }: Pick<Shell, "stderr" | "now">, what: string, unit = "registers"): CountLine {
+export function createCountLine(
+  { stderr, now }: Pick<Shell, "stderr" | "now">,
+  what: string,
+  unit = "registers",
+): CountLine {
   const isTerminal = stderr.isTTY === true;
-  let saidAt = now();
-  let isThere = false;
+  let printedAt = now();
+  let isShown = false;
   return {
     show(count, total) {
-      if (now() - saidAt < (isTerminal ? everyMs : plainEveryMs)) return;
-      saidAt = now();
-      isThere = true;
+      if (now() - printedAt < (isTerminal ? terminalIntervalMs : plainIntervalMs)) return;
+      printedAt = now();
+      isShown = true;
       const words = `${what}: ${count}${total === undefined ? "" : ` of about ${Math.max(count, total)}`} ${unit}`;
       stderr.write(isTerminal ? `\r\u001b[K${words}` : `${words}\n`);
     },
     finish() {
-      if (isTerminal && isThere) stderr.write("\r\u001b[K");
+      if (isTerminal && isShown) stderr.write("\r\u001b[K");
     },
   };
 }

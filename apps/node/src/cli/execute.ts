@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { ProcessGroup } from "./process-group.ts";
-import { handleSignals, killOnDeath } from "./supervision.ts";
+import { handleSignals, killOnParentExit } from "./supervision.ts";
 
 /** The shell's exit codes for a missing program, and for one killed by a signal (plus the signal number). */
 const notFound = 127;
@@ -74,7 +74,7 @@ export async function runTo(
     });
   });
   const group = detached && child.pid !== undefined ? new ProcessGroup(child.pid) : undefined;
-  const untie = group?.tie() ?? (child.pid === undefined ? undefined : killOnDeath(child.pid));
+  const unbind = group?.bindToThisProcess() ?? (child.pid === undefined ? undefined : killOnParentExit(child.pid));
   const send = (name: NodeJS.Signals): boolean => (group === undefined ? child.kill(name) : group.signal(name));
   let killing: NodeJS.Timeout | undefined;
   const terminate = (): void => {
@@ -83,13 +83,13 @@ export async function runTo(
     killing = setTimeout(() => send("SIGKILL"), graceMs);
   };
   const over = new AbortController();
-  const on = (signal: AbortSignal, act: () => void): void => {
-    if (signal.aborted) act();
-    else signal.addEventListener("abort", act, { signal: over.signal });
+  const onAbort = (signal: AbortSignal, action: () => void): void => {
+    if (signal.aborted) action();
+    else signal.addEventListener("abort", action, { signal: over.signal });
   };
-  on(end, terminate);
+  onAbort(end, terminate);
   // A foreground program has already received SIGINT from the terminal.
-  on(interrupt, () => void group?.signal("SIGINT"));
+  onAbort(interrupt, () => void group?.signal("SIGINT"));
   // The default action of a signal, also of a repeated one, would end this process before the program has cleaned up.
   const stopHandling = handleSignals({
     SIGTERM: terminate,
@@ -102,12 +102,12 @@ export async function runTo(
   });
   const code = await exited;
   // The background jobs of a script ignore SIGINT, so they are terminated instead.
-  if (group !== undefined) on(interrupt, terminate);
-  await group?.exited();
+  if (group !== undefined) onAbort(interrupt, terminate);
+  await group?.waitForExit();
   stopHandling();
   over.abort();
   clearTimeout(killing);
-  untie?.();
+  unbind?.();
   return code;
 }
 

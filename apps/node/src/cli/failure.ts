@@ -8,7 +8,7 @@ import { writeJson } from "./output.ts";
 import type { Shell, Sink } from "./shell.ts";
 
 /** The context of a failed command, for its error message. */
-export interface Attempt {
+export interface CommandContext {
   /** The full command name, for example `member add`. */
   readonly command: string;
   /** The target of the command, for example `key "a"`. Empty for the cluster as a whole. */
@@ -125,8 +125,8 @@ function isBackupError(error: unknown): error is BackupError {
 }
 
 /** Converts any error thrown by a command to its printable form. */
-export function explain(error: unknown, attempt: Attempt): Explanation {
-  const to = [attempt.subject, attempt.endpoints.join(", ")].filter((part) => part !== "").join(", via ");
+export function explainError(error: unknown, context: CommandContext): Explanation {
+  const to = [context.subject, context.endpoints.join(", ")].filter((part) => part !== "").join(", via ");
   if (error instanceof CommandError) return { ...error.details, message: error.message, to };
   if (isBackupError(error)) {
     const { reason, message, next } = error;
@@ -134,9 +134,9 @@ export function explain(error: unknown, attempt: Attempt): Explanation {
     return { exitCode, reason, outcome: "not-applied", message, to, next, metadata: {} };
   }
   if (isQuorateError(error)) {
-    const exitCode = exitCodeOf(error, attempt.effect);
+    const exitCode = exitCodeOf(error, context.effect);
     const { reason, outcome, message, metadata, refusal } = error;
-    const explanation = { exitCode, reason, outcome, message, to, next: nextStep(error, exitCode, attempt), metadata };
+    const explanation = { exitCode, reason, outcome, message, to, next: nextStep(error, exitCode, context), metadata };
     return refusal === undefined ? explanation : { ...explanation, refusal };
   }
   const invalid = error instanceof InvalidInput;
@@ -152,9 +152,14 @@ export function explain(error: unknown, attempt: Attempt): Explanation {
 }
 
 /** Prints the error of a command and sets the exit code. */
-export function reportFailure(shell: Shell, writeOut: WriteOut | undefined, error: unknown, attempt: Attempt): void {
-  const failure = explain(error, attempt);
-  writeFailure(shell.stderr, writeOut, attempt.command, failure);
+export function reportFailure(
+  shell: Shell,
+  writeOut: WriteOut | undefined,
+  error: unknown,
+  context: CommandContext,
+): void {
+  const failure = explainError(error, context);
+  writeFailure(shell.stderr, writeOut, context.command, failure);
   shell.exitCode = failure.exitCode;
 }
 
@@ -162,9 +167,9 @@ export function reportFailure(shell: Shell, writeOut: WriteOut | undefined, erro
 function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: string, failure: Explanation): void {
   if (writeOut === "json") return writeJson(sink, { error: failure });
   const facts = Object.entries(failure.metadata).map(([name, value]) => `${name}: ${value}`);
-  const whom = facts.length === 0 ? failure.to : `${failure.to} (${facts.join(", ")})`;
+  const target = facts.length === 0 ? failure.to : `${failure.to} (${facts.join(", ")})`;
   const codes = `[${failure.reason}, outcome: ${failure.outcome}]`;
-  const lines = [`quorate ${command}: ${failure.message} ${codes}`, `  target: ${whom}`, `  next: ${failure.next}`];
+  const lines = [`quorate ${command}: ${failure.message} ${codes}`, `  target: ${target}`, `  next: ${failure.next}`];
   sink.write(lines.map((line) => `${line.replaceAll(/\s*\n\s*/g, " ")}\n`).join(""));
 }
 
@@ -175,29 +180,29 @@ export function connectionHint(message: string): string {
     : "check --endpoints (or QUORATE_ENDPOINTS) and that a node is running there; see `quorate start --help`";
 }
 
-function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt: Attempt): string {
+function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, context: CommandContext): string {
   const known = Object.hasOwn(NEXT_BY_REASON, reason) ? NEXT_BY_REASON[reason] : undefined;
   if (exitCode === ExitCode.outcomeUnknown) {
-    return /^(member|reconfig)/.test(attempt.command)
+    return /^(member|reconfig)/.test(context.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
       : "the write may still be applied; read the current state before you retry";
   }
-  if (reason === "EPOCH_MISMATCH" && attempt.command === "reconfig abort") {
+  if (reason === "EPOCH_MISMATCH" && context.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";
   }
-  if (reason === "INVALID_ARGUMENT" && /^autopilot (pause|resume)/.test(attempt.command)) {
+  if (reason === "INVALID_ARGUMENT" && /^autopilot (pause|resume)/.test(context.command)) {
     return "nothing was changed; `quorate autopilot status` shows whether autopilot is on";
   }
-  if (reason === "UNKNOWN_MACHINE" && attempt.command.startsWith("failures")) {
+  if (reason === "UNKNOWN_MACHINE" && context.command.startsWith("failures")) {
     return "check the name; `quorate failures list` shows the failures of all state machines";
   }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
     return "`quorate member list` shows the current members; repeat the change if you still need it";
   }
-  if (reason === "MEMBER_OUTDATED" && /^(txn|backup)/.test(attempt.command)) {
+  if (reason === "MEMBER_OUTDATED" && /^(txn|backup)/.test(context.command)) {
     return "run `quorate upgrade` once every member runs the latest release";
   }
-  if (attempt.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
+  if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;
   }
   if (reason === "UNSAFE_RECONFIG" && / is full;/.test(message))
@@ -205,20 +210,20 @@ function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt
   if (reason === "INVALID_ARGUMENT" && message.includes("--never-promote")) {
     return "choose another standby; `quorate member list` shows them";
   }
-  if (reason === "MEMBER_UNREACHABLE" && attempt.command === "upgrade") {
+  if (reason === "MEMBER_UNREACHABLE" && context.command === "upgrade") {
     return "an upgrade needs every member; `quorate doctor` shows which are down, and how to recover";
   }
   if (reason === "REJECTED_BY_TRANSITION") {
-    return `the state machine rejected the transition and is unchanged; \`quorate ${attempt.stateCommand ?? "state MACHINE ID"}\` shows its state`;
+    return `the state machine rejected the transition and is unchanged; \`quorate ${context.stateCommand ?? "state MACHINE ID"}\` shows its state`;
   }
-  if (reason === "VALUE_TOO_LARGE" && attempt.effect === "read") return "read fewer keys at a time";
+  if (reason === "VALUE_TOO_LARGE" && context.effect === "read") return "read fewer keys at a time";
   if (known !== undefined) return known;
   switch (exitCode) {
     case ExitCode.cannotConnect:
       return connectionHint(message);
     case ExitCode.timedOut:
-      if (attempt.timeoutMs === Number.POSITIVE_INFINITY) return "nothing was changed; retry";
-      return `nothing was changed; retry, or set --timeout to more than ${formatDurationMs(attempt.timeoutMs)}`;
+      if (context.timeoutMs === Number.POSITIVE_INFINITY) return "nothing was changed; retry";
+      return `nothing was changed; retry, or set --timeout to more than ${formatDurationMs(context.timeoutMs)}`;
     case ExitCode.invalidInput:
       return "correct the value and try again";
     default:

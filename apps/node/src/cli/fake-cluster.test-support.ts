@@ -9,7 +9,7 @@ export interface Call {
 }
 
 /** The environment and the fakes for one CLI run. */
-export interface Given {
+export interface CliRunOptions {
   /** The fake responses by client method. A function is called with the arguments, and an Error is thrown. */
   readonly answers?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
@@ -28,7 +28,7 @@ export interface Given {
 }
 
 /** The exit code, output and client calls of one CLI run. */
-export interface Result {
+export interface CliRunResult {
   readonly code: number;
   readonly stdout: string;
   readonly bytes: Buffer;
@@ -38,18 +38,18 @@ export interface Result {
   readonly closed: number;
 }
 
-async function* listed(answer: (...args: unknown[]) => Promise<unknown>, args: readonly unknown[]) {
-  yield* (await answer(...args)) as Iterable<unknown>;
+async function* iterateResponse(respond: (...args: unknown[]) => Promise<unknown>, args: readonly unknown[]) {
+  yield* (await respond(...args)) as Iterable<unknown>;
 }
 
 /** Runs the command line against a fake client. */
-export async function quorate(argv: readonly string[], given: Given = {}): Promise<Result> {
+export async function runCli(argv: readonly string[], given: CliRunOptions = {}): Promise<CliRunResult> {
   const stdout = given.writes ?? [];
   const stderr: Buffer[] = [];
   const calls: Call[] = [];
-  const connected: Result["connected"][number][] = [];
+  const connected: CliRunResult["connected"][number][] = [];
   let closed = 0;
-  const answer =
+  const respond =
     (method: string) =>
     async (...args: unknown[]) => {
       calls.push({ method, args });
@@ -68,19 +68,22 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
         if (method === "failures")
           return {
             list: () =>
-              listed(async () => await (given.answers?.["failures"] === undefined ? [] : answer("failures")()), []),
+              iterateResponse(
+                async () => await (given.answers?.["failures"] === undefined ? [] : respond("failures")()),
+                [],
+              ),
           };
         if (method === "close") return () => void (closed += 1);
         if (method === "machine")
           return (...named: unknown[]) => ({
-            execute: (...args: unknown[]) => answer("execute")(...named, ...args),
-            get: () => answer("state")(...named),
-            delete: (...args: unknown[]) => answer("deleteState")(...named, ...args),
+            execute: (...args: unknown[]) => respond("execute")(...named, ...args),
+            get: () => respond("state")(...named),
+            delete: (...args: unknown[]) => respond("deleteState")(...named, ...args),
           });
         // These methods return async iterables.
         if (method === "list" || method === "listKeys" || method === "watch")
-          return (...args: unknown[]) => listed(answer(method), args);
-        return answer(method);
+          return (...args: unknown[]) => iterateResponse(respond(method), args);
+        return respond(method);
       },
     },
   ) as unknown as Client;
@@ -116,12 +119,16 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
 }
 
 /** An error as the client throws it. */
-export function failure(reason: string, outcome: "applied" | "not-applied" | "unknown", code: number): QuorateError {
-  return failureThat(`it went ${reason}`, reason, outcome, code);
+export function clientError(
+  reason: string,
+  outcome: "applied" | "not-applied" | "unknown",
+  code: number,
+): QuorateError {
+  return clientErrorWithMessage(`it went ${reason}`, reason, outcome, code);
 }
 
 /** A client error with the given message. */
-export function failureThat(
+export function clientErrorWithMessage(
   message: string,
   reason: string,
   outcome: "applied" | "not-applied" | "unknown",

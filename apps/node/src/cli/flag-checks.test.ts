@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { quorate } from "./fake-cluster.test-support.ts";
+import { runCli } from "./fake-cluster.test-support.ts";
 
 describe("flags that would give a wrong result if ignored", () => {
   it.each([
@@ -13,17 +13,17 @@ describe("flags that would give a wrong result if ignored", () => {
     [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key requires --delete"],
     [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
   ])("cause a usage error in %j", async (argv, message) => {
-    const { code, stderr, connected } = await quorate(argv);
+    const { code, stderr, connected } = await runCli(argv);
     expect({ code, connected }).toEqual({ code: 64, connected: [] });
     expect(stderr).toContain(message);
   });
 
   it("do not include the flags that follow start", async () => {
-    expect((await quorate(["start", "--form"])).code).toBe(0);
+    expect((await runCli(["start", "--form"])).code).toBe(0);
   });
 
   it("do not include an empty prefix, or a connection flag that overrides an earlier one", async () => {
-    const { code, connected } = await quorate(["get", "--prefix", "", "--timeout", "1s", "--timeout", "2s"], {
+    const { code, connected } = await runCli(["get", "--prefix", "", "--timeout", "1s", "--timeout", "2s"], {
       answers: { list: [] },
     });
     expect({ code, connected }).toMatchObject({ code: 0, connected: [{ timeoutMs: 2_000 }] });
@@ -43,7 +43,7 @@ describe("harmless flags that have no effect", () => {
     [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only has no effect", [undefined]],
     [["--token-file", "root.token", "start"], "--token-file has no effect before the word", []],
   ])("cause a warning in %j", async (argv, message, options) => {
-    const { code, stderr, calls } = await quorate(argv, { answers });
+    const { code, stderr, calls } = await runCli(argv, { answers });
     expect([code, calls.map(({ args }) => args[2])]).toEqual([0, options]);
     expect(stderr.trimEnd().split("\n")).toEqual([expect.stringContaining(`warning: ${message}`)]);
   });
@@ -70,7 +70,7 @@ describe("--idempotency-key", () => {
     ["txn -", "txn"],
   ])("is passed to the client by %s", async (line, method) => {
     const stdin = [Buffer.from('{"then":[]}')];
-    const { code, calls } = await quorate([...line.split(" "), "--idempotency-key", "a"], { answers, stdin });
+    const { code, calls } = await runCli([...line.split(" "), "--idempotency-key", "a"], { answers, stdin });
     expect([code, calls[0]?.method, calls[0]?.args.at(-1)]).toEqual([0, method, { idempotencyKey: "a" }]);
   });
 });

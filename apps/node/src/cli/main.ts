@@ -21,7 +21,7 @@ export async function main(): Promise<void> {
       runTo,
       interruption,
       pause: sleep,
-      unread: unread.signal,
+      stdoutClosed: unread.signal,
       // Imported lazily, because help and usage errors need no client.
       connect: async (options) => (await import("@quorate/client")).connect(options),
     },

@@ -31,13 +31,13 @@ export function findMisspelledVariable(environment: Readonly<Record<string, stri
     if (!prefix.test(name) || value === undefined || value === "") continue;
     // Variable names are case-insensitive on Windows.
     if (known.has(name.toUpperCase()) && environment[name.toUpperCase()] === value) continue;
-    const meant = [...known].find((candidate) => isLike(bare(name), bare(candidate)));
+    const meant = [...known].find((candidate) => isSimilar(normalizeName(name), normalizeName(candidate)));
     if (meant !== undefined) return `unknown environment variable ${name}; did you mean ${meant}?`;
   }
   return undefined;
 }
 
-function bare(name: string): string {
+function normalizeName(name: string): string {
   return name
     .replace(prefix, "")
     .replaceAll(/[^A-Za-z0-9]/g, "")
@@ -45,7 +45,7 @@ function bare(name: string): string {
 }
 
 /** Matches an abbreviation, an extension of a long name, or a name with at most one edit per four letters. */
-function isLike(given: string, meant: string): boolean {
+function isSimilar(given: string, meant: string): boolean {
   if (given.length >= 4 && meant.startsWith(given)) return true;
   // Release 0.2.0 ignored QUORATE_DISCOVERY_PORT, which Kubernetes defines for a service named quorate-discovery.
   if (meant.length >= 6 && meant !== "DISCOVERY" && given.startsWith(meant)) return true;

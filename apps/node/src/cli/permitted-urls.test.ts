@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
-import { permitted } from "./permitted-urls.ts";
+import { restrictToPermittedUrls } from "./permitted-urls.ts";
 
-const ask = async (endpoint: string): Promise<string> => endpoint;
+const send = async (endpoint: string): Promise<string> => endpoint;
 
 it("does not contact a member's plaintext URL from a TLS endpoint", async () => {
-  const visit = permitted(["https://proxy:443"], true, ask);
+  const visit = restrictToPermittedUrls(["https://proxy:443"], true, send);
   await expect(visit("https://n1:4270")).resolves.toBe("https://n1:4270");
   await expect(visit("http://n1:4270")).rejects.toThrow("was not contacted: it is a plaintext URL");
 });
 
 it("contacts only the configured endpoints if discovery is disabled", async () => {
-  const visit = permitted(["https://proxy:443"], false, ask);
+  const visit = restrictToPermittedUrls(["https://proxy:443"], false, send);
   await expect(visit("https://proxy:443")).resolves.toBe("https://proxy:443");
   await expect(visit("https://n1:4270")).rejects.toThrow("was not contacted: discovery is disabled");
 });

@@ -28,26 +28,26 @@ import { securityFindings, trustFacts } from "../diagnostics/security.ts";
  * Checks the conditions that `quorate start` would meet with these options, without changing anything. `timeoutMs`
  * limits each DNS lookup.
  */
-export async function findingsBeforeStart(options: StartOptions, timeoutMs: number): Promise<readonly Finding[]> {
+export async function runPreflightChecks(options: StartOptions, timeoutMs: number): Promise<readonly Finding[]> {
   const findings = new Findings(options.name);
   const { dataDirectory, valueBytesMax, machineFiles } = options;
-  directoryFindings(findings, options);
-  await portFindings(findings, "--listen-url", options.listen, timeoutMs);
+  checkDataDirectory(findings, options);
+  await checkPort(findings, "--listen-url", options.listen, timeoutMs);
   if (options.listenHttp !== undefined) {
-    await portFindings(findings, "--listen-http-url", options.listenHttp, timeoutMs);
+    await checkPort(findings, "--listen-http-url", options.listenHttp, timeoutMs);
   }
-  await addressFindings(findings, options, timeoutMs);
-  const shown = await certificatesBeforeStart(findings, options);
-  bootstrapFindings(findings, options);
+  await checkAdvertisedAddress(findings, options, timeoutMs);
+  const shown = await checkCertificates(findings, options);
+  checkBootstrapFlags(findings, options);
   // If the directory does not exist yet, measure the disk of its nearest existing ancestor.
   const hasMachines = machineFiles.length > 0;
-  const host = await examineHost({ directory: existing(dataDirectory), valueBytesMax, hasMachines });
+  const host = await examineHost({ directory: nearestExistingDirectory(dataDirectory), valueBytesMax, hasMachines });
   // This process's resource usage says nothing about the node's.
   return [...findings.all, ...shown, ...hostFindings(options.name, { ...host, filesOpen: 0, memoryBytes: 0 })];
 }
 
 /** The URLs that the node must contact: those of --join, or the other nodes of --initial-cluster. */
-export function neighboursOf({ bootstrapMode, name }: StartOptions): readonly string[] {
+export function initialPeerUrlsOf({ bootstrapMode, name }: StartOptions): readonly string[] {
   if (bootstrapMode.kind === "join") return bootstrapMode.urls;
   if (bootstrapMode.kind !== "initial-cluster") return [];
   return bootstrapMode.members.filter(({ node }) => node !== name).map(({ address }) => address);
@@ -61,7 +61,7 @@ export function tlsOfNode({ tls }: StartOptions): TlsOptions | undefined {
 }
 
 /** Loads the certificates in the same way as `quorate start`. */
-async function certificatesBeforeStart(findings: Findings, options: StartOptions): Promise<readonly Finding[]> {
+async function checkCertificates(findings: Findings, options: StartOptions): Promise<readonly Finding[]> {
   try {
     const certificates = await openCertificates(options, createLogger(options.name, "silent", "json"));
     return [
@@ -79,7 +79,7 @@ async function certificatesBeforeStart(findings: Findings, options: StartOptions
 }
 
 /** Checks the bootstrap flags. Their absence is only a note, because the user may only be checking the host. */
-function bootstrapFindings(findings: Findings, options: StartOptions): void {
+function checkBootstrapFlags(findings: Findings, options: StartOptions): void {
   try {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {
@@ -88,24 +88,24 @@ function bootstrapFindings(findings: Findings, options: StartOptions): void {
   }
 }
 
-function directoryFindings(findings: Findings, { dataDirectory }: StartOptions): void {
-  const say = (what: string): void => findings.ok("directory", `${dataDirectory} ${what}`);
-  if (!existsSync(dataDirectory)) return say("does not exist yet and will be created");
+function checkDataDirectory(findings: Findings, { dataDirectory }: StartOptions): void {
+  const reportOk = (what: string): void => findings.ok("directory", `${dataDirectory} ${what}`);
+  if (!existsSync(dataDirectory)) return reportOk("does not exist yet and will be created");
   try {
     const names = readdirSync(dataDirectory);
-    if (names.includes("CURRENT")) return say("contains an existing store, which the node will use");
+    if (names.includes("CURRENT")) return reportOk("contains an existing store, which the node will use");
     refuseLeftovers(dataDirectory, names);
-    say("is empty");
+    reportOk("is empty");
   } catch (error) {
     findings.must("directory", messageOf(error), "use an empty or different --data-dir");
   }
 }
 
 /** Binds the port briefly, as `quorate start` would. */
-async function portFindings(findings: Findings, flag: string, url: NodeUrl, timeoutMs: number): Promise<void> {
+async function checkPort(findings: Findings, flag: string, url: NodeUrl, timeoutMs: number): Promise<void> {
   const listener = new Listener((socket) => socket.destroy(), { allowHalfOpen: false });
   try {
-    await resolve(url, timeoutMs);
+    await resolveHost(url, timeoutMs);
     await listener.listen(url);
     findings.ok("port", `${flag} ${formatUrl(url)} is free`);
   } catch (error) {
@@ -117,8 +117,8 @@ async function portFindings(findings: Findings, flag: string, url: NodeUrl, time
 }
 
 /** Checks that the other nodes can reach the advertised URL. */
-async function addressFindings(findings: Findings, options: StartOptions, timeoutMs: number): Promise<void> {
-  const others = neighboursOf(options).map(parseListenUrl);
+async function checkAdvertisedAddress(findings: Findings, options: StartOptions, timeoutMs: number): Promise<void> {
+  const others = initialPeerUrlsOf(options).map(parseListenUrl);
   const address = initialAddress(options);
   const url = parseListenUrl(address);
   const advertise = "set an --advertise-url that the other hosts can reach";
@@ -136,7 +136,7 @@ async function addressFindings(findings: Findings, options: StartOptions, timeou
     );
   }
   try {
-    await resolve(url, timeoutMs);
+    await resolveHost(url, timeoutMs);
     findings.ok("address", `the node will advertise ${address}`);
   } catch (error) {
     findings.must(
@@ -148,20 +148,22 @@ async function addressFindings(findings: Findings, options: StartOptions, timeou
 }
 
 /** Rejects unless the host name resolves within the timeout. */
-async function resolve({ host }: NodeUrl, timeoutMs: number): Promise<void> {
+async function resolveHost({ host }: NodeUrl, timeoutMs: number): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`no DNS response within ${formatDurationMs(timeoutMs)}`)), timeoutMs);
   });
   try {
-    await Promise.race([addressesOf(host), late]);
+    await Promise.race([addressesOf(host), timeout]);
   } finally {
     clearTimeout(timer);
   }
 }
 
-function existing(directory: string): string {
-  return existsSync(directory) || dirname(directory) === directory ? directory : existing(dirname(directory));
+function nearestExistingDirectory(directory: string): string {
+  return existsSync(directory) || dirname(directory) === directory
+    ? directory
+    : nearestExistingDirectory(dirname(directory));
 }
 
 function messageOf(error: unknown): string {

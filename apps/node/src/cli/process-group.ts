@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { handleSignals, killOnDeath } from "./supervision.ts";
+import { handleSignals, killOnParentExit } from "./supervision.ts";
 
 /** The processes of a command that was started as the leader of a new group. */
 export class ProcessGroup {
@@ -23,7 +23,7 @@ export class ProcessGroup {
   }
 
   /** Resolves when no process of the group is running. Polls, because only direct children report their exit. */
-  async exited(): Promise<void> {
+  async waitForExit(): Promise<void> {
     for (let ms = 10; this.signal(0) && !this.#hasOnlyZombies(); ms = Math.min(2 * ms, 250)) await sleep(ms);
   }
 
@@ -31,9 +31,9 @@ export class ProcessGroup {
    * Until the returned function is called, the group is suspended together with this process and killed if this process
    * dies. This is needed because signals from the terminal or a supervisor do not reach another process group.
    */
-  tie(): () => void {
-    const spare = killOnDeath(-this.#id);
-    const stopRelaying = handleSignals({
+  bindToThisProcess(): () => void {
+    const cancelKillOnDeath = killOnParentExit(-this.#id);
+    const stopForwarding = handleSignals({
       SIGTSTP: () => {
         this.signal("SIGSTOP");
         process.kill(process.pid, "SIGSTOP");
@@ -42,15 +42,17 @@ export class ProcessGroup {
       SIGWINCH: () => this.signal("SIGWINCH"),
     });
     return () => {
-      stopRelaying();
-      spare();
+      stopForwarding();
+      cancelKillOnDeath();
     };
   }
 
   /** In a container without an init process, orphans are never reaped and stay in their group. */
   #hasOnlyZombies(): boolean {
-    const states = attempt(() => readdirSync("/proc"))?.flatMap((entry) => {
-      const stat = /^\d+$/.test(entry) ? attempt(() => readFileSync(`/proc/${entry}/stat`, "latin1")) : undefined;
+    const states = tryOrUndefined(() => readdirSync("/proc"))?.flatMap((entry) => {
+      const stat = /^\d+$/.test(entry)
+        ? tryOrUndefined(() => readFileSync(`/proc/${entry}/stat`, "latin1"))
+        : undefined;
       const [state, , group] = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
       return Number(group) === this.#id ? [state] : [];
     });
@@ -58,7 +60,7 @@ export class ProcessGroup {
   }
 }
 
-function attempt<Result>(read: () => Result): Result | undefined {
+function tryOrUndefined<Result>(read: () => Result): Result | undefined {
   try {
     return read();
   } catch {

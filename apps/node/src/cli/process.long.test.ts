@@ -8,13 +8,13 @@ const MAIN = fileURLToPath(new URL("../main.ts", import.meta.url));
 // Each test spawns a process, on a machine that may be busy.
 const SLOW = { timeout: 60_000 };
 
-interface Ended {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-async function quorate(argv: readonly string[], reader: "reads" | "is gone" = "reads"): Promise<Ended> {
+async function spawnCli(argv: readonly string[], reader: "reads" | "is gone" = "reads"): Promise<ProcessResult> {
   const child = spawn(process.execPath, ["--conditions=@quorate/source", MAIN, ...argv], {
     stdio: ["ignore", "pipe", "pipe"],
     timeout: 50_000,
@@ -51,7 +51,7 @@ async function withPort(kind: "silent" | "closed", use: (url: string) => Promise
 describe("the quorate process", () => {
   it("exits with 2 if the connection is refused", SLOW, async () => {
     await withPort("closed", async (url) => {
-      const { code, stdout, stderr } = await quorate(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
+      const { code, stdout, stderr } = await spawnCli(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
       expect([code, stdout]).toEqual([2, ""]);
       expect(stderr).toContain("[UNREACHABLE, outcome: not-applied]");
     });
@@ -59,7 +59,7 @@ describe("the quorate process", () => {
 
   it("exits with 7 and outcome not-applied if the server accepts the connection but never responds", SLOW, async () => {
     await withPort("silent", async (url) => {
-      const { code, stderr } = await quorate(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
+      const { code, stderr } = await spawnCli(["put", "k", "v", "--endpoints", url, "--timeout", "500ms"]);
       expect(code).toBe(7);
       expect(stderr).toContain("[DEADLINE, outcome: not-applied]");
     });
@@ -69,7 +69,7 @@ describe("the quorate process", () => {
     await withPort("closed", async (closed) => {
       await withPort("silent", async (silent) => {
         const argv = ["endpoint", "health", "--endpoints", `${closed},${silent}`, "--timeout", "500ms"];
-        const { code, stdout } = await quorate(argv);
+        const { code, stdout } = await spawnCli(argv);
         expect(code).toBe(5);
         expect(stdout).toContain(`${closed} is unhealthy`);
         expect(stdout).toContain(`${silent} is unhealthy`);
@@ -78,7 +78,7 @@ describe("the quorate process", () => {
   });
 
   it("exits with 0 and prints no error if standard output is closed", SLOW, async () => {
-    const { code, stderr } = await quorate(["--help"], "is gone");
+    const { code, stderr } = await spawnCli(["--help"], "is gone");
     expect([code, stderr]).toEqual([0, ""]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { failure, failureThat, quorate } from "./fake-cluster.test-support.ts";
+import { clientError, clientErrorWithMessage, runCli } from "./fake-cluster.test-support.ts";
 
 const FOUND = { value: Buffer.from("v"), revision: "r", version: 1 };
 
@@ -7,7 +7,7 @@ describe("the common options", () => {
   it("take precedence after the command, then before it, then from the environment", async () => {
     const env = { QUORATE_ENDPOINTS: "http://env:1", QUORATE_TIMEOUT: "3s" };
     const answers = { get: FOUND };
-    const connected = async (argv: readonly string[]) => (await quorate(argv, { env, answers })).connected[0];
+    const connected = async (argv: readonly string[]) => (await runCli(argv, { env, answers })).connected[0];
     expect(await connected(["get", "k"])).toEqual({ endpoints: ["http://env:1"], timeoutMs: 3_000 });
     const before = ["--endpoints", "http://before:1", "--timeout", "2s"];
     expect(await connected([...before, "get", "k"])).toEqual({ endpoints: ["http://before:1"], timeoutMs: 2_000 });
@@ -18,12 +18,12 @@ describe("the common options", () => {
   });
 
   it("pass --timeout to the client", async () => {
-    const { connected } = await quorate(["get", "k", "--timeout", "30s"], { answers: { get: FOUND } });
+    const { connected } = await runCli(["get", "k", "--timeout", "30s"], { answers: { get: FOUND } });
     expect(connected[0]?.timeoutMs).toBe(30_000);
   });
 
   it("default to the local node and five seconds", async () => {
-    const { connected } = await quorate(["get", "k"], { answers: { get: FOUND } });
+    const { connected } = await runCli(["get", "k"], { answers: { get: FOUND } });
     expect(connected).toEqual([{ endpoints: ["http://127.0.0.1:4270"], timeoutMs: 5_000 }]);
   });
 });
@@ -56,13 +56,13 @@ describe("usage errors", () => {
     [[], {}, "Usage: quorate"],
     [["start", "--endpoints", "http://a:1"], {}, "unknown option '--endpoints'"],
   ])("%j with environment %j exits with 64, explains the problem and does not connect", async (argv, env, message) => {
-    const { code, stdout, stderr, connected } = await quorate(argv, { env });
+    const { code, stdout, stderr, connected } = await runCli(argv, { env });
     expect([code, stdout, connected]).toEqual([64, "", []]);
     expect(stderr).toContain(message);
   });
 
   it("are printed as a JSON object with -w json", async () => {
-    const { code, stderr } = await quorate(["get", "-w", "json"]);
+    const { code, stderr } = await runCli(["get", "-w", "json"]);
     expect(code).toBe(64);
     expect(JSON.parse(stderr)).toMatchObject({ error: { exitCode: 64, reason: "USAGE", outcome: "not-applied" } });
   });
@@ -81,13 +81,13 @@ describe("help", () => {
     ["endpoint", "health"],
     ["version"],
   ])("of %s %s has examples and exits 0", async (...command) => {
-    const { code, stdout, stderr } = await quorate([...command.filter((word) => word !== undefined), "--help"]);
+    const { code, stdout, stderr } = await runCli([...command.filter((word) => word !== undefined), "--help"]);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toContain("Examples:\n  $ quorate ");
   });
 
   it("names the exit codes", async () => {
-    const { code, stdout } = await quorate(["--help"]);
+    const { code, stdout } = await runCli(["--help"]);
     expect(code).toBe(0);
     expect(stdout).toContain("6   outcome unknown");
   });
@@ -95,20 +95,20 @@ describe("help", () => {
 
 describe("version", () => {
   it.each(["version", "--version"])("is printed by `%s` without contacting a node", async (word) => {
-    const { code, stdout, connected } = await quorate([word]);
+    const { code, stdout, connected } = await runCli([word]);
     expect([code, connected]).toEqual([0, []]);
     expect(stdout).toMatch(/^quorate \d+\.\d+\.\d+(-dev)?\n$/);
   });
 
   it("is printed as a JSON object with -w json", async () => {
-    expect(JSON.parse((await quorate(["version", "-w", "json"])).stdout)).toHaveProperty("version");
+    expect(JSON.parse((await runCli(["version", "-w", "json"])).stdout)).toHaveProperty("version");
   });
 });
 
 describe("error reporting", () => {
   it("prints three lines: the message with its codes, the target, and the next step", async () => {
-    const { code, stdout, stderr, closed } = await quorate(["get", "k"], {
-      answers: { get: failure("NO_QUORUM", "not-applied", 14) },
+    const { code, stdout, stderr, closed } = await runCli(["get", "k"], {
+      answers: { get: clientError("NO_QUORUM", "not-applied", 14) },
     });
     expect([code, stdout, closed]).toEqual([5, "", 1]);
     expect(stderr.split("\n")).toEqual([
@@ -120,8 +120,8 @@ describe("error reporting", () => {
   });
 
   it("prints one JSON object on standard error with -w json", async () => {
-    const answers = { put: failure("OUTCOME_UNKNOWN", "unknown", 2) };
-    const { code, stdout, stderr } = await quorate(["put", "k", "v", "-w", "json"], { answers });
+    const answers = { put: clientError("OUTCOME_UNKNOWN", "unknown", 2) };
+    const { code, stdout, stderr } = await runCli(["put", "k", "v", "-w", "json"], { answers });
     expect([code, stdout]).toEqual([6, ""]);
     expect(JSON.parse(stderr)).toMatchObject({
       error: { exitCode: 6, reason: "OUTCOME_UNKNOWN", outcome: "unknown", metadata: { needed: "2" } },
@@ -129,21 +129,21 @@ describe("error reporting", () => {
   });
 
   it.each([
-    ["put", failure("REVISION_MISMATCH", "not-applied", 9), 4],
-    ["put", failure("", "not-applied", 14), 2],
-    ["put", failure("DEADLINE", "not-applied", 4), 7],
-    ["put", failure("DEADLINE", "unknown", 4), 6],
-    ["put", failure("VALUE_TOO_LARGE", "not-applied", 3), 3],
+    ["put", clientError("REVISION_MISMATCH", "not-applied", 9), 4],
+    ["put", clientError("", "not-applied", 14), 2],
+    ["put", clientError("DEADLINE", "not-applied", 4), 7],
+    ["put", clientError("DEADLINE", "unknown", 4), 6],
+    ["put", clientError("VALUE_TOO_LARGE", "not-applied", 3), 3],
     ["put", new TypeError("a bug"), 1],
   ] as const)("maps a failure of %s with %s to exit code %d", async (method, error, expected) => {
-    const { code, stderr } = await quorate([method, "k", "v"], { answers: { [method]: error } });
+    const { code, stderr } = await runCli([method, "k", "v"], { answers: { [method]: error } });
     expect(code).toBe(expected);
     expect(stderr.trimEnd().split("\n")).toHaveLength(3);
   });
 
   it("suggests checking the status before retrying a membership change with an unknown outcome", async () => {
-    const answers = { removeMember: failure("DEADLINE", "unknown", 4) };
-    const { code, stderr } = await quorate(["member", "remove", "n2"], { answers });
+    const answers = { removeMember: clientError("DEADLINE", "unknown", 4) };
+    const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
     expect(code).toBe(6);
     expect(stderr).toContain("`quorate reconfig status` and `quorate member list`");
   });
@@ -154,37 +154,37 @@ describe("error reporting", () => {
     ["the change was aborted by another coordinator; the old members are in force", false],
     ["the change was aborted because no majority of the new members answered for 10000 ms; silent: n4 at d:4", true],
   ])("for the abort message %j, suggests checking the unresponsive member: %s", async (message, asks) => {
-    const answers = { removeMember: failureThat(message, "RECONFIG_ABORTED", "not-applied", 9) };
-    const { code, stderr } = await quorate(["member", "remove", "n2"], { answers });
+    const answers = { removeMember: clientErrorWithMessage(message, "RECONFIG_ABORTED", "not-applied", 9) };
+    const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
     expect(code).toBe(4);
     expect(stderr.includes("the named member")).toBe(asks);
   });
 
   it("says that there is nothing to abort if reconfig abort finds no change in progress", async () => {
-    const answers = { abortReconfiguration: failure("EPOCH_MISMATCH", "not-applied", 9) };
-    const { stderr } = await quorate(["reconfig", "abort"], { answers });
+    const answers = { abortReconfiguration: clientError("EPOCH_MISMATCH", "not-applied", 9) };
+    const { stderr } = await runCli(["reconfig", "abort"], { answers });
     expect(stderr).toContain("no membership change to abort");
     expect(stderr).not.toContain("repeat with the epoch");
   });
 
   it("prints no success and suggests member list if reconfig abort comes after the change committed", async () => {
     const message = "the change was decided before the abort: n1, n2 are in force at epoch 5";
-    const answers = { abortReconfiguration: failureThat(message, "EPOCH_MISMATCH", "not-applied", 9) };
-    const { code, stdout, stderr } = await quorate(["reconfig", "abort"], { answers });
+    const answers = { abortReconfiguration: clientErrorWithMessage(message, "EPOCH_MISMATCH", "not-applied", 9) };
+    const { code, stdout, stderr } = await runCli(["reconfig", "abort"], { answers });
     expect([code, stdout]).toEqual([4, ""]);
     expect(stderr).toContain(message);
     expect(stderr).toContain("`quorate member list`");
   });
 
   it("suggests the quorate state command when a state machine rejects a transition", async () => {
-    const answers = { execute: failure("REJECTED_BY_TRANSITION", "not-applied", 9) };
-    const { code, stderr } = await quorate(["execute", "icbm", "launch/1", "sign"], { answers });
+    const answers = { execute: clientError("REJECTED_BY_TRANSITION", "not-applied", 9) };
+    const { code, stderr } = await runCli(["execute", "icbm", "launch/1", "sign"], { answers });
     expect(code).toBe(4);
     expect(stderr).toContain("`quorate state icbm launch/1`");
   });
 
   it("rejects a JSON input with a duplicate property before sending a request", async () => {
-    const { code, stderr, calls } = await quorate(["execute", "bank", "b", "pay", '{"to":"Ann","to":"Bob"}']);
+    const { code, stderr, calls } = await runCli(["execute", "bank", "b", "pay", '{"to":"Ann","to":"Bob"}']);
     expect([code, calls]).toEqual([3, []]);
     expect(stderr).toContain('"to" twice');
   });

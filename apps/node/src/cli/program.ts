@@ -3,9 +3,9 @@ import { ExitCode } from "../base/exit-code.ts";
 import { checkFlags } from "./flag-checks.ts";
 import { findMisspelledVariable } from "./misspelled-variables.ts";
 import { writeJson } from "./output.ts";
-import { createShell, type Shell, type Surroundings } from "./shell.ts";
+import { createShell, type Shell, type ProcessContext } from "./shell.ts";
 import { loadCommands } from "./command-table.ts";
-import { defineCommand, usageError } from "./command.ts";
+import { defineCommand, failWithUsageError } from "./command.ts";
 import { packageVersion } from "../base/version.ts";
 
 const EXIT_CODES = `
@@ -21,22 +21,22 @@ Exit codes:
   64  usage error`;
 
 /** Runs one command and resolves with its exit code. User errors never cause a rejection. */
-export async function runProgram(surroundings: Surroundings, start: Command): Promise<ExitCode> {
-  const shell = createShell(surroundings);
+export async function runProgram(context: ProcessContext, start: Command): Promise<ExitCode> {
+  const shell = createShell(context);
   const usage: string[] = [];
-  const program = await buildProgram(shell, surroundings, start);
-  prepare(program, shell, (text) => usage.push(text));
+  const program = await buildProgram(shell, context, start);
+  redirectOutput(program, shell, (text) => usage.push(text));
   try {
-    await program.parseAsync(surroundings.argv, { from: "user" });
+    await program.parseAsync(context.argv, { from: "user" });
     return shell.exitCode;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    return usageExit(shell, error, usage.join(""));
+    return reportUsageError(shell, error, usage.join(""));
   }
 }
 
 /** Builds the part of the command tree that the arguments need. `start` has its own options; the client commands share the common ones. */
-export async function buildProgram(shell: Shell, { argv, env }: Surroundings, start: Command): Promise<Command> {
+export async function buildProgram(shell: Shell, { argv, env }: ProcessContext, start: Command): Promise<Command> {
   const program = defineCommand(
     "quorate",
     "a replicated key-value store and state machine runtime with dynamic membership",
@@ -49,21 +49,21 @@ export async function buildProgram(shell: Shell, { argv, env }: Surroundings, st
   checkFlags(program, start, shell.stderr);
   program.hook("preAction", (_, command) => {
     const problem = findMisspelledVariable(env);
-    if (problem !== undefined) usageError(command, problem);
+    if (problem !== undefined) failWithUsageError(command, problem);
   });
   return program;
 }
 
-function prepare(command: Command, shell: Shell, onUsage: (text: string) => void): void {
+function redirectOutput(command: Command, shell: Shell, onUsage: (text: string) => void): void {
   command.exitOverride().configureOutput({
     writeOut: (text) => void shell.stdout.write(text),
     writeErr: onUsage,
     outputError: (text, write) => write(text),
   });
-  for (const child of command.commands) prepare(child, shell, onUsage);
+  for (const child of command.commands) redirectOutput(child, shell, onUsage);
 }
 
-function usageExit(shell: Shell, error: CommanderError, text: string): ExitCode {
+function reportUsageError(shell: Shell, error: CommanderError, text: string): ExitCode {
   if (error.exitCode === 0) return ExitCode.ok;
   if (wantsJson(shell.argv)) {
     const message = error.message.replace(/^error: /, "");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Progress } from "@quorate/client";
-import { progressLine } from "./progress.ts";
+import { createProgressLine } from "./progress.ts";
 
 const progress = (phase: Progress["phase"], keysDone = 0): Progress => ({
   phase,
@@ -18,7 +18,7 @@ function recorder(isTTY: boolean) {
 describe("membership change progress", () => {
   it("is one line updated in place on a terminal", () => {
     const sink = recorder(true);
-    const line = progressLine(sink, () => 0);
+    const line = createProgressLine(sink, () => 0);
     line.show(progress("CATCH_UP", 1));
     line.show(progress("CATCH_UP", 2));
     line.finish();
@@ -30,7 +30,7 @@ describe("membership change progress", () => {
   it("prints a line per phase, and at most one per second within a phase, if the output is not a terminal", () => {
     const sink = recorder(false);
     let nowMs = 0;
-    const line = progressLine(sink, () => nowMs);
+    const line = createProgressLine(sink, () => nowMs);
     line.show(progress("CATCH_UP", 1));
     nowMs = 999;
     line.show(progress("CATCH_UP", 2));

@@ -27,16 +27,16 @@ const DESCRIPTIONS: PhaseDescriptions = {
 };
 
 /** Updates one line in place on a terminal. Otherwise prints at most one line per second for each phase. */
-export function progressLine(sink: Sink, now: () => number, words: PhaseDescriptions = {}): ProgressLine {
+export function createProgressLine(sink: Sink, now: () => number, descriptions: PhaseDescriptions = {}): ProgressLine {
   let shown: { readonly phase: string; readonly at: number } | undefined;
   return {
     show(progress) {
       if (sink.isTTY === true) {
-        sink.write(`\r\u001b[K${describeProgress(progress, words)}`);
+        sink.write(`\r\u001b[K${describeProgress(progress, descriptions)}`);
       } else {
         const same = shown?.phase === progress.phase;
         if (same && now() - (shown?.at ?? 0) < PLAIN_LINE_INTERVAL_MS) return;
-        sink.write(`${describeProgress(progress, words)}\n`);
+        sink.write(`${describeProgress(progress, descriptions)}\n`);
       }
       shown = { phase: progress.phase, at: now() };
     },
@@ -49,10 +49,10 @@ export function progressLine(sink: Sink, now: () => number, words: PhaseDescript
 /** Formats progress as one line, without a newline. */
 export function describeProgress(
   { phase, keysDone, keysTotal, bytesDone, epoch }: Progress,
-  words: PhaseDescriptions = {},
+  descriptions: PhaseDescriptions = {},
 ): string {
   const keys =
     phase === "CATCH_UP" || keysTotal > 0 ? `, ${keysDone} of about ${Math.max(keysTotal, keysDone)} keys` : "";
   const bytes = bytesDone > 0 ? `, ${(bytesDone / MEBIBYTE).toFixed(1)} MiB` : "";
-  return `[epoch ${epoch}] ${phase}: ${words[phase] ?? DESCRIPTIONS[phase] ?? phase.toLowerCase()}${keys}${bytes}`;
+  return `[epoch ${epoch}] ${phase}: ${descriptions[phase] ?? DESCRIPTIONS[phase] ?? phase.toLowerCase()}${keys}${bytes}`;
 }

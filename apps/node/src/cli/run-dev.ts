@@ -24,7 +24,7 @@ export { UsageError };
 
 /** Runs a development node until it stops, then exits the process. Throws a {@link UsageError} before opening anything. */
 export async function dev(files: readonly string[], commandLine: CommandLine): Promise<void> {
-  const options = optionsOf(files, commandLine);
+  const options = buildDevOptions(files, commandLine);
   const isTemporary = commandLine["data-dir"] === undefined;
   const log = createLogger(options.name, options.logLevel, options.logFormat);
   handleUncaughtErrors(log);
@@ -39,7 +39,7 @@ export async function dev(files: readonly string[], commandLine: CommandLine): P
   }
 }
 
-function optionsOf(files: readonly string[], commandLine: CommandLine): StartOptions {
+function buildDevOptions(files: readonly string[], commandLine: CommandLine): StartOptions {
   const missing = files.find((file) => stampOf(file) === absent);
   if (missing !== undefined) throw new UsageError(`${missing}: no such file`);
   for (const flag of ["listen-url", "listen-http-url"]) {
@@ -92,7 +92,7 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
   });
   stopOnSignals(parts.exits, systemClock, log);
   await keepLoaded(code, parts.exits.stopping, (result) => {
-    if (result.kind === "loaded") afterReload(parts.node);
+    if (result.kind === "loaded") retryPendingWork(parts.node);
     printResult(result);
   });
   const node = await openNode(parts, options, () => Promise.resolve());
@@ -110,7 +110,7 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
 }
 
 /** Retries work that was waiting for the reloaded code, which would otherwise be retried only after several seconds. */
-function afterReload({ failureLog, alarms, messages, effects }: Services): void {
+function retryPendingWork({ failureLog, alarms, messages, effects }: Services): void {
   failureLog.reset();
   alarms.retryNow();
   messages.retryNow();

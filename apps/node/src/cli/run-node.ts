@@ -2,7 +2,7 @@ import { stepNames, upgradeStepNames } from "@quorate/membership";
 import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
-import { tokenFor } from "./token.ts";
+import { resolveToken } from "./token.ts";
 import { type ProcessLogger, createLogger, logProcessWarnings, logSettled } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
@@ -36,12 +36,14 @@ export async function start(commandLine: CommandLine, environment: Environment):
   const flags = gather(commandLine, environment);
   const given = readOptions(flags);
   // Only joining needs the token, and its file is often deleted afterwards.
-  let unreadToken: UsageError | undefined;
-  const token = await tokenFor(() => undefined, { env: environment, stdin: process.stdin }).catch((error: Error) => {
-    unreadToken = new UsageError(error.message);
-    if (isEmpty(given.dataDirectory)) throw unreadToken;
-    return undefined;
-  });
+  let tokenError: UsageError | undefined;
+  const token = await resolveToken(() => undefined, { env: environment, stdin: process.stdin }).catch(
+    (error: Error) => {
+      tokenError = new UsageError(error.message);
+      if (isEmpty(given.dataDirectory)) throw tokenError;
+      return undefined;
+    },
+  );
   const options = { ...given, token };
   const failpoint = readFailpoint(environment, failpoints);
   requireBootstrapModeIfEmpty(options);
@@ -69,9 +71,9 @@ export async function start(commandLine: CommandLine, environment: Environment):
     });
     stopOnSignals({ stop: () => parts.exits.stop(options.leavesOnStop) }, systemClock, log);
     const node = await openNode(parts, options, failpoint);
-    if (unreadToken !== undefined) {
-      if (mustJoin(node)) throw unreadToken;
-      log.warn(`${unreadToken.message}; starting without it, because a token is only needed to join`);
+    if (tokenError !== undefined) {
+      if (mustJoin(node)) throw tokenError;
+      log.warn(`${tokenError.message}; starting without it, because a token is only needed to join`);
     }
     letYoungGrow(true);
     // The web UI is available before the node has joined a cluster.

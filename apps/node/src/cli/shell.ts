@@ -9,7 +9,7 @@ export interface Sink {
 }
 
 /** Everything the CLI needs from its process. Tests supply their own. */
-export interface Surroundings {
+export interface ProcessContext {
   /** The arguments, without the interpreter and the script. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -19,7 +19,7 @@ export interface Surroundings {
   /** Monotonic milliseconds. */
   readonly now: () => number;
   /** Aborted when the reader of standard output has closed the pipe. */
-  readonly unread?: AbortSignal;
+  readonly stdoutClosed?: AbortSignal;
   /**
    * Runs a program with extra environment variables and input. Resolves with a description of its failure, if it
    * failed.
@@ -45,11 +45,11 @@ export interface Surroundings {
 }
 
 /** One run of the CLI: its process environment and its exit code so far. */
-export interface Shell extends Surroundings {
+export interface Shell extends ProcessContext {
   exitCode: ExitCode;
 }
 
 /** Creates a shell with exit code 0. */
-export function createShell(surroundings: Surroundings): Shell {
-  return { ...surroundings, exitCode: ExitCode.ok };
+export function createShell(context: ProcessContext): Shell {
+  return { ...context, exitCode: ExitCode.ok };
 }

@@ -26,7 +26,7 @@ const job = `for name in TERM INT USR1 USR2; do trap "echo $name >> log" $name; 
   while [ -e job.sh ] && [ ! -e finish ]; do sleep 0.02; done
   exit 3`;
 
-async function start(mode: "group" | "foreground" | "watch") {
+async function startSupervisor(mode: "group" | "foreground" | "watch") {
   const cwd = mkdtempSync(join(tmpdir(), "signals-"));
   const write = (name: string, text = "") => writeFileSync(join(cwd, name), text);
   const read = (name: string) => readFileSync(join(cwd, name), "utf8");
@@ -58,7 +58,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
     ["SIGHUP", "foreground"],
     ["SIGQUIT", "group"],
   ] as const)("can finish its cleanup even if %s is sent twice (%s mode)", async (name, mode) => {
-    const { parent, logged, finish } = await start(mode);
+    const { parent, logged, finish } = await startSupervisor(mode);
     parent.kill(name);
     await logged("TERM");
     parent.kill(name);
@@ -66,7 +66,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
   });
 
   it("receives each SIGINT exactly once, and a subsequent SIGTERM", async () => {
-    const { parent, logged, finish } = await start("group");
+    const { parent, logged, finish } = await startSupervisor("group");
     parent.kill("SIGINT");
     await logged("INT");
     parent.kill("SIGINT");
@@ -77,7 +77,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
   });
 
   it("receives forwarded SIGUSR1 and SIGUSR2", async () => {
-    const { parent, logged, finish } = await start("group");
+    const { parent, logged, finish } = await startSupervisor("group");
     parent.kill("SIGUSR2");
     await logged("USR2");
     parent.kill("SIGUSR1");
@@ -86,7 +86,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
   });
 
   it("is killed when its supervisor is killed, also with --foreground", async () => {
-    const { parent, isRunning } = await start("foreground");
+    const { parent, isRunning } = await startSupervisor("foreground");
     expect(isRunning()).toBe(true);
     parent.kill("SIGKILL");
     await vi.waitFor(() => expect(isRunning()).toBe(false), waitOptions);
@@ -94,7 +94,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
 });
 
 it("watch forwards SIGTERM to its command and waits for it to exit", { timeout: 30_000 }, async () => {
-  const { parent, logged, finish, isRunning } = await start("watch");
+  const { parent, logged, finish, isRunning } = await startSupervisor("watch");
   parent.kill("SIGTERM");
   await logged("TERM");
   expect([parent.exitCode, parent.signalCode]).toEqual([null, null]);

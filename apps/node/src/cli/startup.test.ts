@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { loadCommands } from "./command-table.ts";
-import { quorate } from "./fake-cluster.test-support.ts";
+import { runCli } from "./fake-cluster.test-support.ts";
 
 /** The packages that a module loads through static imports, following relative paths. */
 function packagesLoadedBy(url: URL, seen: Set<string>): readonly string[] {
@@ -28,7 +28,7 @@ it("loads neither the server nor the client to parse a command line", () => {
 });
 
 it("loads each command listed in the help by name, without loading the others", async () => {
-  const { stdout } = await quorate(["--help"]);
+  const { stdout } = await runCli(["--help"]);
   const names = [...stdout.slice(stdout.indexOf("Commands:")).matchAll(/^ {2}([a-z]+) /gm)].map(
     ([, name = ""]) => name,
   );
@@ -36,6 +36,6 @@ it("loads each command listed in the help by name, without loading the others", 
   expect(others).toContain("get");
   for (const name of others) {
     expect(await loadCommands([name])).toHaveLength(1);
-    expect((await quorate([name, "--help"])).stdout).toContain(`Usage: quorate ${name}`);
+    expect((await runCli([name, "--help"])).stdout).toContain(`Usage: quorate ${name}`);
   }
 });

@@ -10,7 +10,7 @@ export function handleSignals(handlers: Partial<Record<NodeJS.Signals, (name: No
 }
 
 /** Kills a process, or a group if `pid` is negative, if this process dies before the returned function is called. */
-export function killOnDeath(pid: number): () => void {
+export function killOnParentExit(pid: number): () => void {
   // The pipe closes without a line only when this process dies.
   const script = `read -r line || kill -s KILL -- ${pid}`;
   const watchdog = spawn("/bin/sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });

@@ -7,10 +7,10 @@ import { type CallOptions, connect } from "@quorate/client";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandName } from "./command.ts";
-import { backup } from "./commands/backup/save.test-support.ts";
-import { failure, quorate } from "./fake-cluster.test-support.ts";
+import { createBackup } from "./commands/backup/save.test-support.ts";
+import { clientError, runCli } from "./fake-cluster.test-support.ts";
 import { buildProgram } from "./program.ts";
-import { type Surroundings, createShell } from "./shell.ts";
+import { type ProcessContext, createShell } from "./shell.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-timeout-"));
 const file = (name: string): string => join(directory, name);
@@ -88,7 +88,7 @@ beforeAll(async () => {
   await once(hung.listen(0, "127.0.0.1"), "listening");
   writeFileSync(file("in.jsonl"), '{"key":"k","value":"v"}\n');
   writeFileSync(file("txn.json"), '{"then":[{"put":{"key":"k","value":"v"}}]}');
-  await quorate(["backup", "save", file("in.backup")], { answers: { backup: backup(1) } });
+  await runCli(["backup", "save", file("in.backup")], { answers: { backup: createBackup(1) } });
 });
 
 afterAll(() => {
@@ -103,24 +103,26 @@ function argvOf(name: string, timeout: string): readonly string[] {
 }
 
 it("the --timeout tests cover every command", async () => {
-  const surroundings = { argv: [], env: {} } as unknown as Surroundings;
-  const program = await buildProgram(createShell(surroundings), surroundings, new Command("start"));
-  const leaves = (command: Command): string[] =>
-    command.commands.length === 0 ? [commandName(command)] : command.commands.flatMap(leaves);
-  expect(["reconfig", ...leaves(program)].toSorted()).toEqual([...Object.keys(commands), ...offline].toSorted());
+  const context = { argv: [], env: {} } as unknown as ProcessContext;
+  const program = await buildProgram(createShell(context), context, new Command("start"));
+  const leafCommandNames = (command: Command): string[] =>
+    command.commands.length === 0 ? [commandName(command)] : command.commands.flatMap(leafCommandNames);
+  expect(["reconfig", ...leafCommandNames(program)].toSorted()).toEqual(
+    [...Object.keys(commands), ...offline].toSorted(),
+  );
 });
 
 describe.concurrent.each(Object.keys(commands))("%s", (name) => {
   it("passes a long --timeout to the client unchanged", async () => {
     const connect = (): never => {
-      throw failure("UNREACHABLE", "not-applied", 14);
+      throw clientError("UNREACHABLE", "not-applied", 14);
     };
-    expect((await quorate(argvOf(name, "10m"), { connect })).connected).toMatchObject([{ timeoutMs: 600_000 }]);
+    expect((await runCli(argvOf(name, "10m"), { connect })).connected).toMatchObject([{ timeoutMs: 600_000 }]);
   });
 
   it("gives up after a short --timeout if the node hangs", async () => {
     const startedAt = performance.now();
-    const { stdout, stderr } = await quorate(argvOf(name, "100ms"), { connect });
+    const { stdout, stderr } = await runCli(argvOf(name, "100ms"), { connect });
     expect(stdout + stderr).toMatch(/before the timeout|within \d+ ?ms/);
     // The bound is below the shortest default timeout, with a margin for a busy machine.
     expect(performance.now() - startedAt).toBeLessThan(4_900);
@@ -129,14 +131,16 @@ describe.concurrent.each(Object.keys(commands))("%s", (name) => {
 
 it("backup save stops waiting for a snapshot at --timeout, and suggests export and rescue", async () => {
   const backup = ({ signal }: CallOptions) =>
-    new Promise((_, reject) => signal?.addEventListener("abort", () => reject(failure("CANCELLED", "not-applied", 1))));
-  const { code, stderr } = await quorate(argvOf("backup save", "20ms"), { answers: { backup } });
+    new Promise((_, reject) =>
+      signal?.addEventListener("abort", () => reject(clientError("CANCELLED", "not-applied", 1))),
+    );
+  const { code, stderr } = await runCli(argvOf("backup save", "20ms"), { answers: { backup } });
   expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
 });
 
 it("accepts a --timeout above 24 hours for lock, but not for get", async () => {
   const stderr = expect.stringContaining("--timeout must be at most 24h");
-  expect(await quorate(argvOf("get", "48h"))).toMatchObject({ code: 64, stderr });
-  const { calls } = await quorate(argvOf("lock", "48h"), { answers: { lock: failure("LOCKED", "not-applied", 9) } });
+  expect(await runCli(argvOf("get", "48h"))).toMatchObject({ code: 64, stderr });
+  const { calls } = await runCli(argvOf("lock", "48h"), { answers: { lock: clientError("LOCKED", "not-applied", 9) } });
   expect(calls).toMatchObject([{ args: ["l", { timeoutMs: 48 * 3_600_000 }] }]);
 });

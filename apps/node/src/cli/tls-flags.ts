@@ -19,15 +19,15 @@ export function tlsOptions(): readonly Option[] {
 }
 
 /** Reads the TLS options from flags, or else from the environment. Returns undefined if none is set. */
-export function tlsOf(
+export function readTlsOptions(
   flag: (name: string) => string | true | undefined,
   environment: Readonly<Record<string, string | undefined>>,
 ): TlsOptions | undefined {
   const given = flags.flatMap(([name, option, value]) => {
     const attribute = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-    const said = flag(attribute) ?? (environment[environmentName(name)] || undefined);
-    if (said === undefined) return [];
-    return [[option, value === undefined ? said !== "false" && said !== "0" : said] as const];
+    const setting = flag(attribute) ?? (environment[environmentName(name)] || undefined);
+    if (setting === undefined) return [];
+    return [[option, value === undefined ? setting !== "false" && setting !== "0" : setting] as const];
   });
   return given.length === 0 ? undefined : (Object.fromEntries(given) as TlsOptions);
 }

@@ -22,18 +22,18 @@ export function tokenOptions(): readonly Option[] {
 }
 
 /** Returns the token from the flags, or else from the environment. Undefined if neither has one. */
-export async function tokenFor(
+export async function resolveToken(
   flag: (name: string) => string | undefined,
   { env, stdin }: Pick<Shell, "env" | "stdin">,
 ): Promise<string | undefined> {
   const [token, file] = [flag("token"), flag("tokenFile")];
   if (token !== undefined && file !== undefined)
     throw new InvalidInput("--token and --token-file cannot be used together", "pass only one of them");
-  if (token !== undefined) return checked(token, "--token");
-  if (file !== undefined) return checked(await readToken(file, stdin), file);
+  if (token !== undefined) return validateToken(token, "--token");
+  if (file !== undefined) return validateToken(await readToken(file, stdin), file);
   const [given, path] = [env["QUORATE_TOKEN"], env["QUORATE_TOKEN_FILE"]];
-  if (given !== undefined && given !== "") return checked(given, "QUORATE_TOKEN");
-  return path === undefined || path === "" ? undefined : checked(await readToken(path, stdin), path);
+  if (given !== undefined && given !== "") return validateToken(given, "QUORATE_TOKEN");
+  return path === undefined || path === "" ? undefined : validateToken(await readToken(path, stdin), path);
 }
 
 async function readToken(file: string, stdin: Shell["stdin"]): Promise<string> {
@@ -49,7 +49,7 @@ async function readToken(file: string, stdin: Shell["stdin"]): Promise<string> {
 }
 
 /** The error must not include the text, which is a secret. */
-function checked(text: string, source: string): string {
+function validateToken(text: string, source: string): string {
   const token = text.trim();
   if (/^[\x21-\x7e]+$/.test(token)) return token;
   throw new InvalidInput(
@@ -62,7 +62,7 @@ function checked(text: string, source: string): string {
  * Saves a new token in a file that only its owner can read. The file is created first, because a token cannot be
  * retrieved again.
  */
-export async function keepToken(file: string, make: () => Promise<string>): Promise<void> {
+export async function saveNewToken(file: string, createToken: () => Promise<string>): Promise<void> {
   const handle = await open(file, "wx", 0o600).catch((error: Error) => {
     throw new InvalidInput(
       `cannot create the token file: ${error.message}`,
@@ -70,7 +70,7 @@ export async function keepToken(file: string, make: () => Promise<string>): Prom
     );
   });
   try {
-    await handle.writeFile(`${await make()}\n`);
+    await handle.writeFile(`${await createToken()}\n`);
     await handle.sync();
     // Imported lazily, because few commands need it.
     const { syncDirectory } = await import("@quorate/store-level");

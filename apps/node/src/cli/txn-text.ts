@@ -19,20 +19,20 @@ const forms = {
 };
 
 /** Parses etcdctl's transaction syntax line by line: comparisons, success operations and failure operations. */
-export class TxnText {
+export class TxnTextParser {
   readonly #compare: TxnComparison[] = [];
   readonly #operations: { readonly then: TxnOperation[]; readonly else: TxnOperation[] } = { then: [], else: [] };
-  readonly #inputOf: (json: string) => unknown;
-  #at = 0;
+  readonly #parseInput: (json: string) => unknown;
+  #partIndex = 0;
 
   /** `parseInput` parses the JSON input of a transition. */
-  constructor(inputOf: (json: string) => unknown) {
-    this.#inputOf = inputOf;
+  constructor(parseInput: (json: string) => unknown) {
+    this.#parseInput = parseInput;
   }
 
   /** The part that the next line belongs to. Undefined once the transaction is complete. */
   get part(): Part | undefined {
-    return parts[this.#at];
+    return parts[this.#partIndex];
   }
 
   get request(): TxnRequest {
@@ -43,9 +43,9 @@ export class TxnText {
   add(line: string): void {
     const text = line.trim();
     const { part } = this;
-    if (text === "") this.#at++;
-    else if (part === "compare") this.#compare.push(comparisonIn(text));
-    else if (part !== undefined) this.#operations[part].push(this.#operationIn(text));
+    if (text === "") this.#partIndex++;
+    else if (part === "compare") this.#compare.push(parseComparison(text));
+    else if (part !== undefined) this.#operations[part].push(this.#parseOperation(text));
     else
       throw new InvalidInput(
         `unexpected line after the end of the transaction: ${text}`,
@@ -53,16 +53,16 @@ export class TxnText {
       );
   }
 
-  #operationIn(line: string): TxnOperation {
-    const [name, ...given] = (line.match(word) ?? []).map((one) => textIn(one, line));
+  #parseOperation(line: string): TxnOperation {
+    const [name, ...given] = (line.match(word) ?? []).map((one) => unquote(one, line));
     const [first = "", second = "", third = "", input] = given;
     if (name === "get" && given.length === 1) return { get: { key: first } };
     if (name === "put" && given.length >= 2)
-      return { put: { key: first, value: second, ...expiryIn(given.slice(2), line) } };
+      return { put: { key: first, value: second, ...parseExpiry(given.slice(2), line) } };
     if (name === "del" && given.length === 1) return { delete: { key: first } };
     if (name === "execute" && (given.length === 3 || given.length === 4)) {
       const execution = { machine: first, id: second, transition: third };
-      return { execute: input === undefined ? execution : { ...execution, input: this.#inputOf(input) } };
+      return { execute: input === undefined ? execution : { ...execution, input: this.#parseInput(input) } };
     }
     throw invalidOperation(line);
   }
@@ -76,7 +76,7 @@ function invalidOperation(line: string): InvalidInput {
 }
 
 /** Parses the words after the value of a put. */
-function expiryIn(words: readonly string[], line: string): { readonly ttlMs?: number; readonly lease?: string } {
+function parseExpiry(words: readonly string[], line: string): { readonly ttlMs?: number; readonly lease?: string } {
   if (words.length === 0) return {};
   const [, flag, value = ""] = /^--(ttl|lease)[= ](\S+)$/.exec(words.join(" ")) ?? [];
   if (flag === undefined) throw invalidOperation(line);
@@ -88,9 +88,9 @@ function expiryIn(words: readonly string[], line: string): { readonly ttlMs?: nu
   }
 }
 
-function comparisonIn(line: string): TxnComparison {
+function parseComparison(line: string): TxnComparison {
   const [, target = "", name = "", sign = "", given = ""] = comparison.exec(line) ?? [];
-  const [key, text] = [textIn(name, line), textIn(given, line)];
+  const [key, text] = [unquote(name, line), unquote(given, line)];
   const result = results[sign as keyof typeof results];
   if (["value", "val"].includes(target)) return { key, value: text, result };
   if (["version", "ver"].includes(target) && /^\d{1,15}$/.test(text)) return { key, version: Number(text), result };
@@ -103,7 +103,7 @@ function comparisonIn(line: string): TxnComparison {
   throw new InvalidInput(`invalid comparison: ${line}`, `use ${forms.compare}`);
 }
 
-function textIn(quoted: string, line: string): string {
+function unquote(quoted: string, line: string): string {
   if (quoted.startsWith("'") && quoted.endsWith("'") && quoted.length > 1) return quoted.slice(1, -1);
   if (!quoted.startsWith('"')) return quoted;
   try {

@@ -1,6 +1,6 @@
 import type { Member, NodeStatus } from "@quorate/client";
 import { describe, expect, it } from "vitest";
-import { failure } from "../cli/fake-cluster.test-support.ts";
+import { clientError } from "../cli/fake-cluster.test-support.ts";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type NodeReport, clusterFindings } from "./cluster-findings.ts";
 import type { Survey } from "./survey.ts";
@@ -53,7 +53,7 @@ function surveyOf(reports: readonly NodeReport[], silent: Readonly<Record<string
   return {
     answers: reports.map((answer) => ({ endpoint: member(answer.member).peerUrl, answer })),
     silent: Object.entries(silent).map(([name, reason]) => {
-      return { endpoint: member(name).peerUrl, error: failure(reason, "not-applied", 14) };
+      return { endpoint: member(name).peerUrl, error: clientError(reason, "not-applied", 14) };
     }),
     newest,
   };

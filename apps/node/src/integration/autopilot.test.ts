@@ -2,7 +2,7 @@ import { connect } from "@quorate/client";
 import { Autopilot } from "@quorate/services/autopilot/autopilot";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { quorate } from "../cli/fake-cluster.test-support.ts";
+import { runCli } from "../cli/fake-cluster.test-support.ts";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 
 async function setUp() {
@@ -22,7 +22,7 @@ async function setUp() {
   onTestFinished(() => client.close());
   const cli = (words: string, user = "root") => {
     const env = { QUORATE_ENDPOINTS: url, QUORATE_DISCOVERY: "false", QUORATE_TOKEN: tokenOf(user) };
-    return quorate(["autopilot", ...words.split(" ")], { env, connect });
+    return runCli(["autopilot", ...words.split(" ")], { env, connect });
   };
   const rest = async (): Promise<unknown> =>
     (await http.inject({ url: "/v1/autopilot", headers: { authorization: `Bearer ${tokenOf("guest")}` } })).json();

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { type Client, type Failure, type ListFailuresOptions, connect } from "@quorate/client";
 import { defineMachine, message, reject } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { failure, quorate } from "../cli/fake-cluster.test-support.ts";
+import { clientError, runCli } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
 import { testPki } from "../net/tls/pki.test-support.ts";
 
@@ -66,7 +66,7 @@ async function setUp(via: "voter" | "standby" = "voter") {
     return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
   };
   const cli = (...argv: string[]) =>
-    quorate(argv, { connect, env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: "20s" } });
+    runCli(argv, { connect, env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: "20s" } });
   const added = async (id: string) => (await voter.machine(gate, id).get()).state.added;
   return { node, client, rest, cli, added, logOf };
 }
@@ -217,18 +217,18 @@ it.each([
   ["list", "--kind", "x"],
   ["list", "--json", "-w", "table"],
 ])("`quorate failures` exits with 64 for invalid arguments (%#)", async (...argv) => {
-  expect(await quorate(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
+  expect(await runCli(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
 });
 
 it("`quorate state` shows only alarms for a node of release 0.2.0, which has no other pending work", async () => {
   const answers = {
     state: { state: 1, revision: "r", version: 1 },
-    pending: failure("UNIMPLEMENTED", "not-applied", 12),
-    failures: failure("UNIMPLEMENTED", "not-applied", 12),
+    pending: clientError("UNIMPLEMENTED", "not-applied", 12),
+    failures: clientError("UNIMPLEMENTED", "not-applied", 12),
     alarms: [{ name: "wake", at: new Date(0), transition: "ring" }],
   };
   const stderr = "alarm wake: ring at 1970-01-01T00:00:00.000Z\n";
-  expect(await quorate(["state", "gate", "a"], { answers })).toMatchObject({ code: 0, stdout: "1\n", stderr });
+  expect(await runCli(["state", "gate", "a"], { answers })).toMatchObject({ code: 0, stdout: "1\n", stderr });
 });
 
 it.each(["voter", "standby"] as const)(

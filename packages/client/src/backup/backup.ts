@@ -1,17 +1,17 @@
 import type { BackupPartReceived, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
-import { type Call, failure } from "../connection/call.ts";
+import { type Call, createFailure } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer } from "../connection/method.ts";
+import type { CallResult } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
 import { type QuorateError, cancelledError } from "../error.ts";
-import { integer } from "../input/integer.ts";
+import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
-import { invalid, requireOptions, requireOptionsOf } from "../input/validate.ts";
+import { invalidArgument, requireOptions, requireOptionsOf } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
-import { pauseMsMax } from "../limits.ts";
-import { rest } from "../operations/operation.ts";
+import { backoffMsMax } from "../limits.ts";
+import { sleepWithBackoff } from "../operations/operation.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 
@@ -63,14 +63,15 @@ export async function putState(
 ): Promise<Written> {
   requireOptionsOf([...significant.write, /^pending/], options, "expected", "pendingWork");
   if (![undefined, "restore", "discard"].includes(pendingWork)) {
-    throw invalid(`pendingWork must be "restore" or "discard", got ${String(pendingWork)}`);
+    throw invalidArgument(`pendingWork must be "restore" or "discard", got ${String(pendingWork)}`);
   }
   // The state of an instance that is not stored has an undefined revision, which counts as absent.
   if (expected !== undefined && !("revision" in Object(expected) && expected.revision === undefined))
     requireExpected(expected);
-  const [room, machine = "", ...id] = key.split("/");
-  if (room !== "machine") throw invalid(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
-  const wanted = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };
+  const [namespace, machine = "", ...id] = key.split("/");
+  if (namespace !== "machine")
+    throw invalidArgument(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
+  const precondition = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };
   const state = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   const request = {
     machine,
@@ -81,18 +82,23 @@ export async function putState(
   };
   const method = services.Maintenance.PutState;
   const { revision, version } = await runner.unary(
-    { name: "putState", kind: "write", method, request: expected === undefined ? request : { ...request, ...wanted } },
+    {
+      name: "putState",
+      kind: "write",
+      method,
+      request: expected === undefined ? request : { ...request, ...precondition },
+    },
     options,
   );
-  return { revision, version: integer(version) };
+  return { revision, version: parseUint64(version) };
 }
 
 const { path, requestSerialize, responseDeserialize } = services.Maintenance.Backup;
 
 /** The number of unread parts at which the client pauses the stream. */
-const waitingMax = 4;
+const bufferedPartsMax = 4;
 /** The idle timeout of the stream. Taking the snapshot can take seconds when a member is down. */
-const silenceMs = 90_000;
+const idleTimeoutMs = 90_000;
 
 /** Additional retryable reasons: the errors with which a node stops waiting for a snapshot. */
 const transientReasons: ReadonlySet<string> = new Set(["MEMBER_UNREACHABLE", "RECONFIG_IN_PROGRESS"]);
@@ -101,24 +107,24 @@ const transientReasons: ReadonlySet<string> = new Set(["MEMBER_UNREACHABLE", "RE
  * Starts a backup. `timeoutMs` limits only the time to find a node, and to move to another one if it cannot take the
  * snapshot. `signal` can cancel the backup until it has been read completely.
  */
-export async function backup(runner: Runner, options: CallOptions = {}): Promise<Backup> {
+export async function startBackup(runner: Runner, options: CallOptions = {}): Promise<Backup> {
   requireOptions(options);
-  const { stream, begin } = await start(runner, options);
+  const { stream, begin } = await startWithRetries(runner, options);
   const { takenAtMs, epoch, members, registers, level } = begin;
-  const fail = (failure: SessionFailure): QuorateError => runner.judge(stream.endpoint, failure).error;
-  const entries = entriesOf(stream, fail);
+  const fail = (failure: SessionFailure): QuorateError => runner.classifyNodeError(stream.endpoint, failure).error;
+  const entries = readEntries(stream, fail);
   const end = entries.return.bind(entries);
   // A generator that has not started, or is awaiting a part, does not run its `finally` block on return().
   entries.return = async (value) => {
-    stream.leave();
+    stream.cancel();
     return await end(value);
   };
   return {
     clusterId: stream.header?.clusterId ?? "",
-    takenAt: new Date(integer(takenAtMs)),
-    epoch: integer(epoch),
+    takenAt: new Date(parseUint64(takenAtMs)),
+    epoch: parseUint64(epoch),
     members,
-    registers: integer(registers),
+    registers: parseUint64(registers),
     ...(level === 0 ? {} : { level }),
     entries,
   };
@@ -129,48 +135,48 @@ export async function backup(runner: Runner, options: CallOptions = {}): Promise
  * may meanwhile be suspended, stop, or lose the voter that it proxies to. No data has been delivered by then, so the
  * request can be retried.
  */
-async function start(
+async function startWithRetries(
   runner: Runner,
   options: CallOptions,
-): Promise<{ readonly stream: Stream; readonly begin: NonNullable<BackupPartReceived["begin"]> }> {
+): Promise<{ readonly stream: BackupStream; readonly begin: NonNullable<BackupPartReceived["begin"]> }> {
   const { platform } = runner;
-  const { timeoutMs, signal } = runner.asked("backup", options);
-  const endBy = platform.now() + timeoutMs;
+  const { timeoutMs, signal } = runner.resolveOptions("backup", options);
+  const deadline = platform.now() + timeoutMs;
   for (let round = 0, leftMs = timeoutMs; ; round++) {
-    const stream = await open(runner, { timeoutMs: leftMs, signal });
+    const stream = await openStream(runner, { timeoutMs: leftMs, signal });
     let part = await stream.next();
     while (!("kind" in part)) {
       if (part.begin !== null) return { stream, begin: part.begin };
       part = await stream.next();
     }
-    stream.leave();
-    const { error, again } = runner.judge(stream.endpoint, part);
-    if (!again && !transientReasons.has(error.reason)) throw error;
-    await runner.stoppable("backup", { signal }, (_, stop) => rest(platform, round, endBy, stop));
-    leftMs = endBy - platform.now();
+    stream.cancel();
+    const { error, shouldRetry } = runner.classifyNodeError(stream.endpoint, part);
+    if (!shouldRetry && !transientReasons.has(error.reason)) throw error;
+    await runner.runCancellable("backup", { signal }, (_, stop) => sleepWithBackoff(platform, round, deadline, stop));
+    leftMs = deadline - platform.now();
     // A last attempt without time to connect would replace this error with a timeout.
-    if (leftMs < pauseMsMax) throw error;
+    if (leftMs < backoffMsMax) throw error;
   }
 }
 
-async function open(runner: Runner, options: CallOptions): Promise<Stream> {
-  let opened: Stream | undefined;
-  const attempt: typeof Stream.open = async (...where) => {
-    const answer = await Stream.open(...where);
-    if (answer.kind === "answered") opened = answer.response;
-    return answer;
+async function openStream(runner: Runner, options: CallOptions): Promise<BackupStream> {
+  let opened: BackupStream | undefined;
+  const attempt: typeof BackupStream.open = async (...where) => {
+    const result = await BackupStream.open(...where);
+    if (result.kind === "answered") opened = result.response;
+    return result;
   };
   const stream = await runner.open("backup", options, attempt).catch((error: unknown) => {
     // The stream is already open if it was rejected because its header names a different cluster.
-    opened?.leave();
+    opened?.cancel();
     throw error;
   });
-  stream.heed(options.signal);
+  stream.cancelOnAbort(options.signal);
   return stream;
 }
 
-async function* entriesOf(
-  stream: Stream,
+async function* readEntries(
+  stream: BackupStream,
   fail: (error: SessionFailure) => QuorateError,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   try {
@@ -179,24 +185,24 @@ async function* entriesOf(
       if ("kind" in part) throw fail(part);
       if (part.last) return;
       yield part.entries.map(({ key, value, version, tag }) => {
-        const entry = { key, value, version: integer(version) };
+        const entry = { key, value, version: parseUint64(version) };
         return tag === undefined ? entry : { ...entry, tag };
       });
     }
   } finally {
-    stream.leave();
+    stream.cancel();
   }
 }
 
 type Next = BackupPartReceived | SessionFailure;
 
 /** The client's end of one `Maintenance.Backup`. */
-class Stream {
+class BackupStream {
   readonly endpoint: Endpoint;
   /** The header of the first part. */
   header: SessionHeader | null = null;
   private call: Call | undefined;
-  private readonly waiting: Next[] = [];
+  private readonly buffered: Next[] = [];
   private wake: () => void = () => {};
   private signal: AbortSignal | undefined;
   private stopped: QuorateError | undefined;
@@ -206,31 +212,33 @@ class Stream {
   }
 
   /** Resolves with the stream when its first message arrives. */
-  static open(this: void, endpoint: Endpoint, limitMs: number, signal: AbortSignal): Promise<Answer<Stream>> {
+  static open(this: void, endpoint: Endpoint, limitMs: number, signal: AbortSignal): Promise<CallResult<BackupStream>> {
     return new Promise((resolve) => {
-      const stream = new Stream(endpoint);
+      const stream = new BackupStream(endpoint);
       let isOpen = false;
-      const settle = (answer: Answer<Stream>): void => {
+      const settle = (result: CallResult<BackupStream>): void => {
         endpoint.platform.clear(timer);
         offAbort(signal, stop);
-        isOpen = answer.kind === "answered";
-        if (!isOpen) stream.leave();
-        resolve(answer);
+        isOpen = result.kind === "answered";
+        if (!isOpen) stream.cancel();
+        resolve(result);
       };
       const stop = (): void => settle({ kind: "stopped", sent: true });
       const timer = endpoint.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
       onAbort(signal, stop);
-      stream.call = endpoint.begin(path, {
+      stream.call = endpoint.startBidiCall(path, {
         message: (bytes) => {
           const part = responseDeserialize(bytes);
-          if (isOpen) return stream.take(part);
+          if (isOpen) return stream.enqueue(part);
           stream.header = headerOf(part.header);
           settle({ kind: "answered", response: stream });
         },
         ended: (how) => {
           const error =
-            how.kind === "error" ? how : failure(status.UNAVAILABLE, "the backup stream ended before it was complete");
-          if (isOpen) stream.take(error);
+            how.kind === "error"
+              ? how
+              : createFailure(status.UNAVAILABLE, "the backup stream ended before it was complete");
+          if (isOpen) stream.enqueue(error);
           else settle(how.kind === "unsent" ? how : { kind: "refused", error });
         },
       });
@@ -241,7 +249,7 @@ class Stream {
   }
 
   /** Cancels the stream when this signal is aborted. */
-  heed(signal: AbortSignal | undefined): void {
+  cancelOnAbort(signal: AbortSignal | undefined): void {
     this.signal = signal;
     if (signal?.aborted === true) this.stop();
     else if (signal !== undefined) onAbort(signal, this.stop);
@@ -249,13 +257,15 @@ class Stream {
 
   /** Rejects if the signal has cancelled the stream. */
   async next(): Promise<Next> {
-    if (this.waiting.length === 0 && this.stopped === undefined) {
+    if (this.buffered.length === 0 && this.stopped === undefined) {
       await new Promise<void>((resolve) => {
         const timer = this.endpoint.platform.setTimeout(() => {
-          this.waiting.push(failure(status.UNAVAILABLE, `the node sent no backup data for ${silenceMs / 1_000} s`));
-          this.leave();
+          this.buffered.push(
+            createFailure(status.UNAVAILABLE, `the node sent no backup data for ${idleTimeoutMs / 1_000} s`),
+          );
+          this.cancel();
           resolve();
-        }, silenceMs);
+        }, idleTimeoutMs);
         this.wake = () => {
           this.endpoint.platform.clear(timer);
           resolve();
@@ -263,26 +273,26 @@ class Stream {
       });
     }
     if (this.stopped !== undefined) throw this.stopped;
-    const next = this.waiting.shift() as Next;
-    if (this.waiting.length < waitingMax) this.call?.resume();
+    const next = this.buffered.shift() as Next;
+    if (this.buffered.length < bufferedPartsMax) this.call?.resume();
     return next;
   }
 
-  leave(): void {
+  cancel(): void {
     if (this.signal !== undefined) offAbort(this.signal, this.stop);
     this.call?.cancel();
   }
 
   private readonly stop = (): void => {
     this.stopped = cancelledError("the backup was cancelled by its AbortSignal", this.signal?.reason);
-    this.leave();
+    this.cancel();
     this.wake();
   };
 
-  private take(next: Next): void {
-    this.endpoint.heardAt = this.endpoint.platform.now();
-    this.waiting.push(next);
-    if (this.waiting.length >= waitingMax) this.call?.pause();
+  private enqueue(next: Next): void {
+    this.endpoint.lastMessageAt = this.endpoint.platform.now();
+    this.buffered.push(next);
+    if (this.buffered.length >= bufferedPartsMax) this.call?.pause();
     this.wake();
   }
 }

@@ -28,6 +28,6 @@ export interface Call {
 }
 
 /** Creates a failure that comes from the client or the connection, so it has no reason code and no outcome. */
-export function failure(code: number, message: string): SessionFailure {
+export function createFailure(code: number, message: string): SessionFailure {
   return { kind: "error", code, message, reason: "", outcome: "", metadata: {} };
 }

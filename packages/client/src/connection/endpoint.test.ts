@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { doubtMs, signMs } from "../limits.ts";
-import { type CallEvents, failure } from "./call.ts";
+import { pingAfterMs, pingTimeoutMs } from "../limits.ts";
+import { type CallEvents, createFailure } from "./call.ts";
 import { Endpoint } from "./endpoint.ts";
 import type { Connection, Transport } from "./transport.ts";
 
@@ -44,9 +44,9 @@ it("closes every connection when a reconnect overlaps the replacement of a silen
   attempts.at(0)!(first);
   await connecting;
   void endpoint.operate({ kind: "get", key: "k" }, "read", 10_000, signal);
-  await vi.advanceTimersByTimeAsync(doubtMs + signMs);
+  await vi.advanceTimersByTimeAsync(pingAfterMs + pingTimeoutMs);
   first.destroy();
-  first.calls.at(0)!.ended(failure(14, "Connection dropped"));
+  first.calls.at(0)!.ended(createFailure(14, "Connection dropped"));
   const reconnecting = endpoint.connected(1_000, signal);
   attempts.at(1)!(replacement);
   attempts.at(2)!(reconnect);

@@ -1,27 +1,27 @@
 import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import type { Kind } from "../failure.ts";
-import { answerReserveMs, avoidForeignMs, avoidMs, reconnectMs, signMs, trustMs } from "../limits.ts";
+import type { OperationKind } from "../failure.ts";
+import { responseMarginMs, avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";
-import { within } from "../wait.ts";
-import { type Call, type CallEvents, failure } from "./call.ts";
-import type { Answer, Method } from "./method.ts";
-import { type Unanswered, SessionCall } from "./session-call.ts";
+import { waitWithTimeout } from "../wait.ts";
+import { type Call, type CallEvents, createFailure } from "./call.ts";
+import type { CallResult, Method } from "./method.ts";
+import { type CallFailure, SessionCall } from "./session-call.ts";
 import { Session } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
-import { type Answered, callUnary } from "./unary-call.ts";
+import { type OperationResponse, callUnary } from "./unary-call.ts";
 
 /** A node's URL, the connection to it, and the client's view of its health. */
 export class Endpoint {
   readonly url: string;
   readonly platform: Platform;
   /** When the last message from the node arrived, by the monotonic clock. */
-  heardAt: number = Number.NEGATIVE_INFINITY;
+  lastMessageAt: number = Number.NEGATIVE_INFINITY;
   /** Whether the node has reported the expected cluster id on this connection. */
-  familiar = false;
+  isClusterVerified = false;
   /** Other endpoints are preferred until this time. Infinity means until an operation succeeds here. */
   avoidUntil: number = Number.NEGATIVE_INFINITY;
   /** The node's latest hint about which member owns the keys that it writes. Cleared when it is consumed. */
@@ -30,13 +30,13 @@ export class Endpoint {
   private connection: Connection | undefined;
   private opening: ConnectAttempt | undefined;
   /** Cancels the attempt to replace a connection that is suspected to be dead. */
-  private calm: (() => void) | undefined;
+  private cancelReplacement: (() => void) | undefined;
   /** The earliest time of the next connection attempt. */
   private connectAt: number = Number.NEGATIVE_INFINITY;
   private retired = false;
   private session: Session | undefined;
   /** The node is draining, so a successful response does not make it preferable again. */
-  private leaving = false;
+  private isDraining = false;
   private hasSessions = true;
   private isOutdated = false;
 
@@ -52,24 +52,24 @@ export class Endpoint {
   }
 
   /** Records a successful response. */
-  worked(): void {
-    this.heardAt = this.platform.now();
-    if (!this.leaving) this.avoidUntil = Number.NEGATIVE_INFINITY;
+  recordSuccess(): void {
+    this.lastMessageAt = this.platform.now();
+    if (!this.isDraining) this.avoidUntil = Number.NEGATIVE_INFINITY;
   }
 
   /** Records that the node did not respond or could not serve a request. */
-  failed(): void {
+  recordFailure(): void {
     this.avoidUntil = Math.max(this.avoidUntil, this.platform.now() + avoidMs);
   }
 
   /** Records that the node belongs to a different cluster. */
-  foreign(): void {
-    this.familiar = false;
+  recordClusterMismatch(): void {
+    this.isClusterVerified = false;
     this.avoidUntil = Math.max(this.avoidUntil, this.platform.now() + avoidForeignMs);
   }
 
   /** Records that the node has reported that it no longer serves requests. */
-  dropped(): void {
+  recordOutOfService(): void {
     this.avoidUntil = Number.POSITIVE_INFINITY;
   }
 
@@ -79,19 +79,19 @@ export class Endpoint {
     if (this.connection?.isOpen === true) return "ready";
     if (this.opening === undefined) {
       if (this.platform.now() < this.connectAt) return "failed";
-      this.forget();
+      this.resetNodeState();
       this.open();
     }
     const { opening } = this;
     if (opening === undefined) return "failed";
-    const waited = await within(this.platform, opening.ready, limitMs, signal);
+    const waited = await waitWithTimeout(this.platform, opening.ready, limitMs, signal);
     if (waited.kind !== "value") return waited.kind;
     return waited.value === undefined || this.retired ? "failed" : "ready";
   }
 
   /** Returns the open session if an operation may be sent without a liveness check first. */
-  ready(kind: Kind, time: number): Session | undefined {
-    if (kind === "write" && !(this.familiar && time - this.heardAt < trustMs)) return undefined;
+  readySession(kind: OperationKind, time: number): Session | undefined {
+    if (kind === "write" && !(this.isClusterVerified && time - this.lastMessageAt < livenessValidMs)) return undefined;
     return this.session?.isOpen === true ? this.session : undefined;
   }
 
@@ -102,22 +102,22 @@ export class Endpoint {
 
   /** Opens the session ahead of the first operation, if there is a connection. */
   openSession(): void {
-    if (this.connection?.isOpen === true && this.hasSessions && !this.retired) this.opened(this.connection);
+    if (this.connection?.isOpen === true && this.hasSessions && !this.retired) this.getOrOpenSession(this.connection);
   }
 
   /** Runs one operation until `limitMs` expires or the signal aborts. Requires an open connection. */
   async operate(
     operation: SessionOperation,
-    kind: Kind,
+    kind: OperationKind,
     limitMs: number,
     signal: AbortSignal,
-  ): Promise<Answer<Answered>> {
+  ): Promise<CallResult<OperationResponse>> {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return { kind: "unsent" };
-    const endBy = this.platform.now() + limitMs;
+    const deadline = this.platform.now() + limitMs;
     if (this.sessionSupports(operation)) {
-      const session = this.opened(connection);
-      const answer = await waitFor(
+      const session = this.getOrOpenSession(connection);
+      const answer = await runSessionCall(
         operation,
         kind,
         signal,
@@ -126,7 +126,7 @@ export class Endpoint {
       );
       if (answer.kind !== "unsupported") return answer;
     }
-    return callUnary(this, operation, endBy - this.platform.now(), signal);
+    return callUnary(this, operation, deadline - this.platform.now(), signal);
   }
 
   /** Makes a unary call, which is cancelled when `limitMs` expires or the signal aborts. */
@@ -135,13 +135,13 @@ export class Endpoint {
     request: Request,
     limitMs: number,
     signal: AbortSignal,
-  ): Promise<Answer<Response>> {
+  ): Promise<CallResult<Response>> {
     const responses: Response[] = [];
     const answer = await this.stream(method, request, limitMs, signal, (message) => responses.push(message));
     if (answer.kind !== "answered") return answer;
     const [response] = responses;
     if (response !== undefined) return { kind: "answered", response };
-    return { kind: "refused", error: failure(status.INTERNAL, "the node sent an empty response") };
+    return { kind: "refused", error: createFailure(status.INTERNAL, "the node sent an empty response") };
   }
 
   /** Makes a server-streaming call. Resolves as `answered` when the stream ends with status OK. */
@@ -151,20 +151,20 @@ export class Endpoint {
     limitMs: number,
     signal: AbortSignal,
     onMessage: (message: Response) => void,
-  ): Promise<Answer<undefined>> {
+  ): Promise<CallResult<undefined>> {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return Promise.resolve({ kind: "unsent" });
     return new Promise((resolve) => {
-      const finish = (answer: Answer<undefined>): void => {
+      const finish = (answer: CallResult<undefined>): void => {
         this.platform.clear(timer);
         offAbort(signal, stop);
         resolve(answer);
       };
       // The node gets a slightly shorter deadline, so that its error, which states the outcome, arrives in time.
-      const nodeMs = Math.max(1, Math.floor(limitMs - Math.min(answerReserveMs, limitMs / 4)));
+      const nodeMs = Math.max(1, Math.floor(limitMs - Math.min(responseMarginMs, limitMs / 4)));
       const events: CallEvents = {
         message: (bytes) => {
-          this.heardAt = this.platform.now();
+          this.lastMessageAt = this.platform.now();
           onMessage(responseDeserialize(bytes));
         },
         ended: (how) => {
@@ -186,14 +186,14 @@ export class Endpoint {
   }
 
   /** Starts a bidirectional streaming call without a deadline. Returns undefined if there is no connection. */
-  begin(path: string, events: CallEvents): Call | undefined {
+  startBidiCall(path: string, events: CallEvents): Call | undefined {
     const { connection } = this;
     return connection === undefined || this.retired ? undefined : connection.call(path, undefined, events);
   }
 
   /** Closes the connection immediately and ends all its calls. */
   stop(): void {
-    this.calm?.();
+    this.cancelReplacement?.();
     this.session?.stopAll();
     this.connection?.destroy();
   }
@@ -201,7 +201,7 @@ export class Endpoint {
   /** Closes the connection as soon as it has no active calls. */
   retire(): void {
     this.retired = true;
-    this.calm?.();
+    this.cancelReplacement?.();
     this.session?.close();
     this.opening?.cancel();
     this.connection?.retire();
@@ -212,7 +212,7 @@ export class Endpoint {
     void this.opening.ready.then((connection) => {
       this.opening = undefined;
       // A replacement for the previous connection may have been established meanwhile.
-      this.calm?.();
+      this.cancelReplacement?.();
       this.connection?.retire();
       this.connection = connection;
       if (connection === undefined) this.connectAt = this.platform.now() + reconnectMs;
@@ -225,73 +225,73 @@ export class Endpoint {
    * connection is established before this one answers a ping, the new one takes over and pending reads are retried on
    * it.
    */
-  private doubt(connection: Connection): void {
-    if (this.calm !== undefined || connection !== this.connection) return;
-    let rival: ConnectAttempt | undefined;
+  private replaceIfUnresponsive(connection: Connection): void {
+    if (this.cancelReplacement !== undefined || connection !== this.connection) return;
+    let replacement: ConnectAttempt | undefined;
     const timer = this.platform
       .setTimeout(() => {
-        rival = this.transport.connect(this.url);
-        void rival.ready.then((next) => {
-          if (this.calm !== calm) return next?.destroy();
-          this.calm = undefined;
-          if (next !== undefined) this.replace(next);
+        replacement = this.transport.connect(this.url);
+        void replacement.ready.then((next) => {
+          if (this.cancelReplacement !== cancelReplacement) return next?.destroy();
+          this.cancelReplacement = undefined;
+          if (next !== undefined) this.switchConnection(next);
         });
-      }, signMs)
+      }, pingTimeoutMs)
       .unref();
-    const calm = (): void => {
-      if (this.calm !== calm) return;
-      this.calm = undefined;
+    const cancelReplacement = (): void => {
+      if (this.cancelReplacement !== cancelReplacement) return;
+      this.cancelReplacement = undefined;
       this.platform.clear(timer);
-      rival?.cancel();
+      replacement?.cancel();
     };
-    this.calm = calm;
-    connection.ping(calm);
+    this.cancelReplacement = cancelReplacement;
+    connection.ping(cancelReplacement);
   }
 
-  private replace(next: Connection): void {
+  private switchConnection(next: Connection): void {
     const { connection: old, session } = this;
     this.connection = next;
     this.session = undefined;
-    this.forget();
-    session?.repeatReads(this.opened(next));
+    this.resetNodeState();
+    session?.hedgeReads(this.getOrOpenSession(next));
     session?.close();
     old?.retire();
   }
 
   /** Resets what is known about the node, because a new connection may reach a different process. */
-  private forget(): void {
-    this.familiar = false;
-    this.leaving = false;
+  private resetNodeState(): void {
+    this.isClusterVerified = false;
+    this.isDraining = false;
     this.hasSessions = true;
     this.isOutdated = false;
   }
 
-  private opened(connection: Connection): Session {
+  private getOrOpenSession(connection: Connection): Session {
     if (this.session !== undefined) return this.session;
     // Events from the session of a previous connection do not apply to the current one.
     const isCurrent = (): boolean => connection === this.connection;
     const session: Session = new Session(this.platform, connection, {
-      heard: () => (this.heardAt = this.platform.now()),
+      heard: () => (this.lastMessageAt = this.platform.now()),
       hinted: (url) => (this.ownerUrl = url),
       silent: () => {
-        if (isCurrent()) this.failed();
+        if (isCurrent()) this.recordFailure();
       },
       outdated: () => {
         if (isCurrent()) this.isOutdated = true;
       },
-      doubted: () => this.doubt(connection),
+      doubted: () => this.replaceIfUnresponsive(connection),
       draining: () => {
-        this.leaving = true;
-        this.dropped();
+        this.isDraining = true;
+        this.recordOutOfService();
       },
       closed: () => {
         if (this.session === session) this.session = undefined;
       },
-      successor: () => this.opened(connection),
+      successor: () => this.getOrOpenSession(connection),
       ended: (how) => {
         if (!isCurrent()) return;
         // A proxy keeps the connection open when the node behind it stops, and sends the next stream to another node.
-        if (how === "broken" || (this.leaving && connection.isProxied)) this.forget();
+        if (how === "broken" || (this.isDraining && connection.isProxied)) this.resetNodeState();
         if (how === "unsupported") this.hasSessions = false;
       },
     });
@@ -301,13 +301,13 @@ export class Endpoint {
 }
 
 /** Wraps a session call in a promise. */
-function waitFor(
+function runSessionCall(
   operation: SessionOperation,
-  kind: Kind,
+  kind: OperationKind,
   signal: AbortSignal,
   begin: (call: SessionCall) => void,
   stop: (call: SessionCall) => void,
-): Promise<Answer<Answered> | Unanswered> {
+): Promise<CallResult<OperationResponse> | CallFailure> {
   return new Promise((resolve) => {
     const call = new PromisedCall(operation, kind, (answer) => {
       offAbort(signal, abort);
@@ -320,18 +320,22 @@ function waitFor(
 }
 
 class PromisedCall extends SessionCall {
-  private readonly finish: (answer: Answer<Answered> | Unanswered) => void;
+  private readonly finish: (answer: CallResult<OperationResponse> | CallFailure) => void;
 
-  constructor(operation: SessionOperation, kind: Kind, finish: (answer: Answer<Answered> | Unanswered) => void) {
+  constructor(
+    operation: SessionOperation,
+    kind: OperationKind,
+    finish: (answer: CallResult<OperationResponse> | CallFailure) => void,
+  ) {
     super(operation, kind);
     this.finish = finish;
   }
 
-  answered(answer: SessionAnswer, header: SessionHeader | null): void {
+  onResponse(answer: SessionAnswer, header: SessionHeader | null): void {
     this.finish({ kind: "answered", response: { answer, header } });
   }
 
-  failed(why: Unanswered): void {
+  onFailure(why: CallFailure): void {
     this.finish(why);
   }
 }

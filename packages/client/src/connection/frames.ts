@@ -1,7 +1,7 @@
 const headBytes = 5;
 
 /** Frames a message for a gRPC stream: a compression flag (0), the length, and the message. */
-export function frameOf(message: Uint8Array): Buffer {
+export function encodeFrame(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(headBytes + message.length);
   frame[0] = 0;
   frame.writeUInt32BE(message.length, 1);
@@ -11,7 +11,7 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Reassembles the messages of a gRPC stream from chunks. */
 export class FrameReader {
-  #pieces: Buffer[] = [];
+  #chunks: Buffer[] = [];
   #bytes = 0;
   /** The length of the message being read, once its prefix has arrived. */
   #length: number | undefined;
@@ -20,10 +20,10 @@ export class FrameReader {
    * Returns the messages that this chunk completes. Throws on a compressed message: the client never offers
    * compression.
    */
-  push(piece: Buffer): readonly Buffer[] {
+  push(chunk: Buffer): readonly Buffer[] {
     const messages: Buffer[] = [];
-    this.#pieces.push(piece);
-    this.#bytes += piece.length;
+    this.#chunks.push(chunk);
+    this.#bytes += chunk.length;
     for (;;) {
       if (this.#length === undefined) {
         if (this.#bytes < headBytes) return messages;
@@ -38,8 +38,8 @@ export class FrameReader {
   }
 
   #take(length: number): Buffer {
-    const all = this.#pieces.length === 1 ? (this.#pieces[0] ?? Buffer.alloc(0)) : Buffer.concat(this.#pieces);
-    this.#pieces = [all.subarray(length)];
+    const all = this.#chunks.length === 1 ? (this.#chunks[0] ?? Buffer.alloc(0)) : Buffer.concat(this.#chunks);
+    this.#chunks = [all.subarray(length)];
     this.#bytes -= length;
     return all.subarray(0, length);
   }

@@ -1,8 +1,8 @@
 import { constants } from "node:http2";
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
 import { decodeErrorDetails, errorDetailsKey } from "@quorate/protos/calls";
-import { type Call, type CallEvents, type Ended, failure } from "./call.ts";
-import { FrameReader, frameOf } from "./frames.ts";
+import { type Call, type CallEvents, type Ended, createFailure } from "./call.ts";
+import { FrameReader, encodeFrame } from "./frames.ts";
 import { unsentBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
 import type { TraceHeaders } from "./tracing.ts";
@@ -45,14 +45,14 @@ export class Http2Call implements Call {
   ) {
     this.connection = connection;
     this.events = events;
-    this.stream = this.begin(path, timeoutMs, token, trace);
+    this.stream = this.openStream(path, timeoutMs, token, trace);
     if (this.stream === undefined) queueMicrotask(() => events.ended({ kind: "unsent" }));
   }
 
   write(message: Uint8Array): boolean {
     const { stream } = this;
     // The stream's own high-water mark is so low that the connection would idle between two large messages.
-    return stream === undefined || stream.write(frameOf(message)) || stream.writableLength < unsentBytesMax;
+    return stream === undefined || stream.write(encodeFrame(message)) || stream.writableLength < unsentBytesMax;
   }
 
   end(): void {
@@ -72,7 +72,7 @@ export class Http2Call implements Call {
   }
 
   /** Opens the stream. Returns undefined if the connection has been closed. */
-  private begin(
+  private openStream(
     path: string,
     timeoutMs: number | undefined,
     token: string | undefined,
@@ -100,7 +100,7 @@ export class Http2Call implements Call {
       if (headers["grpc-status"] !== undefined) this.trailers = headers;
     });
     stream.on("trailers", (trailers) => (this.trailers = trailers));
-    stream.on("data", (piece: Buffer) => this.receive(piece));
+    stream.on("data", (chunk: Buffer) => this.receive(chunk));
     stream.on("drain", () => this.events.drained?.());
     // The server may end the call while the request stream is still open.
     stream.on("end", () => {
@@ -108,38 +108,41 @@ export class Http2Call implements Call {
     });
     // The close event reports the same error.
     stream.on("error", () => undefined);
-    stream.on("close", () => this.events.ended(this.endOf(stream.rstCode)));
+    stream.on("close", () => this.events.ended(this.classifyEnd(stream.rstCode)));
     return stream;
   }
 
-  private receive(piece: Buffer): void {
+  private receive(chunk: Buffer): void {
     if (this.fault !== undefined || this.httpStatus !== 200) return;
     try {
-      for (const message of this.frames.push(piece)) this.events.message(message);
+      for (const message of this.frames.push(chunk)) this.events.message(message);
     } catch (error) {
       this.fault = error instanceof Error ? error : new Error(String(error));
       this.cancel();
     }
   }
 
-  private endOf(resetCode: number): Ended {
+  private classifyEnd(resetCode: number): Ended {
     const { connection, httpStatus, trailers, fault } = this;
-    if (fault !== undefined) return failure(status.INTERNAL, `the response cannot be read: ${fault.message}`);
-    if (trailers !== undefined) return endOfTrailers(trailers);
+    if (fault !== undefined) return createFailure(status.INTERNAL, `the response cannot be read: ${fault.message}`);
+    if (trailers !== undefined) return parseTrailers(trailers);
     // REFUSED_STREAM guarantees that the request was not processed, unless a proxy sends it after a response.
     if (resetCode === constants.NGHTTP2_REFUSED_STREAM && httpStatus === undefined) return { kind: "unsent" };
     if (httpStatus === 413) {
-      return failure(
+      return createFailure(
         status.UNKNOWN,
         "Received HTTP status code 413: the request exceeds the body size limit of a proxy",
       );
     }
     if (httpStatus !== undefined && httpStatus !== 200) {
-      return failure(codeByHttpStatus.get(httpStatus) ?? status.UNKNOWN, `Received HTTP status code ${httpStatus}`);
+      return createFailure(
+        codeByHttpStatus.get(httpStatus) ?? status.UNKNOWN,
+        `Received HTTP status code ${httpStatus}`,
+      );
     }
-    if (connection.destroyed) return failure(status.UNAVAILABLE, "Connection dropped");
-    if (resetCode === constants.NGHTTP2_CANCEL) return failure(status.CANCELLED, "Call cancelled");
-    return failure(status.INTERNAL, `Received RST_STREAM with code ${resetCode}`);
+    if (connection.destroyed) return createFailure(status.UNAVAILABLE, "Connection dropped");
+    if (resetCode === constants.NGHTTP2_CANCEL) return createFailure(status.CANCELLED, "Call cancelled");
+    return createFailure(status.INTERNAL, `Received RST_STREAM with code ${resetCode}`);
   }
 }
 
@@ -147,24 +150,27 @@ export class Http2Call implements Call {
  * Decodes the trailers. The reason and outcome come from their own trailers, because some proxies drop the binary
  * details.
  */
-function endOfTrailers(trailers: IncomingHttpHeaders): Ended {
+function parseTrailers(trailers: IncomingHttpHeaders): Ended {
   const code = Number(trailers["grpc-status"]);
   if (code === status.OK) return { kind: "ok" };
-  const packed = text(trailers[errorDetailsKey]);
+  const packed = firstHeaderValue(trailers[errorDetailsKey]);
   const details = packed === undefined ? undefined : decodeErrorDetails(Buffer.from(packed, "base64"));
   return {
-    ...failure(Number.isInteger(code) ? code : status.UNKNOWN, decoded(text(trailers["grpc-message"]) ?? "")),
-    reason: text(trailers["quorate-reason"]) ?? details?.reason ?? "",
-    outcome: text(trailers["quorate-outcome"]) ?? "",
+    ...createFailure(
+      Number.isInteger(code) ? code : status.UNKNOWN,
+      decodeGrpcMessage(firstHeaderValue(trailers["grpc-message"]) ?? ""),
+    ),
+    reason: firstHeaderValue(trailers["quorate-reason"]) ?? details?.reason ?? "",
+    outcome: firstHeaderValue(trailers["quorate-outcome"]) ?? "",
     metadata: details?.metadata ?? {},
   };
 }
 
-function text(header: string | string[] | undefined): string | undefined {
+function firstHeaderValue(header: string | string[] | undefined): string | undefined {
   return typeof header === "object" ? header[0] : header;
 }
 
-function decoded(message: string): string {
+function decodeGrpcMessage(message: string): string {
   try {
     return decodeURIComponent(message);
   } catch {

@@ -7,7 +7,7 @@ import type {
 } from "node:http2";
 import type { Call, CallEvents, Ended } from "./call.ts";
 import { Http2Call } from "./http2-call.ts";
-import { placeOf } from "../input/url.ts";
+import { hostAndPortOf } from "../input/url.ts";
 import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
 import { secure } from "../tls/secure.ts";
@@ -40,7 +40,7 @@ export class Http2Connection implements Connection {
    */
   static open(url: string, encryption: Encryption): Http2Attempt {
     if (url.startsWith("https:")) return Http2Connection.openSecurely(url, encryption);
-    let attempt = Http2Connection.begin(url, encryption);
+    let attempt = Http2Connection.openSession(url, encryption);
     if (!encryption.isGiven) return attempt;
     const ready = attempt.ready.then((connection) => {
       if (connection !== undefined || !attempt.isProtocolError()) return connection;
@@ -51,13 +51,13 @@ export class Http2Connection implements Connection {
   }
 
   private static openSecurely(url: string, encryption: Encryption): Http2Attempt {
-    const securing = secure({ ...placeOf(url), serverName: encryption.serverName }, encryption.current());
+    const securing = secure({ ...hostAndPortOf(url), serverName: encryption.serverName }, encryption.current());
     let attempt: Http2Attempt | undefined;
     let isCancelled = false;
     const ready = securing.ready.then(
       (socket) => {
         if (isCancelled) return undefined;
-        attempt = Http2Connection.begin(url, encryption, { createConnection: () => socket });
+        attempt = Http2Connection.openSession(url, encryption, { createConnection: () => socket });
         return attempt.ready;
       },
       // Transport.diagnose finds the cause if the caller needs it.
@@ -71,7 +71,7 @@ export class Http2Connection implements Connection {
     return { ready, cancel, isProtocolError: () => false };
   }
 
-  private static begin(
+  private static openSession(
     url: string,
     identity: Pick<Encryption, "token">,
     options: ClientSessionOptions | SecureClientSessionOptions = {},
@@ -139,9 +139,9 @@ export class Http2Connection implements Connection {
   private keepAlive(): void {
     this.timer = undefined;
     if (this.session.destroyed) return;
-    const silence = setTimeout(() => this.session.destroy(), keepaliveTimeoutMs).unref();
+    const timeout = setTimeout(() => this.session.destroy(), keepaliveTimeoutMs).unref();
     this.session.ping(() => {
-      clearTimeout(silence);
+      clearTimeout(timeout);
       if (this.calls > 0) this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
     });
   }

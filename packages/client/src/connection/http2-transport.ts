@@ -1,12 +1,12 @@
-import { mistakenUrls } from "../input/endpoint-diagnostics.ts";
-import { type Encryption, Renewal } from "../tls/renewal.ts";
-import { anewMs, anewPatienceMs, approachMs } from "../limits.ts";
+import { diagnoseUrls } from "../input/endpoint-diagnostics.ts";
+import { type Encryption, ReloadingCredentials } from "../tls/renewal.ts";
+import { parallelDialIntervalMs, parallelDialTimeoutMs, dialTimeoutMs } from "../limits.ts";
 import { Http2Connection } from "./http2-connection.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
 
 /** Creates the default transport: gRPC over HTTP/2, with the TLS credentials and the token of `encryption`. */
-export function http2Transport(encryption: Encryption = new Renewal(undefined)): Transport {
-  return { connect: (url) => dial(url, encryption), diagnose: (urls) => mistakenUrls(urls, encryption) };
+export function http2Transport(encryption: Encryption = new ReloadingCredentials(undefined)): Transport {
+  return { connect: (url) => dial(url, encryption), diagnose: (urls) => diagnoseUrls(urls, encryption) };
 }
 
 /**
@@ -27,14 +27,14 @@ function dial(url: string, encryption: Encryption): ConnectAttempt {
     for (const attempt of others) attempt.cancel();
     settle(connection);
   };
-  const after = (delayMs: number, task: () => void): void => {
+  const schedule = (delayMs: number, task: () => void): void => {
     const timer = setTimeout(() => {
       timers.delete(timer);
       task();
     }, delayMs).unref();
     timers.add(timer);
   };
-  const begin = (): ConnectAttempt => {
+  const startAttempt = (): ConnectAttempt => {
     const attempt = Http2Connection.open(url, encryption);
     attempts.add(attempt);
     void attempt.ready.then((connection) => {
@@ -43,16 +43,16 @@ function dial(url: string, encryption: Encryption): ConnectAttempt {
     });
     return attempt;
   };
-  const beginAnew = (): void => {
-    after(anewMs, beginAnew);
-    const attempt = begin();
-    after(anewPatienceMs, () => {
+  const startParallelAttempt = (): void => {
+    schedule(parallelDialIntervalMs, startParallelAttempt);
+    const attempt = startAttempt();
+    schedule(parallelDialTimeoutMs, () => {
       if (attempts.delete(attempt)) attempt.cancel();
     });
   };
   // The first attempt gets the whole timeout, because the latency to the node may be high.
-  begin();
-  after(anewMs, beginAnew);
-  after(approachMs, () => end(undefined));
+  startAttempt();
+  schedule(parallelDialIntervalMs, startParallelAttempt);
+  schedule(dialTimeoutMs, () => end(undefined));
   return { ready, cancel: () => end(undefined) };
 }

@@ -1,4 +1,4 @@
-import type { Unanswered } from "./session-call.ts";
+import type { CallFailure } from "./session-call.ts";
 /** The part of a generated method definition that a call needs. */
 export interface Method<Request, Response> {
   readonly path: string;
@@ -7,9 +7,9 @@ export interface Method<Request, Response> {
 }
 
 /** The result of a call: the response, or the reason there is none. */
-export type Answer<Response> =
+export type CallResult<Response> =
   | { readonly kind: "answered"; readonly response: Response }
-  | Exclude<Unanswered, { readonly kind: "unsupported" }>;
+  | Exclude<CallFailure, { readonly kind: "unsupported" }>;
 
 /** The target of unary calls. */
 export interface Callee {
@@ -18,5 +18,5 @@ export interface Callee {
     request: Request,
     limitMs: number,
     signal: AbortSignal,
-  ): Promise<Answer<Response>>;
+  ): Promise<CallResult<Response>>;
 }

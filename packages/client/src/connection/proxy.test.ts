@@ -1,41 +1,41 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../client.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
-import { Pool } from "../operations/pool.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
+import { EndpointPool } from "../operations/pool.ts";
 import { http2Transport } from "./http2-transport.ts";
 
-function poolOf(seeds: readonly string[], discovery = true): Pool {
-  const pool = new Pool(seeds, http2Transport(), discovery);
+function createPool(seeds: readonly string[], discovery = true): EndpointPool {
+  const pool = new EndpointPool(seeds, http2Transport(), discovery);
   onTestFinished(() => pool.close());
-  pool.learn(["http://member:1", "https://member:2"], ["http://joining:1"]);
-  pool.hint(["http://hinted:1", "https://hinted:2"]);
+  pool.setMembers(["http://member:1", "https://member:2"], ["http://joining:1"]);
+  pool.addFallbackUrls(["http://hinted:1", "https://hinted:2"]);
   return pool;
 }
 
 const advertised = ["http://member:1", "https://member:2", "http://joining:1", "http://hinted:1", "https://hinted:2"];
-const usedBy = (pool: Pool): string[] => advertised.filter((url) => pool.find(url) !== undefined);
+const usedBy = (pool: EndpointPool): string[] => advertised.filter((url) => pool.find(url) !== undefined);
 
 describe("advertised URLs", () => {
   it("are all used by a client with plaintext endpoints", () => {
-    expect(usedBy(poolOf(["http://seed:1"]))).toEqual(advertised);
+    expect(usedBy(createPool(["http://seed:1"]))).toEqual(advertised);
   });
 
   it("are used only if they are https:// or listed as endpoints, when any endpoint uses TLS", () => {
-    expect(usedBy(poolOf(["https://seed:1"]))).toEqual(["https://member:2", "https://hinted:2"]);
-    const mixed = poolOf(["https://seed:1", "http://member:1"]);
+    expect(usedBy(createPool(["https://seed:1"]))).toEqual(["https://member:2", "https://hinted:2"]);
+    const mixed = createPool(["https://seed:1", "http://member:1"]);
     expect(usedBy(mixed)).toEqual(["http://member:1", "https://member:2", "https://hinted:2"]);
   });
 
   it("are ignored if discovery is disabled", async () => {
-    expect(usedBy(poolOf(["http://seed:1"], false))).toEqual([]);
-    const [first, second] = await nodes(2);
+    expect(usedBy(createPool(["http://seed:1"], false))).toEqual([]);
+    const [first, second] = await startFakeNodes(2);
     first.members = [first, second].map(({ name, url }) => ({ name, peerUrl: url }));
-    const client = clientOf([first], { discovery: false });
+    const client = connectTo([first], { discovery: false });
     await client.put("k", "v");
     await client.get("k");
-    expect(first.count("MemberList")).toBe(0);
+    expect(first.callCount("MemberList")).toBe(0);
     first.kill();
-    await failureOf(client.get("k", { timeoutMs: 300 }));
+    await rejectionOf(client.get("k", { timeoutMs: 300 }));
     expect(second.calls).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { nodePlatform } from "../platform.ts";
 import type { Connection } from "./transport.ts";
 import { sessionIdleMs } from "../limits.ts";
-import { SessionCall, type Unanswered } from "./session-call.ts";
+import { SessionCall, type CallFailure } from "./session-call.ts";
 import { Session } from "./session.ts";
 
 beforeEach(() => {
@@ -14,15 +14,15 @@ afterEach(() => {
 
 /** A read that only records why it failed. */
 class Read extends SessionCall {
-  why: Unanswered | undefined;
+  why: CallFailure | undefined;
 
   constructor() {
     super({ kind: "get", key: "k" }, "read");
   }
 
-  override answered(): void {}
+  override onResponse(): void {}
 
-  override failed(why: Unanswered): void {
+  override onFailure(why: CallFailure): void {
     this.why = why;
   }
 }
@@ -37,11 +37,11 @@ it("drops expired calls while the stream is blocked, so that the idle session cl
   const stream = new FullCall();
   const connection = { call: () => stream } as unknown as Connection;
   const closed = vi.fn<() => void>();
-  const unheard = (): void => {};
-  const events = { heard: unheard, silent: unheard, doubted: unheard, draining: unheard, closed, ended: unheard };
+  const ignore = (): void => {};
+  const events = { heard: ignore, silent: ignore, doubted: ignore, draining: ignore, closed, ended: ignore };
   const session: Session = new Session(nodePlatform, connection, {
     ...events,
-    hinted: unheard,
+    hinted: ignore,
     outdated: () => {},
     successor: () => session,
   });

@@ -1,8 +1,8 @@
 import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation, TxnStep } from "@quorate/protos/contract";
-import type { Kind } from "../failure.ts";
+import type { OperationKind } from "../failure.ts";
 
 /** The reason a session call has no response. */
-export type Unanswered =
+export type CallFailure =
   /** The node returned an error, or the stream failed after the request may have been sent. */
   | { readonly kind: "refused"; readonly error: SessionFailure }
   /** The request was definitely not sent. */
@@ -19,7 +19,7 @@ export type Unanswered =
  */
 export abstract class SessionCall {
   readonly operation: SessionOperation;
-  readonly kind: Kind;
+  readonly kind: OperationKind;
   /** The session that took over the call because the original one was full. */
   movedTo: { stop(call: SessionCall): void } | undefined;
   id = 0;
@@ -28,15 +28,15 @@ export abstract class SessionCall {
   /** Whether the request was written to the stream. */
   sent = false;
   /** Whether the call has expired or was cancelled. */
-  over = false;
+  isAbandoned = false;
 
-  constructor(operation: SessionOperation, kind: Kind) {
+  constructor(operation: SessionOperation, kind: OperationKind) {
     this.operation = operation;
     this.kind = kind;
   }
 
-  abstract answered(answer: SessionAnswer, header: SessionHeader | null): void;
-  abstract failed(why: Unanswered): void;
+  abstract onResponse(answer: SessionAnswer, header: SessionHeader | null): void;
+  abstract onFailure(why: CallFailure): void;
 }
 
 /** Whether the operation is a write that is safe to retry. */

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { QuorateError } from "../error.ts";
-import { FakeNode, Refusal, never } from "../fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { FakeNode, NodeRejection, neverRespond } from "../fake-node.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import { operationsMax } from "../limits.ts";
 
 afterEach(() => {
@@ -9,7 +9,7 @@ afterEach(() => {
 });
 
 /** Resolves with the value or the rejection reason of each promise. */
-function settled(promises: readonly Promise<unknown>[]): Promise<unknown[]> {
+function settleAll(promises: readonly Promise<unknown>[]): Promise<unknown[]> {
   return Promise.all(promises.map((promise) => promise.catch((error: unknown) => error)));
 }
 
@@ -19,8 +19,8 @@ function times<Result>(count: number, make: (index: number) => Result): Result[]
 
 describe("a session", () => {
   it("carries all operations of a tick in one message", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("first", "v");
     node.messages.length = 0;
     await Promise.all(times(100, (index) => (index % 2 === 0 ? client.put(`k${index}`, "v") : client.get("first"))));
@@ -29,8 +29,8 @@ describe("a session", () => {
   });
 
   it("limits the message size, and sends a larger operation in its own message", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("first", "v");
     node.messages.length = 0;
     const sizes = [10, 400, 400, 400, 10, 1_500, 10, 10];
@@ -40,17 +40,17 @@ describe("a session", () => {
   });
 
   it("matches responses to callers in any order", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const waiting: (() => void)[] = [];
     node.on["Get"] = async ({ key }: { readonly key: string }) => {
       if (key === "first") return {};
       await new Promise<void>((resolve) => waiting.push(resolve));
-      if (key === "k3") throw new Refusal(9, "REVISION_MISMATCH", "not-applied");
+      if (key === "k3") throw new NodeRejection(9, "REVISION_MISMATCH", "not-applied");
       return { value: Buffer.from(key), revision: `r-${key}`, version: 1 };
     };
     await client.get("first");
-    const all = settled(times(6, (index) => client.get(`k${index}`)));
+    const all = settleAll(times(6, (index) => client.get(`k${index}`)));
     await vi.waitFor(() => expect(waiting).toHaveLength(6));
     for (const go of waiting.toReversed()) go();
     const results = await all;
@@ -62,8 +62,8 @@ describe("a session", () => {
   });
 
   it("accepts 10,000 concurrent operations", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("first", "v");
     const results = await Promise.all(times(10_000, (index) => client.put(`k${index}`, "v")));
     expect(results.every(({ created }) => created)).toBe(true);
@@ -71,63 +71,63 @@ describe("a session", () => {
   });
 
   it("reports writes as unknown without retrying them, and retries reads on another node, if it breaks", async () => {
-    const [first, second] = await nodes(2);
-    const client = clientOf([first, second]);
+    const [first, second] = await startFakeNodes(2);
+    const client = connectTo([first, second]);
     await client.put("k", "v");
-    first.on["Put"] = never;
-    first.on["Get"] = never;
-    const writes = settled(times(50, (index) => client.put(`k${index}`, "v")));
-    const reads = settled(times(50, () => client.get("k")));
-    await vi.waitFor(() => expect(first.count("Get")).toBe(50));
+    first.on["Put"] = neverRespond;
+    first.on["Get"] = neverRespond;
+    const writes = settleAll(times(50, (index) => client.put(`k${index}`, "v")));
+    const reads = settleAll(times(50, () => client.get("k")));
+    await vi.waitFor(() => expect(first.callCount("Get")).toBe(50));
     const brokenAt = performance.now();
     first.kill();
     for (const error of await writes) expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
     for (const entry of await reads) expect(entry).toMatchObject({ revision: "r-k" });
     expect(performance.now() - brokenAt).toBeLessThan(4_000);
-    expect(second.count("Put")).toBe(0);
+    expect(second.callCount("Put")).toBe(0);
   });
 
   it("completes sent operations while its node drains, and new operations go to another node", async () => {
-    const [first, second] = await nodes(2);
-    const client = clientOf([first, second]);
+    const [first, second] = await startFakeNodes(2);
+    const client = connectTo([first, second]);
     await client.put("k", "v");
-    let answer = (): void => {};
-    const held = new Promise<void>((resolve) => (answer = resolve));
+    let respond = (): void => {};
+    const gate = new Promise<void>((resolve) => (respond = resolve));
     first.on["Put"] = async () => {
-      await held;
+      await gate;
       return { revision: "late", version: 2, created: false };
     };
     const sent = Promise.all(times(20, (index) => client.put(`k${index}`, "v")));
-    await vi.waitFor(() => expect(first.count("Put")).toBe(21));
-    first.sayDraining();
+    await vi.waitFor(() => expect(first.callCount("Put")).toBe(21));
+    first.announceDraining();
     await vi.waitFor(() => expect(first.sessions.size).toBe(0));
     await Promise.all(times(20, (index) => client.put(`n${index}`, "v")));
-    expect([first.count("Put"), second.count("Put")]).toEqual([21, 20]);
-    answer();
+    expect([first.callCount("Put"), second.callCount("Put")]).toEqual([21, 20]);
+    respond();
     expect((await sent).every(({ revision }) => revision === "late")).toBe(true);
     await client.put("last", "v");
-    expect(first.count("Put")).toBe(21);
+    expect(first.callCount("Put")).toBe(21);
   });
 
   it("retries pending operations on another node if the node ends the stream with status OK", async () => {
-    const [first, second] = await nodes(2);
-    const client = clientOf([first, second]);
+    const [first, second] = await startFakeNodes(2);
+    const client = connectTo([first, second]);
     await client.put("k", "v");
-    first.on["Put"] = never;
+    first.on["Put"] = neverRespond;
     const writes = times(10, (index) => client.put(`k${index}`, "v"));
-    await vi.waitFor(() => expect(first.count("Put")).toBe(11));
+    await vi.waitFor(() => expect(first.callCount("Put")).toBe(11));
     for (const session of first.sessions) session.end();
     expect((await Promise.all(writes)).every(({ created }) => created)).toBe(true);
-    expect(second.count("Put")).toBe(10);
+    expect(second.callCount("Put")).toBe(10);
   });
 
   it("is replaced when a response cannot be decoded", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
-    node.on["Put"] = never;
-    const write = failureOf(client.put("k", "w"));
-    await vi.waitFor(() => expect(node.count("Put")).toBe(2));
+    node.on["Put"] = neverRespond;
+    const write = rejectionOf(client.put("k", "w"));
+    await vi.waitFor(() => expect(node.callCount("Put")).toBe(2));
     for (const session of node.sessions) session.write(Buffer.of(0x12, 0x7f));
     expect(await write).toMatchObject({ outcome: "unknown", message: expect.stringContaining("cannot be read") });
     delete node.on["Put"];
@@ -135,13 +135,13 @@ describe("a session", () => {
   });
 
   it("reports a write as unknown if its response is empty or of the wrong kind", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
-    node.on["Put"] = never;
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
+    node.on["Put"] = neverRespond;
     for (const result of [[], [0x22, 0x00]]) {
-      const before = node.count("Put");
-      const write = failureOf(client.put("k", "w"));
-      await vi.waitFor(() => expect(node.count("Put")).toBe(before + 1));
+      const before = node.callCount("Put");
+      const write = rejectionOf(client.put("k", "w"));
+      await vi.waitFor(() => expect(node.callCount("Put")).toBe(before + 1));
       // Requests are numbered from 1. Respond first with an empty result, then with the result of a delete.
       for (const session of node.sessions) {
         session.write(Buffer.of(0x12, 2 + result.length, 0x08, before + 1, ...result));
@@ -151,8 +151,8 @@ describe("a session", () => {
   });
 
   it("closes when idle, and reopens on the next operation", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     expect(node.sessions.size).toBe(1);
     await vi.waitFor(() => expect(node.sessions.size).toBe(0), { timeout: 5_000 });
@@ -161,27 +161,27 @@ describe("a session", () => {
   });
 
   it("stays open while an operation is pending", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
-    let answer = (): void => {};
-    const held = new Promise<void>((resolve) => (answer = resolve));
+    let respond = (): void => {};
+    const gate = new Promise<void>((resolve) => (respond = resolve));
     node.on["Put"] = async () => {
-      await held;
+      await gate;
       return { revision: "late", version: 2, created: false };
     };
     const write = client.put("k", "w");
     // Longer than the idle timeout of a session.
     await new Promise((resolve) => setTimeout(resolve, 2_300));
     expect(node.sessions.size).toBe(1);
-    answer();
+    respond();
     expect(await write).toMatchObject({ revision: "late" });
   });
 
   it("is not requested again from a node without sessions until the node restarts", async () => {
     FakeNode.hasSessions = false;
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     expect(await client.get("k")).toMatchObject({ revision: "r-k" });
     FakeNode.hasSessions = true;
@@ -192,12 +192,12 @@ describe("a session", () => {
   });
 
   it("reports unsent operations as not applied when the node stops reading", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     for (const session of node.sessions) session.pause();
     const writes = times(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024), { timeoutMs: 700 }));
-    const outcomes = (await settled(writes)).map((error) => (error as { readonly outcome: unknown }).outcome);
+    const outcomes = (await settleAll(writes)).map((error) => (error as { readonly outcome: unknown }).outcome);
     expect(new Set(outcomes)).toEqual(new Set(["unknown", "not-applied"]));
     for (const session of node.sessions) session.resume();
     // The requests that were sent arrive before this one.
@@ -207,69 +207,69 @@ describe("a session", () => {
   });
 
   it("retries unsent writes on another node if it breaks", async () => {
-    const [first, second] = await nodes(2);
-    const client = clientOf([first, second]);
+    const [first, second] = await startFakeNodes(2);
+    const client = connectTo([first, second]);
     await client.put("k", "v");
     for (const session of first.sessions) session.pause();
-    const writes = settled(times(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024))));
+    const writes = settleAll(times(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024))));
     // The stream fills its send buffer in the next turn of the event loop.
     for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
     first.kill();
     const results = await writes;
     const unknown = results.filter((result) => result instanceof QuorateError && result.outcome === "unknown");
     expect(unknown.length).toBeGreaterThan(0);
-    expect(second.count("Put")).toBe(60 - unknown.length);
-    expect(second.count("Put")).toBeGreaterThan(20);
+    expect(second.callCount("Put")).toBe(60 - unknown.length);
+    expect(second.callCount("Put")).toBeGreaterThan(20);
   });
 
   it("does not send an operation whose signal aborts while it is queued", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     const stop = new AbortController();
-    const write = failureOf(client.put("k", "w", { signal: stop.signal }));
+    const write = rejectionOf(client.put("k", "w", { signal: stop.signal }));
     stop.abort();
     expect(await write).toMatchObject({ reason: "CANCELLED", outcome: "not-applied" });
     await client.put("other", "v");
-    expect(node.count("Put")).toBe(2);
+    expect(node.callCount("Put")).toBe(2);
   });
 
   it("cancels a sent operation immediately when its signal aborts, and ignores the response", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     await client.put("k", "v");
     const stop = new AbortController();
-    let answer = (): void => {};
+    let respond = (): void => {};
     node.on["Put"] = async () => {
       stop.abort();
-      await new Promise<void>((resolve) => (answer = resolve));
+      await new Promise<void>((resolve) => (respond = resolve));
       return { revision: "late", version: 2, created: false };
     };
-    const error = await failureOf(client.put("k", "w", { signal: stop.signal }));
+    const error = await rejectionOf(client.put("k", "w", { signal: stop.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown" });
-    answer();
+    respond();
     expect(await client.get("k")).toMatchObject({ revision: "r-k" });
   });
 });
 
 describe("the operations of a client", () => {
   it("are rejected above the concurrency limit, and accepted again below it", async () => {
-    const [node] = await nodes(1);
-    const client = clientOf([node], { timeoutMs: 60_000 });
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node], { timeoutMs: 60_000 });
     await client.put("k", "v");
     node.paused = true;
     const stop = new AbortController();
     // Cancelled operations no longer count towards the limit.
-    const some = settled(times(10, () => client.get("k", { signal: stop.signal })));
-    const rest = settled(times(operationsMax - 10, () => client.put("k", "v")));
-    expect(await failureOf(client.put("k", "v"))).toMatchObject({
+    const some = settleAll(times(10, () => client.get("k", { signal: stop.signal })));
+    const rest = settleAll(times(operationsMax - 10, () => client.put("k", "v")));
+    expect(await rejectionOf(client.put("k", "v"))).toMatchObject({
       reason: "OVERLOADED",
       outcome: "not-applied",
       retryable: true,
     });
     stop.abort();
     await some;
-    const again = failureOf(client.put("k", "v"));
+    const again = rejectionOf(client.put("k", "v"));
     client.close();
     expect(await again).toMatchObject({ reason: "CLIENT_CLOSED" });
     await rest;

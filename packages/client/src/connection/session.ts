@@ -9,13 +9,13 @@ import {
 } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import type { Platform, Timer } from "../platform.ts";
-import { failure } from "./call.ts";
+import { createFailure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
 import type { Connection } from "./transport.ts";
 import { isUnknownOperation } from "../failure.ts";
 import {
-  answerReserveMs,
-  doubtMs,
+  responseMarginMs,
+  pingAfterMs,
   proxiedStreamBytesMax,
   requestBytesMax,
   sessionIdleMs,
@@ -78,9 +78,9 @@ export class Session {
   private blocked = false;
   private state: "open" | "closed" | "ended" = "open";
   private usedAt: number;
-  private heardAt: number = Number.NEGATIVE_INFINITY;
+  private lastMessageAt: number = Number.NEGATIVE_INFINITY;
   private timer: Timer | undefined;
-  private doubt: Timer | undefined;
+  private livenessTimer: Timer | undefined;
   private wakeAt: number = Number.POSITIVE_INFINITY;
 
   constructor(platform: Platform, connection: Connection, events: SessionEvents) {
@@ -94,9 +94,9 @@ export class Session {
         this.blocked = false;
         this.flush();
       },
-      ended: (how) => this.end(how),
+      ended: (how) => this.handleStreamEnd(how),
     });
-    this.wake(this.usedAt + sessionIdleMs);
+    this.scheduleSweep(this.usedAt + sessionIdleMs);
   }
 
   /** Whether the session accepts new calls. */
@@ -106,16 +106,16 @@ export class Session {
 
   /** Queues a call that times out after `limitMs`. The call never completes synchronously. */
   send(call: SessionCall, limitMs: number): void {
-    if (this.connection.isProxied && !this.reserve(call)) return this.passOn(call, limitMs);
+    if (this.connection.isProxied && !this.reserve(call)) return this.moveToSuccessor(call, limitMs);
     this.usedAt = this.platform.now();
     call.id = this.nextId++;
     call.beganAt = this.usedAt;
     call.deadline = this.usedAt + limitMs;
     this.calls.set(call.id, call);
     this.queue.push(call);
-    this.doubt ??= this.listen();
+    this.livenessTimer ??= this.scheduleLivenessCheck();
     const next = call.kind === "write" ? Math.min(limitMs, silenceMs) : limitMs;
-    if (this.usedAt + next < this.wakeAt) this.wake(this.usedAt + next);
+    if (this.usedAt + next < this.wakeAt) this.scheduleSweep(this.usedAt + next);
     if (this.scheduled || this.blocked) return;
     this.scheduled = true;
     this.platform.defer(() => {
@@ -128,7 +128,7 @@ export class Session {
   /** Cancels a call. */
   stop(call: SessionCall): void {
     if (call.movedTo !== undefined && call.movedTo !== this) call.movedTo.stop(call);
-    else if (this.drop(call)) call.failed({ kind: "stopped", sent: call.sent });
+    else if (this.drop(call)) call.onFailure({ kind: "stopped", sent: call.sent });
   }
 
   /** Cancels all calls and the stream. */
@@ -138,14 +138,14 @@ export class Session {
   }
 
   /** Sends the pending reads on another session as well. The first response wins. */
-  repeatReads(other: Session): void {
+  hedgeReads(other: Session): void {
     const time = this.platform.now();
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
-      const answered = (answer: SessionAnswer, header: SessionHeader | null): void => {
-        if (this.drop(call)) call.answered(answer, header);
+      const answered = (handleResponse: SessionAnswer, header: SessionHeader | null): void => {
+        if (this.drop(call)) call.onResponse(handleResponse, header);
       };
-      other.send(new RepeatedCall(call, answered), call.deadline - time);
+      other.send(new HedgedCall(call, answered), call.deadline - time);
     }
   }
 
@@ -172,7 +172,7 @@ export class Session {
     return true;
   }
 
-  private passOn(call: SessionCall, limitMs: number): void {
+  private moveToSuccessor(call: SessionCall, limitMs: number): void {
     this.close();
     const successor = this.events.successor();
     call.movedTo = successor;
@@ -195,16 +195,16 @@ export class Session {
     let taken = 0;
     while (taken < queue.length && !this.blocked && this.state !== "ended") {
       const call = queue[taken++];
-      if (call === undefined || call.over) continue;
+      if (call === undefined || call.isAbandoned) continue;
       const { operation } = call;
       const [start, elements] = [writer.length, elementsOf(operation)];
       const left = call.deadline - time;
-      const nodeMs = Math.max(1, Math.floor(left - Math.min(answerReserveMs, left / 4)));
+      const nodeMs = Math.max(1, Math.floor(left - Math.min(responseMarginMs, left / 4)));
       const trace = traceHeadersOf(operation);
       writeRequest(writer, call.id, nodeMs, operation, trace?.traceparent, trace?.tracestate);
       this.elements += elements;
       const isFull = writer.length > sessionMessageBytesMax || this.elements > elementsMax;
-      if (isFull) this.split(call, start, elements);
+      if (isFull) this.splitMessage(call, start, elements);
       else call.sent = true;
     }
     this.queue = taken === queue.length ? [] : queue.slice(taken);
@@ -213,14 +213,14 @@ export class Session {
   }
 
   /** Sends the requests before `start`, and begins the next message with the call, which was encoded after them. */
-  private split(call: SessionCall, start: number, elements: number): void {
+  private splitMessage(call: SessionCall, start: number, elements: number): void {
     const message = this.writer.finish();
     if (start > 0) this.blocked = !this.stream.write(message.subarray(0, start));
     const bytes = message.length - start;
     // The node would end the stream, which leaves the outcomes of all its operations unknown.
     if (bytes > requestBytesMax || elements > elementsMax) {
       this.elements = 0;
-      if (this.drop(call)) call.failed({ kind: "refused", error: tooLarge(bytes, elements) });
+      if (this.drop(call)) call.onFailure({ kind: "refused", error: tooLargeFailure(bytes, elements) });
       return;
     }
     this.writer.fields(message.subarray(start));
@@ -234,72 +234,72 @@ export class Session {
   }
 
   private receive(message: Buffer): void {
-    this.heardAt = this.platform.now();
+    this.lastMessageAt = this.platform.now();
     this.events.heard();
     // A decoding error ends the stream, because the responses in the message are lost.
     const { header, responses, draining, ownerUrl } = readResponses(message);
     if (ownerUrl !== undefined) this.events.hinted(ownerUrl);
-    for (const response of responses) this.answer(response, header ?? null);
-    if (draining) this.leave();
+    for (const response of responses) this.handleResponse(response, header ?? null);
+    if (draining) this.handleDraining();
   }
 
-  private answer({ id, result }: ReceivedResponse, header: SessionHeader | null): void {
+  private handleResponse({ id, result }: ReceivedResponse, header: SessionHeader | null): void {
     const call = this.calls.get(id);
     // The call has expired or was cancelled.
     if (call === undefined) return;
     this.calls.delete(id);
     if (result === undefined)
-      call.failed({ kind: "refused", error: failure(status.INTERNAL, "the node sent an empty response") });
-    else if (result.kind !== "error") call.answered(result, header);
+      call.onFailure({ kind: "refused", error: createFailure(status.INTERNAL, "the node sent an empty response") });
+    else if (result.kind !== "error") call.onResponse(result, header);
     else if (isUnknownOperation(result) && hasWriteOptions(call.operation)) {
       this.events.outdated();
-      call.failed({ kind: "unsupported" });
-    } else call.failed({ kind: "refused", error: result });
+      call.onFailure({ kind: "unsupported" });
+    } else call.onFailure({ kind: "refused", error: result });
   }
 
   /** Handles a draining node: queued calls are retried elsewhere, and sent calls still get their responses. */
-  private leave(): void {
+  private handleDraining(): void {
     this.events.draining();
     const queue = this.queue;
     this.queue = [];
-    for (const call of queue) if (this.drop(call)) call.failed({ kind: "unsent" });
+    for (const call of queue) if (this.drop(call)) call.onFailure({ kind: "unsent" });
     this.close();
   }
 
   /** Handles the end of the stream. Status OK guarantees that the node started no operation that it did not answer. */
-  private end(how: Ended): void {
+  private handleStreamEnd(how: Ended): void {
     if (this.state === "open") this.events.closed();
     this.state = "ended";
     this.platform.clear(this.timer);
-    this.platform.clear(this.doubt);
+    this.platform.clear(this.livenessTimer);
     const isUnsupported = how.kind === "error" && how.code === status.UNIMPLEMENTED;
     const calls = [...this.calls.values()];
     this.calls.clear();
     this.events.ended(isUnsupported ? "unsupported" : how.kind === "ok" ? "ok" : "broken");
     for (const call of calls) {
-      if (isUnsupported) call.failed({ kind: "unsupported" });
-      else call.failed(how.kind === "error" && call.sent ? { kind: "refused", error: how } : { kind: "unsent" });
+      if (isUnsupported) call.onFailure({ kind: "unsupported" });
+      else call.onFailure(how.kind === "error" && call.sent ? { kind: "refused", error: how } : { kind: "unsent" });
     }
   }
 
   /** Removes a call. Returns false if it was no longer pending. */
   private drop(call: SessionCall): boolean {
-    call.over = true;
+    call.isAbandoned = true;
     return this.calls.delete(call.id);
   }
 
-  private listen(): Timer {
+  private scheduleLivenessCheck(): Timer {
     const since = this.platform.now();
     return this.platform
       .setTimeout(() => {
         const isWaiting = this.calls.size > 0;
-        this.doubt = isWaiting ? this.listen() : undefined;
-        if (isWaiting && this.heardAt < since) this.events.doubted();
-      }, doubtMs)
+        this.livenessTimer = isWaiting ? this.scheduleLivenessCheck() : undefined;
+        if (isWaiting && this.lastMessageAt < since) this.events.doubted();
+      }, pingAfterMs)
       .unref();
   }
 
-  private wake(at: number): void {
+  private scheduleSweep(at: number): void {
     this.platform.clear(this.timer);
     this.wakeAt = at;
     this.timer = this.platform.setTimeout(() => this.sweep(), Math.max(0, Math.ceil(at - this.platform.now())));
@@ -309,45 +309,45 @@ export class Session {
   private sweep(): void {
     const time = this.platform.now();
     // Expired and cancelled calls must not accumulate while the stream is blocked.
-    if (this.blocked) this.queue = this.queue.filter(({ over }) => !over);
+    if (this.blocked) this.queue = this.queue.filter(({ isAbandoned }) => !isAbandoned);
     let next = Math.max(this.usedAt, this.calls.size > 0 ? time : 0) + sessionIdleMs;
     let isSilent = false;
     for (const call of this.calls.values()) {
       if (call.deadline <= time) {
         this.drop(call);
-        call.failed(call.sent ? { kind: "late" } : { kind: "unsent" });
+        call.onFailure(call.sent ? { kind: "late" } : { kind: "unsent" });
         continue;
       }
       next = Math.min(next, call.deadline);
-      if (call.kind === "read" || this.heardAt >= call.beganAt) continue;
+      if (call.kind === "read" || this.lastMessageAt >= call.beganAt) continue;
       const silentAt = call.beganAt + silenceMs;
       if (silentAt > time) next = Math.min(next, silentAt);
       else isSilent = true;
     }
     if (isSilent) this.events.silent();
     if (this.calls.size === 0 && this.usedAt + sessionIdleMs <= time) this.close();
-    else if (this.state !== "ended") this.wake(Math.max(next, time + sweepMs));
+    else if (this.state !== "ended") this.scheduleSweep(Math.max(next, time + sweepMs));
   }
 }
 
-function tooLarge(bytes: number, elements: number): SessionFailure {
+function tooLargeFailure(bytes: number, elements: number): SessionFailure {
   const [reason, unit, limit, actual] =
     bytes > requestBytesMax
       ? ["VALUE_TOO_LARGE", "bytes", requestBytesMax, bytes]
       : ["INVALID_ARGUMENT", "comparisons and operations", elementsMax - 1, elements - 1];
   const message = `a request must have at most ${limit} ${unit}, got ${actual}`;
   const metadata = { limit: String(limit), actual: String(actual) };
-  return { ...failure(status.INVALID_ARGUMENT, message), reason, outcome: "not-applied", metadata };
+  return { ...createFailure(status.INVALID_ARGUMENT, message), reason, outcome: "not-applied", metadata };
 }
 
 /** The duplicate of a pending read. Its failure is ignored, because the original call has its own timeout. */
-class RepeatedCall extends SessionCall {
-  readonly answered: SessionCall["answered"];
+class HedgedCall extends SessionCall {
+  readonly onResponse: SessionCall["onResponse"];
 
-  constructor({ operation, kind }: SessionCall, answered: SessionCall["answered"]) {
+  constructor({ operation, kind }: SessionCall, answered: SessionCall["onResponse"]) {
     super(operation, kind);
-    this.answered = answered;
+    this.onResponse = answered;
   }
 
-  failed(): void {}
+  onFailure(): void {}
 }

@@ -21,7 +21,7 @@ export function isTraced(): boolean {
 }
 
 /** Runs an operation in a client span. Every request for the operation carries that span's trace context. */
-export async function traced<Result>(name: string, sent: object, run: () => Promise<Result>): Promise<Result> {
+export async function runInSpan<Result>(name: string, sent: object, run: () => Promise<Result>): Promise<Result> {
   api ??= createRequire(import.meta.url)("@opentelemetry/api") as typeof Api;
   const { SpanKind, SpanStatusCode, trace } = api;
   const attributes = { "db.system.name": "quorate", "db.operation.name": name };

@@ -1,11 +1,11 @@
 import type { ResponseHeaderReceived, SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { type WriteRequest, safeInteger, services, txnAnswerOf, txnRequestOf } from "@quorate/protos/calls";
-import { integer } from "../input/integer.ts";
-import type { Answer, Callee, Method } from "./method.ts";
+import { parseUint64 } from "../input/integer.ts";
+import type { CallResult, Callee, Method } from "./method.ts";
 import { inheritTrace } from "./tracing.ts";
 
 /** The response to an operation, with the header that identifies the responding node. */
-export interface Answered {
+export interface OperationResponse {
   readonly answer: SessionAnswer;
   readonly header: SessionHeader | null;
 }
@@ -23,65 +23,68 @@ export function callUnary(
   operation: SessionOperation,
   limitMs: number,
   signal: AbortSignal,
-): Promise<Answer<Answered>> {
+): Promise<CallResult<OperationResponse>> {
   const { KV, Machine } = services;
-  const ask = async <Request extends object, Response extends { readonly header: ResponseHeaderReceived | null }>(
+  const send = async <Request extends object, Response extends { readonly header: ResponseHeaderReceived | null }>(
     method: Method<Request, Response>,
     request: Request,
-    answerOf: (response: Response) => SessionAnswer,
-  ): Promise<Answer<Answered>> => {
+    toResult: (response: Response) => SessionAnswer,
+  ): Promise<CallResult<OperationResponse>> => {
     inheritTrace(request, operation);
     const answer = await endpoint.unary(method, request, limitMs, signal);
     if (answer.kind !== "answered") return answer;
     const { response } = answer;
-    return { kind: "answered", response: { answer: answerOf(response), header: headerOf(response.header) } };
+    return { kind: "answered", response: { answer: toResult(response), header: headerOf(response.header) } };
   };
   switch (operation.kind) {
     case "get":
-      return ask(KV.Get, operation, ({ value, revision, version }) => {
-        return { kind: "get", value, revision, version: integer(version) };
+      return send(KV.Get, operation, ({ value, revision, version }) => {
+        return { kind: "get", value, revision, version: parseUint64(version) };
       });
     case "put":
-      return ask(putMethod(operation), putRequest(operation), ({ revision, version, created }) => {
-        return { kind: "put", revision, version: integer(version), created };
+      return send(putMethod(operation), putRequest(operation), ({ revision, version, created }) => {
+        return { kind: "put", revision, version: parseUint64(version), created };
       });
     case "delete":
-      return ask(KV.Delete, deleteRequest(operation), ({ deleted }) => ({ kind: "delete", deleted: integer(deleted) }));
+      return send(KV.Delete, deleteRequest(operation), ({ deleted }) => ({
+        kind: "delete",
+        deleted: parseUint64(deleted),
+      }));
     case "compareAndSet":
-      return ask(KV.CompareAndSet, compareRequest(operation), ({ revision, version }) => {
-        return { kind: "compareAndSet", revision, version: integer(version) };
+      return send(KV.CompareAndSet, compareRequest(operation), ({ revision, version }) => {
+        return { kind: "compareAndSet", revision, version: parseUint64(version) };
       });
     case "execute": {
       // The unary request has no timestamp field: only operations in a transaction carry one.
       const { machine, id, transition, inputJson } = operation;
-      return ask(Machine.Execute, { machine, id, transition, inputJson }, ({ outputJson, revision, version }) => {
-        return { kind: "execute", outputJson, revision, version: integer(version) };
+      return send(Machine.Execute, { machine, id, transition, inputJson }, ({ outputJson, revision, version }) => {
+        return { kind: "execute", outputJson, revision, version: parseUint64(version) };
       });
     }
     case "readState":
-      return ask(Machine.Get, operation, ({ stateJson, revision, version }) => {
-        return { kind: "readState", stateJson, revision, version: integer(version) };
+      return send(Machine.Get, operation, ({ stateJson, revision, version }) => {
+        return { kind: "readState", stateJson, revision, version: parseUint64(version) };
       });
     case "deleteState":
-      return ask(Machine.Delete, deleteStateRequest(operation), ({ deleted }) => {
-        return { kind: "deleteState", deleted: integer(deleted) };
+      return send(Machine.Delete, deleteStateRequest(operation), ({ deleted }) => {
+        return { kind: "deleteState", deleted: parseUint64(deleted) };
       });
     case "list":
-      return ask(KV.List, { ...operation, withTtl: operation.withTtl === true, keys: [...operation.keys] }, (page) => {
+      return send(KV.List, { ...operation, withTtl: operation.withTtl === true, keys: [...operation.keys] }, (page) => {
         const entries = page.entries.map(({ ttlMs, ...entry }) =>
-          ttlMs === undefined ? numbered(entry) : { ...numbered(entry), ttlMs: integer(ttlMs) },
+          ttlMs === undefined ? withNumericVersion(entry) : { ...withNumericVersion(entry), ttlMs: parseUint64(ttlMs) },
         );
         return { kind: "list", entries, next: page.next, mark: page.mark };
       });
     case "listStates":
-      return ask(Machine.List, operation, ({ states, next, mark }) => {
-        return { kind: "listStates", states: states.map(numbered), next, mark };
+      return send(Machine.List, operation, ({ states, next, mark }) => {
+        return { kind: "listStates", states: states.map(withNumericVersion), next, mark };
       });
     case "txn": {
       const [txn, { idempotencyKey }] = [txnRequestOf(operation), operation];
       return idempotencyKey === undefined
-        ? ask(KV.Txn, txn, txnAnswerOf)
-        : ask(KV.TxnOnce, { idempotencyKey, txn }, txnAnswerOf);
+        ? send(KV.Txn, txn, txnAnswerOf)
+        : send(KV.TxnOnce, { idempotencyKey, txn }, txnAnswerOf);
     }
   }
 }
@@ -104,10 +107,10 @@ function putRequest({ key, value, condition, expiry, idempotencyKey }: Put): Wri
   };
 }
 
-function numbered<Listed extends { readonly version: string }>(
+function withNumericVersion<Listed extends { readonly version: string }>(
   listed: Listed,
 ): Omit<Listed, "version"> & { readonly version: number } {
-  return { ...listed, version: integer(listed.version) };
+  return { ...listed, version: parseUint64(listed.version) };
 }
 
 function deleteRequest({ key, ifRevision }: SessionOperation & { readonly kind: "delete" }): {

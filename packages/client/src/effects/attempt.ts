@@ -1,9 +1,16 @@
 import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
-import { pause, within } from "../wait.ts";
+import { sleep, waitWithTimeout } from "../wait.ts";
 import type { WorkSettings } from "./options.ts";
-import { type Failed, type Outcome, returned, threw, timedOut, undeliverable } from "./outcome.ts";
+import {
+  type Failed,
+  type Outcome,
+  successOutcome,
+  errorOutcome,
+  timeoutOutcome,
+  undeliverableOutcome,
+} from "./outcome.ts";
 
 /** How long a handler may continue after its signal is aborted. After that, it no longer counts towards the concurrency. */
 export const abortGraceMs = 5_000;
@@ -28,7 +35,7 @@ export interface AttemptOwner {
 }
 
 /** Runs the handler for one claim, and reports its result. */
-export class Attempt {
+export class EffectRun {
   readonly effect: ClaimedEffectReceived;
   readonly #owner: AttemptOwner;
   readonly #abort = new AbortController();
@@ -42,7 +49,7 @@ export class Attempt {
    * `earlier` is a previous attempt of the same effect in this worker. If it succeeded, its report arrived too late to
    * prevent this attempt, so its result is reported again instead of rerunning the handler.
    */
-  constructor(owner: AttemptOwner, effect: ClaimedEffectReceived, earlier: Attempt | undefined) {
+  constructor(owner: AttemptOwner, effect: ClaimedEffectReceived, earlier: EffectRun | undefined) {
     if (earlier !== undefined && earlier.effect.attempt < effect.attempt) this.#done = earlier.#done;
     this.#owner = owner;
     this.effect = effect;
@@ -59,7 +66,7 @@ export class Attempt {
     if (!this.#isRunning || this.#abort.signal.aborted) return;
     this.#abort.abort(new DOMException(failure.message, name));
     this.#warn(this.#abort.signal.reason);
-    this.#failureReport = this.#report(failure);
+    this.#failureReport = this.#reportWithRetries(failure);
   }
 
   /**
@@ -69,19 +76,19 @@ export class Attempt {
   async run(onIdle: () => void): Promise<void> {
     const { runner, ended } = this.#owner;
     const { platform } = runner;
-    const handled = this.#done === undefined ? this.#handle() : Promise.resolve(this.#done);
-    let waited = await within(platform, handled, this.effect.timeoutMs, this.#abort.signal);
-    if (waited.kind === "late") this.fail(timedOut(this.effect.timeoutMs), "TimeoutError");
-    if (waited.kind !== "value") waited = await within(platform, handled, abortGraceMs, ended);
+    const handled = this.#done === undefined ? this.#runHandler() : Promise.resolve(this.#done);
+    let waited = await waitWithTimeout(platform, handled, this.effect.timeoutMs, this.#abort.signal);
+    if (waited.kind === "late") this.fail(timeoutOutcome(this.effect.timeoutMs), "TimeoutError");
+    if (waited.kind !== "value") waited = await waitWithTimeout(platform, handled, abortGraceMs, ended);
     // A late output is still accepted if the effect is pending.
     const outcome = waited.kind === "value" ? waited.value : undefined;
     const timer = platform.setTimeout(onIdle, abortGraceMs);
-    await Promise.all([this.#failureReport, outcome && this.#report(outcome)]);
+    await Promise.all([this.#failureReport, outcome && this.#reportWithRetries(outcome)]);
     platform.clear(timer);
   }
 
   /** Resolves with undefined if the handler threw after its signal was aborted, which is not a failure of the effect. */
-  async #handle(): Promise<Outcome | undefined> {
+  async #runHandler(): Promise<Outcome | undefined> {
     const { id, effectId, attempt, type, inputJson, usesOutput } = this.effect;
     const { signal } = this.#abort;
     let output: unknown;
@@ -96,38 +103,38 @@ export class Attempt {
     } catch (error) {
       if (signal.aborted) return undefined;
       this.#warn(error);
-      return threw(error);
+      return errorOutcome(error);
     } finally {
       this.#isRunning = false;
     }
     try {
-      this.#done = returned(usesOutput ? output : undefined);
+      this.#done = successOutcome(usesOutput ? output : undefined);
     } catch (error) {
       this.#warn(error);
-      this.#done = undeliverable(error);
+      this.#done = undeliverableOutcome(error);
     }
     return this.#done;
   }
 
-  async #report(first: Outcome): Promise<void> {
+  async #reportWithRetries(first: Outcome): Promise<void> {
     const { runner, ended } = this.#owner;
     const { platform } = runner;
     const giveUpAt = Math.max(this.#deadline, platform.now() + reportMsMin);
     for (let outcome: Outcome | undefined = first; outcome !== undefined && !ended.aborted; ) {
       try {
-        return await this.#send(outcome);
+        return await this.#sendOutcome(outcome);
       } catch (error) {
         const reason = error instanceof QuorateError ? error.reason : "";
         if (ended.aborted || reason === "CLIENT_CLOSED") return;
         this.#warn(error);
-        if (reason === "INVALID_ARGUMENT" || reason === "VALUE_TOO_LARGE") outcome = reduced(outcome, error);
+        if (reason === "INVALID_ARGUMENT" || reason === "VALUE_TOO_LARGE") outcome = fallbackOutcome(outcome, error);
         else if (platform.now() >= giveUpAt) return;
-        else await pause(platform, reportPauseMs, ended);
+        else await sleep(platform, reportPauseMs, ended);
       }
     }
   }
 
-  async #send(outcome: Outcome): Promise<void> {
+  async #sendOutcome(outcome: Outcome): Promise<void> {
     const { runner, settings, ended: signal } = this.#owner;
     const { id, effectId, claim } = this.effect;
     const call = { name: "effect result", kind: "idempotent" } as const;
@@ -143,7 +150,7 @@ export class Attempt {
 }
 
 /** Returns the outcome to report instead of one that the node rejected as invalid or too large. */
-function reduced(outcome: Outcome, error: unknown): Outcome | undefined {
-  if (outcome.kind === "done") return outcome.isPlaceholder ? undefined : undeliverable(error);
+function fallbackOutcome(outcome: Outcome, error: unknown): Outcome | undefined {
+  if (outcome.kind === "done") return outcome.isPlaceholder ? undefined : undeliverableOutcome(error);
   return outcome.dataJson === "" ? undefined : { ...outcome, dataJson: "" };
 }

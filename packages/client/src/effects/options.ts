@@ -1,6 +1,13 @@
 import type { AnyHandlers, AnyMachine, EffectHandler, MigrateInput } from "@quorate/machine";
-import { describeValue, invalid, requireOnly, requireSignal, requireText, typeName } from "../input/validate.ts";
-import { threw } from "./outcome.ts";
+import {
+  describeValue,
+  invalidArgument,
+  requireOnly,
+  requireSignal,
+  requireText,
+  typeName,
+} from "../input/validate.ts";
+import { errorOutcome } from "./outcome.ts";
 
 /** The attempt that an error passed to {@link WorkOptions.onError} belongs to. */
 export interface EffectAttempt {
@@ -54,7 +61,7 @@ export interface WorkSettings {
 export const countMax = 1_000;
 
 /** Validates the arguments of `client.work`. Throws INVALID_ARGUMENT. */
-export function settingsOf(
+export function parseWorkSettings(
   definition: AnyMachine | string,
   given: unknown = {},
   options: WorkOptions = {},
@@ -63,46 +70,46 @@ export function settingsOf(
   requireOnly(options, ["concurrency", "ttlMs", "version", "signal", "onError"]);
   const { concurrency = 16, ttlMs = 10_000, signal, onError } = options;
   if (onError !== undefined && typeof onError !== "function") {
-    throw invalid(`onError must be a function, got ${typeName(onError)}`);
+    throw invalidArgument(`onError must be a function, got ${typeName(onError)}`);
   }
   const defined = typeof definition === "string" ? undefined : definition;
   const version = options.version ?? (defined && (defined.version ?? 1));
   return {
     machine,
-    handlers: handlersOf(machine, defined?.handlers, given),
+    handlers: mergeHandlers(machine, defined?.handlers, given),
     version: version === undefined ? 0 : requireRange("version", version, 1, Number.MAX_SAFE_INTEGER),
     migrations: new Map(Object.entries(defined?.migrateEffectInput ?? {})),
     concurrency: requireRange("concurrency", concurrency, 1, countMax),
     ttlMs: requireRange("ttlMs", ttlMs, 1_000, 24 * 60 * 60_000),
     signal: requireSignal(signal),
-    report: (problem, attempt) => void report(machine, onError, problem, attempt),
+    report: (problem, attempt) => void callOnError(machine, onError, problem, attempt),
   };
 }
 
-function handlersOf(machine: string, defaults: AnyHandlers | undefined, given: unknown): WorkSettings["handlers"] {
+function mergeHandlers(machine: string, defaults: AnyHandlers | undefined, given: unknown): WorkSettings["handlers"] {
   if (Object.prototype.toString.call(given) !== "[object Object]") {
-    throw invalid(`handlers must be an object of functions, got ${typeName(given)}`);
+    throw invalidArgument(`handlers must be an object of functions, got ${typeName(given)}`);
   }
   const handlers = new Map(Object.entries(defaults ?? {}));
   for (const [type, handler] of Object.entries(given as object) as [string, unknown][]) {
     if (handler === undefined) continue;
     if (typeof handler !== "function") {
-      throw invalid(`the handler for ${JSON.stringify(type)} must be a function, got ${typeName(handler)}`);
+      throw invalidArgument(`the handler for ${JSON.stringify(type)} must be a function, got ${typeName(handler)}`);
     }
     handlers.set(requireText("effect type", type), handler.bind(given) as EffectHandler);
   }
-  if (handlers.size === 0) throw invalid(`a worker needs a handler, and state machine ${machine} defines none`);
+  if (handlers.size === 0) throw invalidArgument(`a worker needs a handler, and state machine ${machine} defines none`);
   requireRange("the number of handlers", handlers.size, 1, countMax);
   return handlers;
 }
 
-function requireRange(name: string, value: number, least: number, most: number): number {
-  if (Number.isInteger(value) && value >= least && value <= most) return value;
-  throw invalid(`${name} must be an integer between ${least} and ${most}, got ${describeValue(value)}`);
+function requireRange(name: string, value: number, min: number, max: number): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw invalidArgument(`${name} must be an integer between ${min} and ${max}, got ${describeValue(value)}`);
 }
 
 /** A callback that throws or rejects must not stop the worker. */
-async function report(
+async function callOnError(
   machine: string,
   onError: ((error: unknown, attempt?: EffectAttempt) => unknown) | undefined,
   error: unknown,
@@ -121,5 +128,5 @@ function warn(machine: string, error: unknown, attempt: EffectAttempt | undefine
     attempt === undefined
       ? `the worker for ${machine}`
       : `effect ${attempt.name} of ${machine} ${JSON.stringify(attempt.id)}, attempt ${attempt.attempt}`;
-  process.emitWarning(`${subject}: ${threw(error).message}`, "QuorateWarning");
+  process.emitWarning(`${subject}: ${errorOutcome(error).message}`, "QuorateWarning");
 }

@@ -1,6 +1,6 @@
 import { cutText } from "@quorate/protos/calls";
-import { invalid } from "../input/validate.ts";
-import { exactJson } from "./exact-json.ts";
+import { invalidArgument } from "../input/validate.ts";
+import { stringifyExactly } from "./exact-json.ts";
 
 // Converts what a handler returns or throws into what a node accepts.
 
@@ -29,10 +29,11 @@ const dataBytesMax = 16 * 1024;
 const tooDeep: unknown = JSON.parse("[".repeat(205) + "]".repeat(205));
 
 /** The outcome of a handler that returned. Throws if `JSON.stringify` does, or if the output is too large. */
-export function returned(output: unknown): Outcome {
+export function successOutcome(output: unknown): Outcome {
   const outputJson = (JSON.stringify(output) as string | undefined) ?? "";
   const bytes = Buffer.byteLength(outputJson);
-  if (bytes > outputBytesMax) throw invalid(`output must be at most ${outputBytesMax} bytes of JSON, got ${bytes}`);
+  if (bytes > outputBytesMax)
+    throw invalidArgument(`output must be at most ${outputBytesMax} bytes of JSON, got ${bytes}`);
   return { kind: "done", outputJson };
 }
 
@@ -40,15 +41,15 @@ export function returned(output: unknown): Outcome {
  * The outcome of a handler whose output cannot be stored. It is not an error, because a retry or `onError` could repeat
  * the handler's side effects (R34). The node lists this reserved output as a failure.
  */
-export function undeliverable(error: unknown): Outcome {
-  const cause = cutText(threw(error).message, causeLengthMax).toWellFormed();
+export function undeliverableOutcome(error: unknown): Outcome {
+  const cause = cutText(errorOutcome(error).message, causeLengthMax).toWellFormed();
   const message = `the handler succeeded, but its output cannot be stored: ${cause}`;
   const report = { "quorate.failure": { code: "INVALID_OUTPUT", message }, "the output cannot be stored": tooDeep };
   return { kind: "done", outputJson: JSON.stringify([report]), isPlaceholder: true };
 }
 
 /** The outcome of an attempt that exceeded its timeout. */
-export function timedOut(timeoutMs: number): Failed {
+export function timeoutOutcome(timeoutMs: number): Failed {
   const message = `the attempt timed out after ${timeoutMs} ms`;
   return { kind: "failed", message, code: "EFFECT_TIMEOUT", dataJson: "", permanent: false };
 }
@@ -63,13 +64,13 @@ export const claimLost: Failed = {
 };
 
 /** The outcome of a handler that threw. It never throws, whatever the value is. */
-export function threw(thrown: unknown): Failed {
+export function errorOutcome(thrown: unknown): Failed {
   const failed = { kind: "failed", code: "", dataJson: "", permanent: false } as const;
   try {
     const { message, code, kind } = Object(thrown) as Readonly<Record<string, unknown>>;
     const isError = thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";
     const permanent = isError && kind === "quorate-refusal";
-    const dataJson = isError ? fieldsOf(thrown as Error, permanent) : jsonOf(thrown);
+    const dataJson = isError ? serializeErrorFields(thrown as Error, permanent) : toJsonOrEmpty(thrown);
     const fallback = typeof thrown === "object" && dataJson !== "" ? dataJson : String(thrown);
     return {
       ...failed,
@@ -84,11 +85,11 @@ export function threw(thrown: unknown): Failed {
 }
 
 /** The name of an error, and those of its own enumerable fields that are JSON and fit. */
-function fieldsOf(error: Error, isRejection: boolean): string {
+function serializeErrorFields(error: Error, isRejection: boolean): string {
   const fields = new Map<string, string>();
   let bytes = 2;
   for (const [name, value] of [["name", error.name], ...Object.entries(error)] as [string, unknown][]) {
-    const json = isRejection && name === "kind" ? "" : jsonOf(value);
+    const json = isRejection && name === "kind" ? "" : toJsonOrEmpty(value);
     const field = `${JSON.stringify(name)}:${json}`;
     if (json === "" || bytes + Buffer.byteLength(field) >= dataBytesMax) continue;
     bytes += Buffer.byteLength(field) + 1;
@@ -98,9 +99,9 @@ function fieldsOf(error: Error, isRejection: boolean): string {
 }
 
 /** Empty if the value is not JSON or too large. */
-function jsonOf(value: unknown): string {
+function toJsonOrEmpty(value: unknown): string {
   try {
-    const json = exactJson(value, "data");
+    const json = stringifyExactly(value, "data");
     return Buffer.byteLength(json) > dataBytesMax ? "" : json;
   } catch {
     return "";

@@ -1,13 +1,13 @@
 import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
 import { QuorateError } from "../error.ts";
-import { describeValue, invalid, requireOnly } from "../input/validate.ts";
-import { waitOnNode } from "../leases/lock-wait.ts";
+import { describeValue, invalidArgument, requireOnly } from "../input/validate.ts";
+import { longPoll } from "../leases/lock-wait.ts";
 import { timeoutMsMax } from "../limits.ts";
 import type { Runner } from "../operations/runner.ts";
 import type { Timer } from "../platform.ts";
-import { pause, within } from "../wait.ts";
-import { Attempt, type AttemptOwner, abortGraceMs } from "./attempt.ts";
+import { sleep, waitWithTimeout } from "../wait.ts";
+import { EffectRun, type AttemptOwner, abortGraceMs } from "./attempt.ts";
 import { type WorkSettings, countMax } from "./options.ts";
 import { claimLost } from "./outcome.ts";
 
@@ -29,7 +29,7 @@ const pauseMsMax = 5_000;
 /** The time for reporting the last results, and again for releasing the remaining claims. */
 const closingMs = 2_000;
 /** The fraction of the TTL that remains on the lease when a poll returns. */
-const safeShare = 0.9;
+const safeTtlFraction = 0.9;
 
 const openWorkers = new WeakMap<Runner, Set<Worker>>();
 
@@ -45,14 +45,14 @@ export class PollingWorker implements Worker {
   readonly #settings: WorkSettings;
   readonly #id: string;
   /** The attempts that run or are being reported, by claim. */
-  readonly #attempts = new Map<string, { readonly attempt: Attempt; readonly finished: Promise<void> }>();
+  readonly #attempts = new Map<string, { readonly attempt: EffectRun; readonly finished: Promise<void> }>();
   /** The attempts whose claim the worker still holds. */
-  readonly #held = new Set<Attempt>();
+  readonly #claimed = new Set<EffectRun>();
   /** The attempts that count towards the concurrency. */
-  readonly #active = new Set<Attempt>();
+  readonly #active = new Set<EffectRun>();
   readonly #ended = new AbortController();
   readonly #owner: AttemptOwner;
-  readonly #forgetClient: () => void;
+  readonly #unregisterFromClient: () => void;
   readonly #polling: Promise<void>;
   /** Ends the current poll or pause. */
   #interrupt = new AbortController();
@@ -70,7 +70,7 @@ export class PollingWorker implements Worker {
     this.#settings = settings;
     this.#id = runner.platform.uuid();
     this.#owner = { runner, settings, ended: this.#ended.signal };
-    this.#forgetClient = runner.untilClosed("worker", () => this.#end("the client was closed"));
+    this.#unregisterFromClient = runner.untilClosed("worker", () => this.#end("the client was closed"));
     if (settings.signal?.aborted === true) this.#end("the worker was closed");
     else if (settings.signal !== undefined) onAbort(settings.signal, this.#onAbort);
     if (!this.#ended.signal.aborted) openWorkers.set(runner, (openWorkers.get(runner) ?? new Set<Worker>()).add(this));
@@ -81,7 +81,7 @@ export class PollingWorker implements Worker {
     requireOnly(options, ["graceMs"]);
     const { graceMs = 0 } = options;
     if (typeof graceMs !== "number" || !(graceMs >= 0 && graceMs <= timeoutMsMax)) {
-      throw invalid(`graceMs must be a number between 0 and ${timeoutMsMax}, got ${describeValue(graceMs)}`);
+      throw invalidArgument(`graceMs must be a number between 0 and ${timeoutMsMax}, got ${describeValue(graceMs)}`);
     }
     const { platform } = this.#runner;
     const shortens = this.#closed !== undefined && options.graceMs !== undefined;
@@ -101,14 +101,19 @@ export class PollingWorker implements Worker {
     this.#isClosing = true;
     this.#interrupt.abort();
     const finished = Promise.all([...this.#attempts.values()].map((each) => each.finished));
-    if (graceMs > 0) await within(platform, finished, graceMs, this.#graceOver.signal);
+    if (graceMs > 0) await waitWithTimeout(platform, finished, graceMs, this.#graceOver.signal);
     for (const { attempt } of this.#attempts.values()) attempt.abort("the worker was closed");
-    await within(platform, finished, abortGraceMs + closingMs, signal);
+    await waitWithTimeout(platform, finished, abortGraceMs + closingMs, signal);
     this.#end("the worker was closed");
     await this.#polling;
     // A poll that lists no claims releases them all. If it fails, the lease expires instead.
-    const request = { ...this.#request(0), running: [], waitMs: 0 };
-    const release = { name: "worker shutdown", kind: "read", method: services.Effect.Poll, request } as const;
+    const buildPollRequest = { ...this.#buildPollRequest(0), running: [], waitMs: 0 };
+    const release = {
+      name: "worker shutdown",
+      kind: "read",
+      method: services.Effect.Poll,
+      request: buildPollRequest,
+    } as const;
     await this.#runner.unary(release, { timeoutMs: closingMs }).catch(() => undefined);
   }
 
@@ -118,7 +123,7 @@ export class PollingWorker implements Worker {
     this.#interrupt.abort();
     this.#runner.platform.clear(this.#expiry);
     for (const { attempt } of this.#attempts.values()) attempt.abort(why);
-    this.#forgetClient();
+    this.#unregisterFromClient();
     if (this.#settings.signal !== undefined) offAbort(this.#settings.signal, this.#onAbort);
   }
 
@@ -134,8 +139,8 @@ export class PollingWorker implements Worker {
         if (error instanceof QuorateError && error.reason === "CLIENT_CLOSED")
           return this.#end("the client was closed");
         this.#settings.report(error);
-        const mostMs = Math.min(pauseMsMin * 2 ** failures++, this.#held.size > 0 ? slotWaitMs : pauseMsMax);
-        await pause(platform, mostMs * (1 - platform.random() / 2), signal);
+        const backoffMs = Math.min(pauseMsMin * 2 ** failures++, this.#claimed.size > 0 ? slotWaitMs : pauseMsMax);
+        await sleep(platform, backoffMs * (1 - platform.random() / 2), signal);
       }
     }
   }
@@ -147,54 +152,54 @@ export class PollingWorker implements Worker {
     this.#isWaitingForSlot = limit === 0;
     if (limit === 0) {
       const dueInMs = this.#renewedAt + ttlMs / 5 - this.#runner.platform.now();
-      await pause(this.#runner.platform, this.#held.size > 0 ? Math.min(slotWaitMs, dueInMs) : slotWaitMs, signal);
+      await sleep(this.#runner.platform, this.#claimed.size > 0 ? Math.min(slotWaitMs, dueInMs) : slotWaitMs, signal);
       if (signal.aborted) return;
     }
-    const endsAt = this.#held.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
-    const wait = { name: "effect poll", method: services.Effect.Poll, request: this.#request(limit), endsAt };
+    const endsAt = this.#claimed.size > 0 ? this.#renewedAt + ttlMs / 5 : Number.POSITIVE_INFINITY;
+    const wait = { name: "effect poll", method: services.Effect.Poll, request: this.#buildPollRequest(limit), endsAt };
     const earlier = new Map([...this.#attempts.values()].map(({ attempt }) => [attempt.effect.effectId, attempt]));
-    const { effects, cancelled } = await waitOnNode(this.#runner, wait, { signal });
+    const { effects, cancelled } = await longPoll(this.#runner, wait, { signal });
     if (this.#ended.signal.aborted) return;
-    for (const claim of cancelled) this.#drop(this.#attempts.get(claim)?.attempt, "the effect was cancelled");
-    if (!this.#isClosing) for (const effect of effects) this.#start(effect, earlier.get(effect.effectId));
-    this.#renewed();
+    for (const claim of cancelled) this.#cancelAttempt(this.#attempts.get(claim)?.attempt, "the effect was cancelled");
+    if (!this.#isClosing) for (const effect of effects) this.#startAttempt(effect, earlier.get(effect.effectId));
+    this.#recordRenewal();
   }
 
-  #request(limit: number) {
+  #buildPollRequest(limit: number) {
     const { machine, version, handlers, ttlMs } = this.#settings;
-    const running = [...this.#held].map(({ effect: { id, claim } }) => ({ id, claim }));
+    const running = [...this.#claimed].map(({ effect: { id, claim } }) => ({ id, claim }));
     return { machine, version, types: [...handlers.keys()], limit, worker: this.#id, ttlMs, running };
   }
 
   /** Aborts the handlers if the next poll does not return before the cluster may give their effects to another worker. */
-  #renewed(): void {
+  #recordRenewal(): void {
     const { platform } = this.#runner;
     this.#renewedAt = platform.now();
     platform.clear(this.#expiry);
-    if (this.#held.size === 0 || this.#ended.signal.aborted) return;
+    if (this.#claimed.size === 0 || this.#ended.signal.aborted) return;
     this.#expiry = platform.setTimeout(() => {
-      for (const attempt of this.#held) attempt.fail(claimLost);
-    }, safeShare * this.#settings.ttlMs);
+      for (const attempt of this.#claimed) attempt.fail(claimLost);
+    }, safeTtlFraction * this.#settings.ttlMs);
   }
 
-  #drop(attempt: Attempt | undefined, why: string): void {
-    if (attempt !== undefined && this.#held.delete(attempt)) attempt.abort(why);
+  #cancelAttempt(attempt: EffectRun | undefined, why: string): void {
+    if (attempt !== undefined && this.#claimed.delete(attempt)) attempt.abort(why);
   }
 
-  #start(effect: ClaimedEffectReceived, earlier: Attempt | undefined): void {
-    const attempt = new Attempt(this.#owner, effect, earlier);
+  #startAttempt(effect: ClaimedEffectReceived, earlier: EffectRun | undefined): void {
+    const attempt = new EffectRun(this.#owner, effect, earlier);
     const freeSlot = (): void => {
       this.#active.delete(attempt);
       if (this.#isWaitingForSlot && !this.#isClosing) this.#interrupt.abort();
     };
-    this.#held.add(attempt);
+    this.#claimed.add(attempt);
     this.#active.add(attempt);
     // The attempt is registered before its handler starts, because a handler may close the worker.
     const finished = Promise.resolve()
       .then(() => attempt.run(freeSlot))
       .finally(() => {
         this.#attempts.delete(effect.claim);
-        this.#held.delete(attempt);
+        this.#claimed.delete(attempt);
         freeSlot();
       });
     this.#attempts.set(effect.claim, { attempt, finished });

@@ -1,6 +1,6 @@
 import { cutText } from "@quorate/protos/calls";
 import { QuorateError, badResponseError } from "../error.ts";
-import { invalid, requireSize } from "./validate.ts";
+import { invalidArgument, requireSize } from "./validate.ts";
 
 /**
  * Encodes a transition's input as JSON, or as an empty string if it is undefined. Rejects values that JSON would
@@ -10,10 +10,10 @@ export function encodeInput(input: unknown): string {
   if (input === undefined) return "";
   let text: string;
   try {
-    text = JSON.stringify(input, refuseLoss) ?? "";
+    text = JSON.stringify(input, rejectLossyValue) ?? "";
   } catch (cause) {
     if (cause instanceof QuorateError) throw cause;
-    throw invalid(`input must be JSON-serializable: ${cause instanceof Error ? cause.message : String(cause)}`);
+    throw invalidArgument(`input must be JSON-serializable: ${cause instanceof Error ? cause.message : String(cause)}`);
   }
   requireSize("input", Buffer.byteLength(text));
   return text;
@@ -32,17 +32,17 @@ export function decodeJson(text: string, outcome: "applied" | "not-applied"): un
 }
 
 /** The replacer for JSON.stringify. `this[key]` is the value before any `toJSON` call. */
-function refuseLoss(this: unknown, key: string, value: unknown): unknown {
+function rejectLossyValue(this: unknown, key: string, value: unknown): unknown {
   const given = (this as Readonly<Record<string, unknown>>)[key];
   // An undefined property is simply omitted, but an undefined array element would become null.
   if (given === undefined && !Array.isArray(this)) return value;
-  if (!isLost(given, value)) return value;
+  if (!isLossy(given, value)) return value;
   const what = typeof given === "number" ? String(given) : nameOf(given);
   const advice = what === "Promise" ? "; an await may be missing" : "";
-  throw invalid(`input must be JSON-serializable, got ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
+  throw invalidArgument(`input must be JSON-serializable, got ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
 }
 
-function isLost(given: unknown, value: unknown): boolean {
+function isLossy(given: unknown, value: unknown): boolean {
   if (typeof value === "number") return !Number.isFinite(value);
   if (typeof value === "string" || typeof value === "boolean") return false;
   // An invalid Date serializes as null.

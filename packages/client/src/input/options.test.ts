@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Client, connect } from "../client.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
 /** Passes what a JavaScript caller can, and the compiler would reject. */
 const untyped = (value: unknown): never => value as never;
-const withExtra = <Result>(call: (...args: never[]) => Result, ...args: unknown[]): Result =>
+const callUntyped = <Result>(call: (...args: never[]) => Result, ...args: unknown[]): Result =>
   call(...args.map(untyped));
 
 const key = untyped({ idempotencyKey: "a" });
@@ -39,7 +39,7 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
     [
       "list with two objects",
       "single options object",
-      (client) => withExtra(client.list.bind(client), { prefix: "a" }, { limit: 1 }),
+      (client) => callUntyped(client.list.bind(client), { prefix: "a" }, { limit: 1 }),
     ],
     ["watch", "key", (client) => client.watch(untyped({ machine: "m", key: "k" })).next()],
     ["watch of a prefix", "id", (client) => client.watch(untyped({ prefix: "k", id: "1" })).next()],
@@ -49,7 +49,7 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
     [
       "tx.delete",
       "ifRevision",
-      (client) => client.transaction((tx) => void withExtra(tx.delete.bind(tx), "k", { ifRevision: "r" })),
+      (client) => client.transaction((tx) => void callUntyped(tx.delete.bind(tx), "k", { ifRevision: "r" })),
     ],
     [
       "tx.execute",
@@ -68,8 +68,8 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
       (client) => client.auth.change(untyped({ addUser: "a", addRole: "r" })),
     ],
   ])("is rejected by %s, with an error that names %s, before anything is sent", async (_, name, call) => {
-    const [node] = await nodes(1);
-    const error = await failureOf((async () => call(clientOf([node]), node.url))());
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf((async () => call(connectTo([node]), node.url))());
     expect(error).toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     expect(error.message).toContain(name);
     expect(node.calls).toEqual([]);
@@ -84,8 +84,8 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
 describe("R28: a harmless unknown option", () => {
   it("is ignored with one warning per name", async () => {
     const warnings = spyOnWarnings();
-    const [node] = await nodes(1);
-    const client = clientOf([node], untyped({ region: "eu", discovery: "dns", tls: { caFile: "ca.pem" } }));
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node], untyped({ region: "eu", discovery: "dns", tls: { caFile: "ca.pem" } }));
     const shared = untyped({ timeoutMs: 20_000, requestId: 7 });
     await client.put("k", "v", shared);
     expect(await client.get("k", shared)).toMatchObject({ version: 1 });
@@ -109,7 +109,7 @@ describe("R28: a harmless unknown option", () => {
   it("causes at most 100 warnings per process", async () => {
     const warnings = spyOnWarnings();
     vi.resetModules();
-    const { optionsProblem } = await import("./options.ts");
+    const { optionsProblem: findOptionsProblem } = await import("./options.ts");
     for (let index = 0; index < 200; index++) optionsProblem({ [`field${index}`]: 1 }, [], []);
     expect(warnings()).toHaveLength(100);
   });

@@ -26,7 +26,11 @@ export const significant: Readonly<
  * Checks the properties of `options` that are not in `names`. Returns an error message for one that `rejected` matches,
  * and warns of the others. Undefined properties count as absent.
  */
-export function optionsProblem(options: unknown, names: readonly string[], rejected: Significant): string | undefined {
+export function findOptionsProblem(
+  options: unknown,
+  names: readonly string[],
+  rejected: Significant,
+): string | undefined {
   if (options === undefined) return undefined;
   // A signal or a promise passed in place of the options has no enumerable names, and would pass for an empty object.
   const type = Object.prototype.toString.call(options).slice("[object ".length, -1);

@@ -1,22 +1,22 @@
 import { endpointsMax } from "../limits.ts";
-import { invalid } from "./validate.ts";
+import { invalidArgument } from "./validate.ts";
 
-const form = /^(?:(https?):\/\/)?(\[[0-9a-f:.]+\]|[a-z0-9._-]+):(\d{1,5})\/?$/i;
+const endpointPattern = /^(?:(https?):\/\/)?(\[[0-9a-f:.]+\]|[a-z0-9._-]+):(\d{1,5})\/?$/i;
 
 /**
  * Normalizes an endpoint to a lowercase `http://host:port` or `https://host:port`. The scheme defaults to http. Returns
  * undefined if the text is invalid.
  */
 export function parseEndpoint(text: string): string | undefined {
-  const match = form.exec(text);
+  const match = endpointPattern.exec(text);
   const [scheme = "http", host, port] = [match?.[1], match?.[2], Number(match?.[3])];
   if (host === undefined || port < 1 || port > 65_535) return undefined;
   return `${scheme.toLowerCase()}://${host.toLowerCase()}:${port}`;
 }
 
 /** Returns the host and port of an endpoint URL, without the brackets of an IPv6 address. */
-export function placeOf(url: string): { readonly host: string; readonly port: number } {
-  const [, , host = "", port] = form.exec(url) ?? [];
+export function hostAndPortOf(url: string): { readonly host: string; readonly port: number } {
+  const [, , host = "", port] = endpointPattern.exec(url) ?? [];
   return { host: host.replace(/^\[(.*)\]$/, "$1"), port: Number(port) };
 }
 
@@ -42,6 +42,6 @@ export function requireUrlArgument(url: string): string {
   try {
     return requireEndpoint(url);
   } catch (error) {
-    throw invalid((error as Error).message);
+    throw invalidArgument((error as Error).message);
   }
 }

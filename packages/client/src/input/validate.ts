@@ -1,25 +1,25 @@
 import { QuorateError } from "../error.ts";
 import { keyBytesMax, timeoutMsMax, valueBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
-import { type Significant, optionsProblem, significant } from "./options.ts";
+import { type Significant, findOptionsProblem, significant } from "./options.ts";
 
 /** Validates a key, name or ID: a string of 1 to 1024 bytes of UTF-8. `what` names the argument in the error. */
 export function requireText(what: string, text: unknown): string {
-  if (typeof text !== "string") throw invalid(`${what} must be a string, got ${typeName(text)}`);
-  if (text === "") throw invalid(`${what} must not be empty`);
-  if (!text.isWellFormed()) throw invalid(`${what} must be valid Unicode, got a string with a lone surrogate`);
+  if (typeof text !== "string") throw invalidArgument(`${what} must be a string, got ${typeName(text)}`);
+  if (text === "") throw invalidArgument(`${what} must not be empty`);
+  if (!text.isWellFormed()) throw invalidArgument(`${what} must be valid Unicode, got a string with a lone surrogate`);
   const bytes = Buffer.byteLength(text);
-  if (bytes > keyBytesMax) throw invalid(`${what} must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
+  if (bytes > keyBytesMax) throw invalidArgument(`${what} must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
   return text;
 }
 
 /** Validates a value and copies it, so that the caller can reuse its buffer immediately. */
 export function requireValue(value: unknown): Buffer {
   if (typeof value === "string" && !value.isWellFormed()) {
-    throw invalid("value must be valid Unicode, got a string with a lone surrogate; pass a Uint8Array instead");
+    throw invalidArgument("value must be valid Unicode, got a string with a lone surrogate; pass a Uint8Array instead");
   }
   if (typeof value !== "string" && !(value instanceof Uint8Array)) {
-    throw invalid(`value must be a string or a Uint8Array, got ${typeName(value)}`);
+    throw invalidArgument(`value must be a string or a Uint8Array, got ${typeName(value)}`);
   }
   requireSize("value", typeof value === "string" ? Buffer.byteLength(value) : value.length);
   return Buffer.from(value);
@@ -29,7 +29,7 @@ export function requireValue(value: unknown): Buffer {
 export function requireSize(what: string, bytes: number): void {
   if (bytes <= valueBytesMax) return;
   throw new QuorateError(`${what} must be at most ${valueBytesMax} bytes, got ${bytes}`, {
-    ...refused,
+    ...invalidArgumentFacts,
     reason: "VALUE_TOO_LARGE",
     metadata: { limit: String(valueBytesMax), actual: String(bytes) },
   });
@@ -45,13 +45,13 @@ export function isTimeout(timeoutMs: unknown): timeoutMs is number {
 /** Validates a timeout in milliseconds. */
 export function requireTimeout(timeoutMs: unknown): number {
   if (isTimeout(timeoutMs)) return timeoutMs;
-  throw invalid(`${timeoutForm}, got ${describeValue(timeoutMs)}`);
+  throw invalidArgument(`${timeoutForm}, got ${describeValue(timeoutMs)}`);
 }
 
 /** Validates an optional AbortSignal. */
 export function requireSignal(signal: unknown): AbortSignal | undefined {
   if (signal === undefined || signal instanceof AbortSignal) return signal;
-  throw invalid(`\`signal\` must be an AbortSignal, got ${typeName(signal)}`);
+  throw invalidArgument(`\`signal\` must be an AbortSignal, got ${typeName(signal)}`);
 }
 
 /**
@@ -65,7 +65,7 @@ export function requireOptions(options: unknown, ...names: readonly string[]): v
 /** Like {@link requireOptions}, but rejects exactly the unknown options that `rejected` matches. */
 export function requireOptionsOf(rejected: Significant, options: unknown, ...names: readonly string[]): void {
   if (isEmptyObject(options)) return;
-  if (options === null) throw invalid("options must be an object, got null");
+  if (options === null) throw invalidArgument("options must be an object, got null");
   requireOnly(options, [...names, "timeoutMs", "signal"], rejected);
 }
 
@@ -79,34 +79,35 @@ function isEmptyObject(options: unknown): boolean {
 
 /** Checks an object that has only `names`, and neither a timeout nor a signal. By default, rejects any other property. */
 export function requireOnly(options: unknown, names: readonly string[], rejected: Significant = significant.all): void {
-  const problem = optionsProblem(options, names, rejected);
-  if (problem !== undefined) throw invalid(problem);
+  const problem = findOptionsProblem(options, names, rejected);
+  if (problem !== undefined) throw invalidArgument(problem);
 }
 
 /** Rejects a number in place of the options, for calls where it can only be meant as a TTL. */
 export function rejectBareTtl(options: unknown): void {
-  if (typeof options === "number") throw invalid("options must be an object such as { ttlMs: 10000 }, got a number");
+  if (typeof options === "number")
+    throw invalidArgument("options must be an object such as { ttlMs: 10000 }, got a number");
 }
 
 /** Rejects options that are not booleans: the string "false" would count as true. */
 export function requireFlags(flags: Readonly<Record<string, unknown>>): void {
   for (const [name, flag] of Object.entries(flags)) {
-    if (typeof flag !== "boolean") throw invalid(`${name} must be true or false, got ${typeName(flag)}`);
+    if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${typeName(flag)}`);
   }
 }
 
 /** Validates the optional `expectedEpoch`. */
 export function requireEpoch(epoch: unknown): number | undefined {
   if (epoch === undefined || (typeof epoch === "number" && Number.isSafeInteger(epoch) && epoch >= 0)) return epoch;
-  throw invalid(`expectedEpoch must be a non-negative integer, got ${describeValue(epoch)}`);
+  throw invalidArgument(`expectedEpoch must be a non-negative integer, got ${describeValue(epoch)}`);
 }
 
 /** Creates the INVALID_ARGUMENT error for an argument that is rejected before anything is sent. */
-export function invalid(message: string): QuorateError {
-  return new QuorateError(message, refused);
+export function invalidArgument(message: string): QuorateError {
+  return new QuorateError(message, invalidArgumentFacts);
 }
 
-const refused = {
+const invalidArgumentFacts = {
   reason: "INVALID_ARGUMENT",
   outcome: "not-applied",
   retryable: false,

@@ -1,7 +1,7 @@
 import type { HostFactsReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
-import { integer } from "../input/integer.ts";
+import { parseUint64 } from "../input/integer.ts";
 import { type Nodes, responderOf } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
 
@@ -88,33 +88,33 @@ export interface Examined {
 
 /** Requests diagnostics from one node. */
 export async function examine(nodes: Nodes, endpoint: string, options: CallOptions = {}): Promise<Examined> {
-  const answer = await nodes.ask("examine", endpoint, services.Maintenance.Examine, {}, options);
-  const { header, host, wallMs, tookMs, certificates, ...rest } = answer;
+  const response = await nodes.request("examine", endpoint, services.Maintenance.Examine, {}, options);
+  const { header, host, wallMs, tookMs, certificates, ...rest } = response;
   return {
     ...responderOf(header),
     ...rest,
     members: rest.members.map(memberOf),
     joining: rest.joining.map(memberOf),
-    wallMs: integer(wallMs),
-    tookMs: integer(tookMs),
-    host: host === null ? undefined : factsOf(host),
+    wallMs: parseUint64(wallMs),
+    tookMs: parseUint64(tookMs),
+    host: host === null ? undefined : decodeHostFacts(host),
     certificates: certificates.map(({ fromMs, untilMs, ...each }) => {
-      return { ...each, fromMs: integer(fromMs), untilMs: integer(untilMs) };
+      return { ...each, fromMs: parseUint64(fromMs), untilMs: parseUint64(untilMs) };
     }),
   };
 }
 
-function factsOf({ directory, problem, syncUs, syncUsMax, ...counts }: HostFactsReceived): HostFacts {
+function decodeHostFacts({ directory, problem, syncUs, syncUsMax, ...counts }: HostFactsReceived): HostFacts {
   return {
     directory,
     problem,
-    syncUs: syncUs === undefined ? undefined : integer(syncUs),
-    syncUsMax: syncUsMax === undefined ? undefined : integer(syncUsMax),
-    freeBytes: integer(counts.freeBytes),
-    filesOpen: integer(counts.filesOpen),
-    filesMax: integer(counts.filesMax),
-    memoryBytes: integer(counts.memoryBytes),
-    memoryBytesMax: integer(counts.memoryBytesMax),
-    memoryBytesNeeded: integer(counts.memoryBytesNeeded),
+    syncUs: syncUs === undefined ? undefined : parseUint64(syncUs),
+    syncUsMax: syncUsMax === undefined ? undefined : parseUint64(syncUsMax),
+    freeBytes: parseUint64(counts.freeBytes),
+    filesOpen: parseUint64(counts.filesOpen),
+    filesMax: parseUint64(counts.filesMax),
+    memoryBytes: parseUint64(counts.memoryBytes),
+    memoryBytesMax: parseUint64(counts.memoryBytesMax),
+    memoryBytesNeeded: parseUint64(counts.memoryBytesNeeded),
   };
 }

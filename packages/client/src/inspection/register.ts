@@ -1,7 +1,7 @@
 import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
-import { integer } from "../input/integer.ts";
+import { parseUint64 } from "../input/integer.ts";
 import { requireOnly, requireOptionsOf, requireText } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
 import { type Nodes, responderOf } from "../nodes.ts";
@@ -88,8 +88,8 @@ export async function inspect(
           id: requireText("instance id", subject.id),
         };
   const request = { ...named, withValue };
-  const answer = await nodes.ask("inspect", endpoint, services.Maintenance.Inspect, request, options);
-  const { header, storeId, stage, process, joint, members, joining, register } = answer;
+  const response = await nodes.request("inspect", endpoint, services.Maintenance.Inspect, request, options);
+  const { header, storeId, stage, process, joint, members, joining, register } = response;
   return {
     ...responderOf(header),
     storeId,
@@ -98,30 +98,30 @@ export async function inspect(
     joint,
     members: members.map(memberOf),
     joining: joining.map(memberOf),
-    register: register === null ? undefined : registerOf(register),
+    register: register === null ? undefined : decodeRegister(register),
   };
 }
 
-function registerOf(received: StoredRegisterReceived): StoredRegister {
+function decodeRegister(received: StoredRegisterReceived): StoredRegister {
   const { kind, promised, accepted, bytes, revision, version, value, lease, collection } = received;
   const { heldBy, home, decided, unfinished, alarms, messages, effects, stateless } = received;
   return {
     kind: kind as StoredRegister["kind"],
     promised,
-    accepted: given(accepted),
-    bytes: integer(bytes),
-    revision: given(revision),
-    version: revision === "" ? undefined : integer(version),
+    accepted: emptyToUndefined(accepted),
+    bytes: parseUint64(bytes),
+    revision: emptyToUndefined(revision),
+    version: revision === "" ? undefined : parseUint64(version),
     value,
-    lease: given(lease),
+    lease: emptyToUndefined(lease),
     hold: heldBy === "" ? undefined : { transaction: heldBy, home },
     note: decided === "" ? undefined : { transaction: decided, registers: unfinished },
     alarms: alarms.map(({ name, atMs, transition }) => ({ name, at: new Date(Number(atMs)), transition })),
     ...(messages + effects > 0 && { pending: { messages, effects, stateless } }),
-    collection: given(collection),
+    collection: emptyToUndefined(collection),
   };
 }
 
-function given(text: string): string | undefined {
+function emptyToUndefined(text: string): string | undefined {
   return text === "" ? undefined : text;
 }

@@ -1,6 +1,6 @@
 import { significant } from "../input/options.ts";
-import { invalid, requireOptionsOf } from "../input/validate.ts";
-import { type Holder, type Lock, type LockOptions, type Locks, holderOf, holders } from "./lock.ts";
+import { invalidArgument, requireOptionsOf } from "../input/validate.ts";
+import { type Holder, type Lock, type LockOptions, type Locks, fetchHolder, watchHolder } from "./lock.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** A leader election. It is implemented as the lock with the same name: the holder is the leader. */
@@ -34,13 +34,13 @@ export interface Leader {
   readonly proposal: string;
 }
 
-export function electionOf(runner: Runner, locks: Locks, name: string): Election {
+export function createElection(runner: Runner, locks: Locks, name: string): Election {
   return {
     name,
     async campaign(proposal, options = {}) {
       requireOptionsOf(significant.expiry, options, "ttlMs");
       if (proposal !== undefined && typeof proposal !== "string") {
-        throw invalid(`\`proposal\` must be a string, got ${typeof proposal}`);
+        throw invalidArgument(`\`proposal\` must be a string, got ${typeof proposal}`);
       }
       const lock = await locks.acquire(name, { ...options, value: proposal }, true);
       return {
@@ -53,14 +53,14 @@ export function electionOf(runner: Runner, locks: Locks, name: string): Election
       };
     },
     async leader(options) {
-      return leaderIn(await holderOf(runner, name, options));
+      return toLeader(await fetchHolder(runner, name, options));
     },
     async *observe(options) {
-      for await (const holder of holders(runner, name, options)) yield leaderIn(holder);
+      for await (const holder of watchHolder(runner, name, options)) yield toLeader(holder);
     },
   };
 }
 
-function leaderIn(holder: Holder | undefined): Leader | undefined {
+function toLeader(holder: Holder | undefined): Leader | undefined {
   return holder && { fence: holder.fence, proposal: holder.value };
 }

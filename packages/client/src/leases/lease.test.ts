@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
 import { nodePlatform } from "../platform.ts";
-import { type Lease, beginLease } from "./lease.ts";
+import { type Lease, grantRenewedLease } from "./lease.ts";
 
 /** The scripted result of each renewal: its delay, and an error reason if it fails. */
 let renewals: { readonly afterMs: number; readonly reason?: string }[] = [];
@@ -30,11 +30,11 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const begin = (): Promise<Lease> => beginLease(runner, { ttlMs: 8_000 });
+const grantLease = (): Promise<Lease> => grantRenewedLease(runner, { ttlMs: 8_000 });
 
 describe("R24: a client considers its lease valid", () => {
   it("as long as renewals succeed", async () => {
-    const lease = await begin();
+    const lease = await grantLease();
     await vi.advanceTimersByTimeAsync(60_000);
     expect(lease.signal.aborted).toBe(false);
     expect(calls.length).toBeGreaterThan(15);
@@ -43,7 +43,7 @@ describe("R24: a client considers its lease valid", () => {
   });
 
   it("for 7/8 of the TTL after the last successful renewal was sent", async () => {
-    const lease = await begin();
+    const lease = await grantLease();
     // The renewal is sent at 2.75 s and succeeds at 5.75 s. No later renewal gets a response.
     renewals = [{ afterMs: 3_000 }, ...Array.from({ length: 99 }, () => ({ afterMs: 1e9 }))];
     await vi.advanceTimersByTimeAsync(2_750 + 6_900);
@@ -54,7 +54,7 @@ describe("R24: a client considers its lease valid", () => {
   });
 
   it("only until either the wall clock or the monotonic clock shows that it has expired", async () => {
-    const lease = await begin();
+    const lease = await grantLease();
     await vi.advanceTimersByTimeAsync(1_000);
     // Simulate system sleep, during which only the wall clock advances.
     vi.setSystemTime(Date.now() + 7_000);
@@ -62,7 +62,7 @@ describe("R24: a client considers its lease valid", () => {
   });
 
   it("until a renewal fails with LEASE_NOT_FOUND, and retries after other errors", async () => {
-    const lease = await begin();
+    const lease = await grantLease();
     renewals = [
       { afterMs: 10, reason: "NO_QUORUM" },
       { afterMs: 10, reason: "NO_QUORUM" },

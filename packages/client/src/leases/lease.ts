@@ -1,8 +1,8 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
-import { integer } from "../input/integer.ts";
+import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
-import { describeValue, invalid, rejectBareTtl, requireOptionsOf } from "../input/validate.ts";
+import { describeValue, invalidArgument, rejectBareTtl, requireOptionsOf } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
 import { status } from "../status.ts";
@@ -29,46 +29,46 @@ export interface LeaseOptions extends CallOptions {
 export const ttlMsDefault = 10_000;
 
 /** The fraction of the TTL for which the holder relies on a lease (R24). */
-const safeShare = 7 / 8;
+const safeTtlFraction = 7 / 8;
 /** A lease is renewed after this fraction of its TTL, and checked `checksPerTtl` times per TTL. */
-const renewShare = 1 / 3;
-const looks = 32;
+const renewTtlFraction = 1 / 3;
+const checksPerTtl = 32;
 /** The timeout for revoking a lease that is already lost. */
-const lostMs = 1_000;
+const revokeLostTimeoutMs = 1_000;
 
 /** A point in time on both the monotonic clock and the wall clock. */
-interface Moment {
-  readonly steadyMs: number;
+interface Timestamp {
+  readonly monotonicMs: number;
   readonly wallMs: number;
 }
 
-function moment(platform: Platform): Moment {
-  return { steadyMs: platform.now(), wallMs: platform.wall() };
+function currentTimestamp(platform: Platform): Timestamp {
+  return { monotonicMs: platform.now(), wallMs: platform.wall() };
 }
 
 /**
  * Uses the larger of the two differences: the monotonic clock stops during system sleep, and the wall clock can be set
  * back.
  */
-function elapsedMs(platform: Platform, { steadyMs, wallMs }: Moment): number {
-  return Math.max(platform.now() - steadyMs, platform.wall() - wallMs);
+function elapsedMs(platform: Platform, { monotonicMs, wallMs }: Timestamp): number {
+  return Math.max(platform.now() - monotonicMs, platform.wall() - wallMs);
 }
 
 /** Creates a lease and starts renewing it. */
-export async function beginLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
+export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
   rejectBareTtl(given);
   requireOptionsOf(significant.expiry, given, "ttlMs");
   const { ttlMs = ttlMsDefault, ...options } = given;
-  const sentAt = moment(runner.platform);
+  const sentAt = currentTimestamp(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.
   const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
   const granted = await runner.unary({ name: "lease", kind: "read", method: services.Lease.Grant, request }, options);
-  return new RenewedLease(runner, granted.id, integer(granted.ttlMs), sentAt);
+  return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt);
 }
 
 export function requireTtl(ttlMs: unknown): number {
   if (Number.isSafeInteger(ttlMs) && Number(ttlMs) > 0) return Number(ttlMs);
-  throw invalid(`ttlMs must be a positive integer, got ${describeValue(ttlMs)}`);
+  throw invalidArgument(`ttlMs must be a positive integer, got ${describeValue(ttlMs)}`);
 }
 
 /** A lease that renews itself. See {@link grantRenewedLease}. */
@@ -78,27 +78,27 @@ export class RenewedLease implements Lease {
   private readonly runner: Runner;
   private readonly loss = new AbortController();
   private readonly timer: Timer;
-  private readonly forget: () => void;
+  private readonly unregisterFromClient: () => void;
   /** When the last acknowledged renewal was sent. */
-  private sentAt: Moment;
+  private sentAt: Timestamp;
   private isRenewing = false;
   /** Whether end() was called. */
   private isEnding = false;
   private ended: Promise<void> | undefined;
 
-  constructor(runner: Runner, id: string, ttlMs: number, sentAt: Moment) {
+  constructor(runner: Runner, id: string, ttlMs: number, sentAt: Timestamp) {
     this.runner = runner;
     this.id = id;
     this.ttlMs = ttlMs;
     this.sentAt = sentAt;
-    this.timer = this.runner.platform.setInterval(() => this.look(), ttlMs / looks);
-    this.forget = runner.untilClosed("lease", () => this.lose("the client was closed"));
+    this.timer = this.runner.platform.setInterval(() => this.checkAndRenew(), ttlMs / checksPerTtl);
+    this.unregisterFromClient = runner.untilClosed("lease", () => this.markLost("the client was closed"));
     runner.renewedLeases.add(id);
   }
 
   get signal(): AbortSignal {
     // After a pause, the process can read the signal before its timers have run.
-    if (this.isOver) this.lose("it could not be renewed in time");
+    if (this.isExpired) this.markLost("it could not be renewed in time");
     return this.loss.signal;
   }
 
@@ -111,7 +111,7 @@ export class RenewedLease implements Lease {
   }
 
   /** Sets whether the renewal timer keeps the process alive. */
-  keepProcess(isKept: boolean): void {
+  setKeepsProcessAlive(isKept: boolean): void {
     if (isKept) this.timer.ref();
     else this.timer.unref();
   }
@@ -120,14 +120,14 @@ export class RenewedLease implements Lease {
     await this.end();
   }
 
-  private get isOver(): boolean {
-    return elapsedMs(this.runner.platform, this.sentAt) >= safeShare * this.ttlMs;
+  private get isExpired(): boolean {
+    return elapsedMs(this.runner.platform, this.sentAt) >= safeTtlFraction * this.ttlMs;
   }
 
   private async revoke(): Promise<void> {
     const isLost = this.signal.aborted && !this.isEnding;
     this.isEnding = true;
-    this.lose("it was revoked by its holder");
+    this.markLost("it was revoked by its holder");
     const operation = {
       name: "lease revocation",
       kind: "idempotent",
@@ -135,20 +135,23 @@ export class RenewedLease implements Lease {
       request: { id: this.id },
     } as const;
     // A lost lease expires on its own, so the caller should neither wait long nor get an error.
-    if (isLost) await this.runner.unary(operation, { timeoutMs: lostMs }).catch(() => undefined);
+    if (isLost) await this.runner.unary(operation, { timeoutMs: revokeLostTimeoutMs }).catch(() => undefined);
     else await this.runner.unary(operation, {});
   }
 
-  private look(): void {
-    if (this.isOver) this.lose("it could not be renewed in time");
-    else if (!this.isRenewing && elapsedMs(this.runner.platform, this.sentAt) >= renewShare * this.ttlMs)
+  private checkAndRenew(): void {
+    if (this.isExpired) this.markLost("it could not be renewed in time");
+    else if (!this.isRenewing && elapsedMs(this.runner.platform, this.sentAt) >= renewTtlFraction * this.ttlMs)
       void this.renew();
   }
 
   private async renew(): Promise<void> {
     this.isRenewing = true;
-    const sentAt = moment(this.runner.platform);
-    const timeoutMs = Math.max(1, Math.floor(safeShare * this.ttlMs - elapsedMs(this.runner.platform, this.sentAt)));
+    const sentAt = currentTimestamp(this.runner.platform);
+    const timeoutMs = Math.max(
+      1,
+      Math.floor(safeTtlFraction * this.ttlMs - elapsedMs(this.runner.platform, this.sentAt)),
+    );
     const request = { id: this.id };
     try {
       const method = services.Lease.KeepAlive;
@@ -156,21 +159,21 @@ export class RenewedLease implements Lease {
         { name: "renewal", kind: "read", method, request },
         { timeoutMs, signal: this.loss.signal },
       );
-      if (!this.isOver) this.sentAt = sentAt;
+      if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {
       // Any other failure is retried until the lease expires.
       if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND")
-        this.lose("it has expired or was revoked", error);
+        this.markLost("it has expired or was revoked", error);
     } finally {
       this.isRenewing = false;
     }
   }
 
-  private lose(why: string, cause?: unknown): void {
+  private markLost(why: string, cause?: unknown): void {
     if (this.loss.signal.aborted) return;
     this.runner.platform.clear(this.timer);
     this.runner.renewedLeases.delete(this.id);
-    this.forget();
+    this.unregisterFromClient();
     this.loss.abort(
       new QuorateError(`lease ${this.id} is no longer valid: ${why}`, {
         reason: "LEASE_LOST",

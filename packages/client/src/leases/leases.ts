@@ -1,6 +1,6 @@
 import { type TxnStep, services } from "@quorate/protos/calls";
-import { integer } from "../input/integer.ts";
-import { invalid, requireOptions, requireOptionsOf, requireText } from "../input/validate.ts";
+import { parseUint64 } from "../input/integer.ts";
+import { invalidArgument, requireOptions, requireOptionsOf, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { requireTtl } from "./lease.ts";
 
@@ -41,9 +41,9 @@ export interface Life {
   readonly ttlMs?: number | undefined;
 }
 
-export function leasesOf(runner: Runner): Leases {
+export function createLeasesApi(runner: Runner): Leases {
   const { Grant, KeepAlive, Revoke, TimeToLive, List } = services.Lease;
-  const named = (id: string): { readonly id: string } => ({ id: requireText("lease", id) });
+  const leaseRequest = (id: string): { readonly id: string } => ({ id: requireText("lease", id) });
   return {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
@@ -52,23 +52,28 @@ export function leasesOf(runner: Runner): Leases {
         { name: "grant", kind: "idempotent", method: Grant, request },
         options,
       );
-      return { id, ttlMs: integer(granted.ttlMs) };
+      return { id, ttlMs: parseUint64(granted.ttlMs) };
     },
     async keepAlive(id, options = {}) {
       requireOptions(options);
-      const operation = { name: "renewal", kind: "idempotent", method: KeepAlive, request: named(id) } as const;
-      return integer((await runner.unary(operation, options)).ttlMs);
+      const operation = { name: "renewal", kind: "idempotent", method: KeepAlive, request: leaseRequest(id) } as const;
+      return parseUint64((await runner.unary(operation, options)).ttlMs);
     },
     async revoke(id, options = {}) {
       requireOptions(options);
-      const operation = { name: "revocation", kind: "idempotent", method: Revoke, request: named(id) } as const;
+      const operation = { name: "revocation", kind: "idempotent", method: Revoke, request: leaseRequest(id) } as const;
       return (await runner.unary(operation, options)).revoked;
     },
     async status(id, options = {}) {
       requireOptions(options);
-      const operation = { name: "lease status request", kind: "read", method: TimeToLive, request: named(id) } as const;
+      const operation = {
+        name: "lease status request",
+        kind: "read",
+        method: TimeToLive,
+        request: leaseRequest(id),
+      } as const;
       const { ttlMs, remainingMs, keys } = await runner.unary(operation, options);
-      return { ttlMs: integer(ttlMs), remainingMs: integer(remainingMs), keys };
+      return { ttlMs: parseUint64(ttlMs), remainingMs: parseUint64(remainingMs), keys };
     },
     async *list(options = {}) {
       requireOptionsOf([/^prefix$/], options);
@@ -86,6 +91,6 @@ export function leasesOf(runner: Runner): Leases {
 /** Validates the options that make a key expire. Returns undefined if neither is set. */
 export function requireExpiry({ lease, ttlMs }: Life): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
   if (lease === undefined) return ttlMs === undefined ? undefined : { kind: "ttlMs", ttlMs: requireTtl(ttlMs) };
-  if (ttlMs !== undefined) throw invalid("`lease` and `ttlMs` cannot be combined");
+  if (ttlMs !== undefined) throw invalidArgument("`lease` and `ttlMs` cannot be combined");
   return { kind: "lease", lease: requireText("lease", typeof lease === "object" && lease !== null ? lease.id : lease) };
 }

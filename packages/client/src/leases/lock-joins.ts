@@ -1,7 +1,7 @@
 import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
 import type { Platform } from "../platform.ts";
-import { within } from "../wait.ts";
+import { waitWithTimeout } from "../wait.ts";
 
 /**
  * The maximum number of concurrent calls that join the queue of one lock, and of all locks. The difference keeps one
@@ -44,12 +44,12 @@ export class JoinLimiter {
   ): Promise<Result> {
     const endsAt = this.platform.now() + limitMs;
     // The calls of one lock queue among themselves first, so that a long queue does not delay other locks.
-    return this.limit(name, limitMs, signal, (isLockBusy) =>
-      this.limit(allLocks, endsAt - this.platform.now(), signal, (isBusy) => join(isLockBusy || isBusy)),
+    return this.runLimited(name, limitMs, signal, (isLockBusy) =>
+      this.runLimited(allLocks, endsAt - this.platform.now(), signal, (isBusy) => join(isLockBusy || isBusy)),
     );
   }
 
-  private async limit<Result>(
+  private async runLimited<Result>(
     name: string | typeof allLocks,
     limitMs: number,
     signal: AbortSignal | undefined,
@@ -57,21 +57,21 @@ export class JoinLimiter {
   ): Promise<Result> {
     const joins = this.locks.get(name) ?? { active: 0, succeeded: 0, delayed: new Set() };
     this.locks.set(name, joins);
-    let room = name === allLocks ? allJoinsMax : joinsMax;
-    if (joins.active < room || limitMs <= 0) joins.active++;
-    else await admission(this.platform, joins, limitMs, signal);
+    let capacity = name === allLocks ? allJoinsMax : joinsMax;
+    if (joins.active < capacity || limitMs <= 0) joins.active++;
+    else await waitForAdmission(this.platform, joins, limitMs, signal);
     const { succeeded } = joins;
     try {
       const result = await join(joins.delayed.size > 0);
       joins.succeeded++;
       return result;
     } catch (error) {
-      if (isTransient(error) && joins.succeeded === succeeded) room = Number.POSITIVE_INFINITY;
+      if (isTransient(error) && joins.succeeded === succeeded) capacity = Number.POSITIVE_INFINITY;
       throw error;
     } finally {
       joins.active--;
       for (const start of joins.delayed) {
-        if (joins.active >= room) break;
+        if (joins.active >= capacity) break;
         start();
       }
       if (joins.active === 0) this.locks.delete(name);
@@ -79,7 +79,7 @@ export class JoinLimiter {
   }
 }
 
-async function admission(
+async function waitForAdmission(
   platform: Platform,
   joins: Joins,
   limitMs: number,
@@ -93,6 +93,6 @@ async function admission(
     };
   });
   joins.delayed.add(start);
-  await within(platform, started, Math.min(limitMs, timeoutMsMax), signal ?? new AbortController().signal);
+  await waitWithTimeout(platform, started, Math.min(limitMs, timeoutMsMax), signal ?? new AbortController().signal);
   start();
 }

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type { Answer } from "../connection/method.ts";
+import type { CallResult } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
 import { nodePlatform } from "../platform.ts";
 import { JoinLimiter } from "./lock-joins.ts";
-import { type NodeWait, waitOnNode } from "./lock-wait.ts";
+import { type LongPoll, longPoll } from "./lock-wait.ts";
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -24,13 +24,13 @@ function silentNode(isProxied = false) {
   const runner = {
     isDraining: false,
     open: async (_: string, __: unknown, open: Parameters<Runner["open"]>[2]) => {
-      const answer: Answer<unknown> = await open(endpoint as never, 1_250, new AbortController().signal);
-      throw new Error(answer.kind);
+      const result: CallResult<unknown> = await open(endpoint as never, 1_250, new AbortController().signal);
+      throw new Error(result.kind);
     },
   };
-  const wait = (options: Partial<NodeWait<object, never>> = {}): void => {
+  const wait = (options: Partial<LongPoll<object, never>> = {}): void => {
     const call = { name: "lock", method: {} as never, request: {}, onAbandoned: () => state.abandoned++, ...options };
-    waitOnNode(runner as unknown as Runner, call, {}).catch(({ message }: Error) => state.ends.push(message));
+    longPoll(runner as unknown as Runner, call, {}).catch(({ message }: Error) => state.ends.push(message));
   };
   return { state, runner, wait };
 }

@@ -1,10 +1,10 @@
 import type { ResponseHeaderReceived } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer, Method } from "../connection/method.ts";
+import type { CallResult, Method } from "../connection/method.ts";
 import type { Connection } from "../connection/transport.ts";
 import { headerOf } from "../connection/unary-call.ts";
-import { heartbeatMs, silentBeatsMax } from "../limits.ts";
+import { heartbeatMs, missedHeartbeatsMax } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
 
@@ -15,7 +15,7 @@ const waitMsMax = 30_000;
 const proxiedWaitMs = 1_000;
 
 /** A long poll: a read to which the node responds when a lock changes. */
-export interface NodeWait<Request, Response> {
+export interface LongPoll<Request, Response> {
   readonly name: string;
   readonly method: Method<Request & { readonly waitMs: number }, Response>;
   readonly request: Request;
@@ -31,29 +31,29 @@ export interface NodeWait<Request, Response> {
  * Runs a long poll, with failover. `options.timeoutMs` limits the search for a node, not the wait. A timeout would
  * detect a frozen node too late, so the connection is pinged instead.
  */
-export async function waitOnNode<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
+export async function longPoll<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
   runner: Runner,
-  wait: NodeWait<Request, Response>,
+  wait: LongPoll<Request, Response>,
   options: CallOptions,
 ): Promise<Response> {
   const { response } = await runner.open(wait.name, options, async (endpoint, limitMs, stop) => {
     wait.until?.throwIfAborted();
-    const answer = await attempt(runner, wait, endpoint, limitMs, stop);
-    if (answer.kind !== "answered" && answer.kind !== "unsent") wait.onAbandoned?.();
+    const result = await pollOnce(runner, wait, endpoint, limitMs, stop);
+    if (result.kind !== "answered" && result.kind !== "unsent") wait.onAbandoned?.();
     wait.until?.throwIfAborted();
-    if (answer.kind !== "answered") return answer;
-    return { kind: "answered", response: { header: headerOf(answer.response.header), response: answer.response } };
+    if (result.kind !== "answered") return result;
+    return { kind: "answered", response: { header: headerOf(result.response.header), response: result.response } };
   });
   return response;
 }
 
-async function attempt<Request, Response>(
+async function pollOnce<Request, Response>(
   runner: Runner,
-  { method, request, endsAt = Number.POSITIVE_INFINITY, until }: NodeWait<Request, Response>,
+  { method, request, endsAt = Number.POSITIVE_INFINITY, until }: LongPoll<Request, Response>,
   endpoint: Endpoint,
   limitMs: number,
   stop: AbortSignal,
-): Promise<Answer<Response>> {
+): Promise<CallResult<Response>> {
   const { current: connection, platform } = endpoint;
   if (connection === undefined || stop.aborted) return { kind: "unsent" };
   const waitMs = Math.max(
@@ -63,16 +63,16 @@ async function attempt<Request, Response>(
   const call = new AbortController();
   const cancel = (): void => call.abort();
   let isLate = false;
-  const stopWatching = watchConnection(platform, connection, (isSilent) => {
+  const stopMonitoring = monitorConnection(platform, connection, (isSilent) => {
     isLate = isSilent;
     if (isSilent || runner.isDraining) cancel();
   });
   const signals = until === undefined ? [stop] : [stop, until];
   for (const signal of signals) onAbort(signal, cancel);
-  const answer = await endpoint.unary(method, { ...request, waitMs }, waitMs + limitMs, call.signal);
+  const result = await endpoint.unary(method, { ...request, waitMs }, waitMs + limitMs, call.signal);
   for (const signal of signals) offAbort(signal, cancel);
-  stopWatching();
-  return isLate && answer.kind === "stopped" ? { kind: "late" } : answer;
+  stopMonitoring();
+  return isLate && result.kind === "stopped" ? { kind: "late" } : result;
 }
 
 /** Called after each heartbeat interval with whether the node has missed the ping deadline. */
@@ -81,7 +81,7 @@ type Listener = (isSilent: boolean) => void;
 const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; readonly timer: Timer }>();
 
 /** Pings a connection until the returned function is called. All waits on a connection share the pings. */
-function watchConnection(platform: Platform, connection: Connection, listener: Listener): () => void {
+function monitorConnection(platform: Platform, connection: Connection, listener: Listener): () => void {
   const heartbeat = heartbeats.get(connection) ?? startHeartbeat(platform, connection);
   heartbeats.set(connection, heartbeat);
   heartbeat.listeners.add(listener);
@@ -101,7 +101,7 @@ function startHeartbeat(
   let beats = 0;
   const timer = platform.setInterval(() => {
     beats++;
-    for (const listener of listeners) listener(beats >= silentBeatsMax);
+    for (const listener of listeners) listener(beats >= missedHeartbeatsMax);
     if (beats === 1) connection.ping(() => (beats = 0));
   }, heartbeatMs);
   return { listeners, timer: timer.unref() };

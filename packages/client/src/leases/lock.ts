@@ -1,16 +1,23 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError, isTransient } from "../error.ts";
-import { integer } from "../input/integer.ts";
+import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
-import { invalid, requireOnly, requireOptions, requireOptionsOf, requireText, typeName } from "../input/validate.ts";
+import {
+  invalidArgument,
+  requireOnly,
+  requireOptions,
+  requireOptionsOf,
+  requireText,
+  typeName,
+} from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import type { Platform } from "../platform.ts";
-import { pause } from "../wait.ts";
+import { sleep } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
 import { JoinLimiter } from "./lock-joins.ts";
-import { waitOnNode } from "./lock-wait.ts";
-import { Place } from "./queue-entry.ts";
+import { longPoll } from "./lock-wait.ts";
+import { QueueEntry } from "./queue-entry.ts";
 import { SharedLeases } from "./shared.ts";
 
 /** A distributed lock that this process holds. */
@@ -47,7 +54,7 @@ export interface Holder {
 }
 
 /** The extra time allowed for the response, beyond the caller's timeout. */
-const answerMs = 1_000;
+const responseMarginMs = 1_000;
 /** The pause before a waiter tries again to reach the cluster. */
 const retryMs = 250;
 
@@ -73,33 +80,33 @@ export class Locks {
     requireText("name", name);
     requireTtl(ttlMs);
     if (typeof value !== "string" || !value.isWellFormed())
-      throw invalid(
+      throw invalidArgument(
         `value must be a string of valid Unicode, got ${typeof value === "string" ? "a lone surrogate" : typeName(value)}`,
       );
     if (typeof timeoutMs !== "number" || Number.isNaN(timeoutMs)) {
-      throw invalid(`timeoutMs must be a number of milliseconds, got ${String(timeoutMs)}`);
+      throw invalidArgument(`timeoutMs must be a number of milliseconds, got ${String(timeoutMs)}`);
     }
     const endsAt = this.runner.platform.now() + timeoutMs;
-    const { timeoutMs: callMs } = this.runner.asked("lock", { signal });
+    const { timeoutMs: callMs } = this.runner.resolveOptions("lock", { signal });
     // A single attempt does not wait for the lock, but needs as much time as any other call.
     const leftMs = (): number =>
-      timeoutMs === 0 ? callMs : Math.max(0, endsAt - this.runner.platform.now()) + answerMs;
+      timeoutMs === 0 ? callMs : Math.max(0, endsAt - this.runner.platform.now()) + responseMarginMs;
     const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, leftMs()), signal });
     for (let outlastsOutage = waitsForCluster; ; ) {
-      let place: Place | undefined;
+      let entry: QueueEntry | undefined;
       try {
-        const loan = await this.leases.borrow(ttlMs, call());
-        place = new Place(this.runner, this.joins, name, loan);
-        const fence = await turnOf(this.runner.platform, place, name, { value, timeoutMs, endsAt, call });
-        return lockOf(name, fence, loan.lease, place.leave.bind(place, {}));
+        const leaseRef = await this.leases.borrow(ttlMs, call());
+        entry = new QueueEntry(this.runner, this.joins, name, leaseRef);
+        const fence = await waitUntilAcquired(this.runner.platform, entry, name, { value, timeoutMs, endsAt, call });
+        return createLockHandle(name, fence, leaseRef.lease, entry.leave.bind(entry, {}));
       } catch (error) {
-        await place?.leave({ timeoutMs: answerMs }).catch(() => undefined);
-        outlastsOutage ||= place?.wasQueued === true;
+        await entry?.leave({ timeoutMs: responseMarginMs }).catch(() => undefined);
+        outlastsOutage ||= entry?.wasQueued === true;
         // A waiter that has lost its lease starts again at the end of the queue.
-        if (this.runner.platform.now() >= endsAt || !(isLoss(error) || (outlastsOutage && isTransient(error))))
+        if (this.runner.platform.now() >= endsAt || !(isLeaseLost(error) || (outlastsOutage && isTransient(error))))
           throw error;
-        if (!isLoss(error))
-          await pause(
+        if (!isLeaseLost(error))
+          await sleep(
             this.runner.platform,
             Math.min(retryMs, endsAt - this.runner.platform.now()),
             signal ?? new AbortController().signal,
@@ -109,7 +116,7 @@ export class Locks {
   }
 }
 
-interface Patience {
+interface WaitOptions {
   readonly value: string;
   readonly timeoutMs: number;
   readonly endsAt: number;
@@ -117,25 +124,28 @@ interface Patience {
 }
 
 /** Waits until the entry is first in the queue. Resolves with its fencing token. */
-async function turnOf(
+async function waitUntilAcquired(
   platform: Platform,
-  place: Place,
+  entry: QueueEntry,
   name: string,
-  { value, timeoutMs, endsAt, call }: Patience,
+  { value, timeoutMs, endsAt, call }: WaitOptions,
 ): Promise<number> {
   for (;;) {
     const leftMs = endsAt - platform.now();
-    const answer = place.wait(value, endsAt, call);
+    const response = entry.wait(value, endsAt, call);
     // The queue entry lasts as long as the lease, regardless of node failures.
-    const turn = await patiently(answer, () => place.wasQueued && leftMs > 0 && !place.lease.signal.aborted);
+    const turn = await ignoreTransientError(
+      response,
+      () => entry.wasQueued && leftMs > 0 && !entry.lease.signal.aborted,
+    );
     if (turn === undefined) continue;
-    place.lease.signal.throwIfAborted();
-    if (turn.acquired) return integer(turn.fence);
-    if (leftMs <= 0) throw taken(name, turn.ahead, timeoutMs);
+    entry.lease.signal.throwIfAborted();
+    if (turn.acquired) return parseUint64(turn.fence);
+    if (leftMs <= 0) throw lockedError(name, turn.ahead, timeoutMs);
   }
 }
 
-function isLoss(error: unknown): boolean {
+function isLeaseLost(error: unknown): boolean {
   return error instanceof QuorateError && (error.reason === "LEASE_LOST" || error.reason === "LEASE_NOT_FOUND");
 }
 
@@ -143,27 +153,30 @@ function isLoss(error: unknown): boolean {
  * Resolves with the response, or with undefined after a transient failure (such as a lost quorum) if `mayRetry` returns
  * true.
  */
-async function patiently<Answer>(answer: Promise<Answer>, isPatient: () => boolean): Promise<Answer | undefined> {
+async function ignoreTransientError<Response>(
+  response: Promise<Response>,
+  mayRetry: () => boolean,
+): Promise<Response | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
-    if (isTransient(error) && isPatient()) return undefined;
+    if (isTransient(error) && mayRetry()) return undefined;
     throw error;
   }
 }
 
-function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<void>): Lock {
-  const given = new AbortController();
+function createLockHandle(name: string, fence: number, lease: Lease, leave: () => Promise<void>): Lock {
+  const released = new AbortController();
   let left: Promise<void> | undefined;
   const release = (): Promise<void> => {
-    given.abort(new Error("the lock was released"));
+    released.abort(new Error("the lock was released"));
     left ??= leave().catch((error: unknown) => {
       left = undefined;
       throw error;
     });
     return left;
   };
-  const both = AbortSignal.any([lease.signal, given.signal]);
+  const both = AbortSignal.any([lease.signal, released.signal]);
   return {
     name,
     fence,
@@ -176,7 +189,7 @@ function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<
   };
 }
 
-function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
+function lockedError(name: string, ahead: number, timeoutMs: number): QuorateError {
   const state = timeoutMs === 0 ? "is already held" : `could not be acquired within ${timeoutMs} ms`;
   // `ahead` includes the holder.
   const waiting = ahead > 1 ? `; other clients waiting: ${ahead - 1}` : "";
@@ -190,13 +203,17 @@ function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
 }
 
 /** Returns the holder of a lock, or undefined if the lock is free. */
-export async function holderOf(runner: Runner, name: string, options: CallOptions = {}): Promise<Holder | undefined> {
+export async function fetchHolder(
+  runner: Runner,
+  name: string,
+  options: CallOptions = {},
+): Promise<Holder | undefined> {
   requireOptions(options);
-  return shown(await askHolder(runner, { name: requireText("name", name) }, options));
+  return decodeHolder(await requestHolder(runner, { name: requireText("name", name) }, options));
 }
 
 /** Yields the holder of a lock and then each change of holder. Yields undefined when the lock is free. */
-export async function* holders(
+export async function* watchHolder(
   runner: Runner,
   name: string,
   options: Pick<CallOptions, "signal"> = {},
@@ -206,22 +223,22 @@ export async function* holders(
   const request = { name: requireText("name", name) };
   for (let last: string | undefined; ; ) {
     const method = services.Lock.Holder;
-    const answer: Promise<{ readonly fence: string; readonly value: string }> =
+    const response: Promise<{ readonly fence: string; readonly value: string }> =
       last === undefined
-        ? askHolder(runner, request, { signal })
-        : waitOnNode(runner, { name: "holder", method, request: { ...request, otherThan: last } }, { signal });
+        ? requestHolder(runner, request, { signal })
+        : longPoll(runner, { name: "holder", method, request: { ...request, otherThan: last } }, { signal });
     // After the first response, keep retrying through outages.
-    const holder = await patiently(answer, () => last !== undefined);
+    const holder = await ignoreTransientError(response, () => last !== undefined);
     if (holder === undefined || holder.fence === last) continue;
     last = holder.fence;
-    yield shown(holder);
+    yield decodeHolder(holder);
   }
 }
 
-function askHolder(runner: Runner, request: { readonly name: string }, options: CallOptions) {
+function requestHolder(runner: Runner, request: { readonly name: string }, options: CallOptions) {
   return runner.unary({ name: "holder", kind: "read", method: services.Lock.Holder, request }, options);
 }
 
-function shown({ fence, value }: { readonly fence: string; readonly value: string }): Holder | undefined {
-  return fence === "0" ? undefined : { fence: integer(fence), value };
+function decodeHolder({ fence, value }: { readonly fence: string; readonly value: string }): Holder | undefined {
+  return fence === "0" ? undefined : { fence: parseUint64(fence), value };
 }

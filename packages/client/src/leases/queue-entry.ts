@@ -1,49 +1,49 @@
 import { services } from "@quorate/protos/calls";
 import { readAttemptMs } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { pause } from "../wait.ts";
+import { sleep } from "../wait.ts";
 import type { Lease } from "./lease.ts";
 import type { JoinLimiter } from "./lock-joins.ts";
-import { waitOnNode } from "./lock-wait.ts";
-import type { Loan } from "./shared.ts";
+import { longPoll } from "./lock-wait.ts";
+import type { LeaseRef } from "./shared.ts";
 
 /** The interval between repeated releases, as a fraction of the lease's TTL. */
-const againShare = 1 / 3;
+const releaseIntervalFraction = 1 / 3;
 
 /** How long the call that joins the queue waits on the node. Most of the timeout of a read attempt is left for a busy node. */
 const joinMs = 250;
 
 /** The position of an entry in the wait queue. */
-export interface Turn {
+export interface QueuePosition {
   readonly acquired: boolean;
   readonly fence: string;
   readonly ahead: number;
 }
 
 /** An entry in the wait queue of a lock. The first entry holds the lock. */
-export class Place {
+export class QueueEntry {
   /** The fencing token of the entry, once a node has confirmed it. */
   private fence: string | undefined;
   private readonly runner: Runner;
   private readonly joins: JoinLimiter;
-  private readonly loan: Loan;
+  private readonly leaseRef: LeaseRef;
   private readonly request: { readonly name: string; readonly lease: string; readonly by: string };
   /**
    * Whether an abandoned request could still create the entry. A paused node can process the request after the entry
    * was released. The entry would then block the lock for as long as the shared lease serves other locks.
    */
-  private isDoubtful = false;
-  private again: Promise<void> | undefined;
+  private isInDoubt = false;
+  private repeatedRelease: Promise<void> | undefined;
 
-  constructor(runner: Runner, joins: JoinLimiter, name: string, loan: Loan) {
+  constructor(runner: Runner, joins: JoinLimiter, name: string, leaseRef: LeaseRef) {
     this.joins = joins;
     this.runner = runner;
-    this.loan = loan;
-    this.request = { name, lease: loan.lease.id, by: this.runner.platform.uuid().slice(0, 13) };
+    this.leaseRef = leaseRef;
+    this.request = { name, lease: leaseRef.lease.id, by: this.runner.platform.uuid().slice(0, 13) };
   }
 
   get lease(): Lease {
-    return this.loan.lease;
+    return this.leaseRef.lease;
   }
 
   /** Whether a node has confirmed the entry. */
@@ -52,7 +52,7 @@ export class Place {
   }
 
   /** Joins the queue if necessary, and waits for the lock. It may return before `endsAt` without the lock. */
-  wait(value: string, endsAt: number, call: () => CallOptions): Promise<Turn> {
+  wait(value: string, endsAt: number, call: () => CallOptions): Promise<QueuePosition> {
     if (this.fence === undefined) {
       return this.joins.run(this.request.name, endsAt - this.runner.platform.now(), call().signal, (isBusy) =>
         this.join(value, isBusy ? 0 : Math.min(joinMs, endsAt - this.runner.platform.now()), call()),
@@ -60,7 +60,7 @@ export class Place {
     }
     // Release 0.2.0 ignores the token and joins the queue, so an abandoned request can create the entry there too.
     const request = { ...this.request, value, resumeFence: this.fence };
-    const onAbandoned = (): void => void (this.isDoubtful = true);
+    const onAbandoned = (): void => void (this.isInDoubt = true);
     const wait = {
       name: "lock",
       method: services.Lock.Acquire,
@@ -69,25 +69,25 @@ export class Place {
       until: this.lease.signal,
       onAbandoned,
     };
-    return waitOnNode(this.runner, wait, call());
+    return longPoll(this.runner, wait, call());
   }
 
   /**
    * Joins the queue. This first call is short, because a node removes the entry if the connection breaks before it has
    * responded.
    */
-  private async join(value: string, waitMs: number, options: CallOptions): Promise<Turn> {
+  private async join(value: string, waitMs: number, options: CallOptions): Promise<QueuePosition> {
     const request = { ...this.request, value, waitMs: Math.max(0, Math.floor(waitMs)) };
     const sentAt = this.runner.platform.now();
     let isAnswered = false;
     try {
       const method = services.Lock.Acquire;
-      const answer = await this.runner.unary({ name: "lock", kind: "read", method, request }, options);
+      const response = await this.runner.unary({ name: "lock", kind: "read", method, request }, options);
       isAnswered = this.runner.platform.now() - sentAt < readAttemptMs;
-      this.fence = answer.fence;
-      return answer;
+      this.fence = response.fence;
+      return response;
     } finally {
-      this.isDoubtful ||= !isAnswered;
+      this.isInDoubt ||= !isAnswered;
     }
   }
 
@@ -96,23 +96,23 @@ export class Place {
    * ends.
    */
   async leave(options: CallOptions): Promise<void> {
-    const { giveBack, retire } = this.loan;
+    const { release, retire } = this.leaseRef;
     try {
       await this.release(options);
     } catch (error) {
-      this.isDoubtful = true;
+      this.isInDoubt = true;
       throw error;
     } finally {
-      if (this.isDoubtful) {
+      if (this.isInDoubt) {
         retire();
-        this.again ??= this.leaveAgain();
+        this.repeatedRelease ??= this.releaseUntilLeaseEnds();
       }
-      giveBack();
+      release();
     }
   }
 
   private async release(options: CallOptions): Promise<void> {
-    const { signal } = this.loan.lease;
+    const { signal } = this.leaseRef.lease;
     // The end of a lease removes all of its queue entries.
     if (signal.aborted) return;
     const operation = {
@@ -128,10 +128,10 @@ export class Place {
     }
   }
 
-  private async leaveAgain(): Promise<void> {
-    const { signal, ttlMs } = this.loan.lease;
+  private async releaseUntilLeaseEnds(): Promise<void> {
+    const { signal, ttlMs } = this.leaseRef.lease;
     while (!signal.aborted) {
-      await pause(this.runner.platform, againShare * ttlMs, signal);
+      await sleep(this.runner.platform, releaseIntervalFraction * ttlMs, signal);
       await this.release({}).catch(() => undefined);
     }
   }

@@ -1,30 +1,30 @@
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer } from "../connection/method.ts";
-import { type Unanswered, SessionCall } from "../connection/session-call.ts";
+import type { CallResult } from "../connection/method.ts";
+import { type CallFailure, SessionCall } from "../connection/session-call.ts";
 import type { Session } from "../connection/session.ts";
-import type { Answered } from "../connection/unary-call.ts";
-import type { Kind } from "../failure.ts";
+import type { OperationResponse } from "../connection/unary-call.ts";
+import type { OperationKind } from "../failure.ts";
 
 /** The endpoint and result of an attempt. `answer` is undefined if nothing could be sent. */
-export interface Attempted {
+export interface AttemptResult {
   readonly endpoint: Endpoint;
-  readonly answer: Answer<Answered> | undefined;
+  readonly answer: CallResult<OperationResponse> | undefined;
 }
 
 /** The callbacks through which a {@link DirectCall} reports its result. */
 export interface DirectCallOwner {
   /** Records the response header. Returns false if the node belongs to another cluster. */
-  isOurs(endpoint: Endpoint, header: SessionHeader | null): boolean;
+  verifyCluster(endpoint: Endpoint, header: SessionHeader | null): boolean;
   /** Completes the operation with its response. */
-  done(call: DirectCall, answer: SessionAnswer): void;
+  complete(call: DirectCall, answer: SessionAnswer): void;
   /** Continues with the general retry loop after a failed or inconclusive attempt. */
-  goOn(call: DirectCall, attempt: Attempted): void;
+  continueWithRetries(call: DirectCall, attempt: AttemptResult): void;
 }
 
 /** The name and validated options of an operation. */
-export interface Asked {
+export interface ResolvedOptions {
   /** The operation's name in messages. */
   readonly name: string;
   readonly timeoutMs: number;
@@ -36,7 +36,7 @@ export interface Asked {
  * need nothing more, so it allocates no promises, timers or signals of its own.
  */
 export class DirectCall extends SessionCall {
-  readonly asked: Asked;
+  readonly options: ResolvedOptions;
   readonly resolve: (answer: SessionAnswer) => void;
   readonly reject: (error: unknown) => void;
   private readonly owner: DirectCallOwner;
@@ -46,23 +46,23 @@ export class DirectCall extends SessionCall {
   constructor(
     owner: DirectCallOwner,
     operation: SessionOperation,
-    kind: Kind,
-    asked: Asked,
+    kind: OperationKind,
+    options: ResolvedOptions,
     endpoint: Endpoint,
     resolve: (answer: SessionAnswer) => void,
     reject: (error: unknown) => void,
   ) {
     super(operation, kind);
     this.owner = owner;
-    this.asked = asked;
+    this.options = options;
     this.endpoint = endpoint;
     this.resolve = resolve;
     this.reject = reject;
   }
 
   /** Sends the operation on a session. It is abandoned after `limitMs` or when the signal is aborted. */
-  begin(session: Session, limitMs: number): void {
-    const { signal } = this.asked;
+  start(session: Session, limitMs: number): void {
+    const { signal } = this.options;
     if (signal !== undefined) {
       this.abort = () => session.stop(this);
       onAbort(signal, this.abort);
@@ -70,20 +70,23 @@ export class DirectCall extends SessionCall {
     session.send(this, limitMs);
   }
 
-  answered(answer: SessionAnswer, header: SessionHeader | null): void {
-    this.unlisten();
+  onResponse(answer: SessionAnswer, header: SessionHeader | null): void {
+    this.removeAbortListener();
     const { owner, endpoint } = this;
-    if (owner.isOurs(endpoint, header)) owner.done(this, answer);
-    else owner.goOn(this, { endpoint, answer: { kind: "answered", response: { answer, header } } });
+    if (owner.verifyCluster(endpoint, header)) owner.complete(this, answer);
+    else owner.continueWithRetries(this, { endpoint, answer: { kind: "answered", response: { answer, header } } });
   }
 
-  failed(why: Unanswered): void {
-    this.unlisten();
-    this.owner.goOn(this, { endpoint: this.endpoint, answer: why.kind === "unsupported" ? undefined : why });
+  onFailure(why: CallFailure): void {
+    this.removeAbortListener();
+    this.owner.continueWithRetries(this, {
+      endpoint: this.endpoint,
+      answer: why.kind === "unsupported" ? undefined : why,
+    });
   }
 
-  private unlisten(): void {
-    const { signal } = this.asked;
+  private removeAbortListener(): void {
+    const { signal } = this.options;
     if (signal !== undefined && this.abort !== undefined) offAbort(signal, this.abort);
   }
 }

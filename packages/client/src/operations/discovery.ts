@@ -3,31 +3,31 @@ import type { MemberReceived, SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import { QuorateError } from "../error.ts";
 import { isFromServer } from "../failure.ts";
-import type { Kind } from "../failure.ts";
+import type { OperationKind } from "../failure.ts";
 import { healthCheck } from "../connection/health.ts";
-import { connectMs, learnIntervalMs, learnMs, proofMs } from "../limits.ts";
-import type { Pool } from "./pool.ts";
+import { connectMs, discoveryIntervalMs, discoveryTimeoutMs, livenessCheckTimeoutMs } from "../limits.ts";
+import type { EndpointPool } from "./pool.ts";
 import { status } from "../status.ts";
 import { parseEndpoint } from "../input/url.ts";
 import { headerOf } from "../connection/unary-call.ts";
 
 /** The result of the liveness check that precedes a write. */
-export type Proof =
+export type LivenessResult =
   | { readonly kind: "alive" }
   | { readonly kind: "foreign"; readonly error: QuorateError }
   | { readonly kind: "silent" };
 
 /** Tracks the cluster ID and discovers the members, from the responses of endpoints. */
-export class Directory {
-  private readonly pool: Pool;
+export class Discovery {
+  private readonly pool: EndpointPool;
   private readonly closing: AbortSignal;
   private cluster: string | undefined;
   private epoch = -1;
-  private learning = false;
-  private readonly proofs = new Map<Endpoint, Promise<Proof>>();
-  private learntAt: number = Number.NEGATIVE_INFINITY;
+  private isDiscovering = false;
+  private readonly livenessChecks = new Map<Endpoint, Promise<LivenessResult>>();
+  private discoveredAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(pool: Pool, cluster: string | undefined, closing: AbortSignal) {
+  constructor(pool: EndpointPool, cluster: string | undefined, closing: AbortSignal) {
     this.pool = pool;
     this.cluster = cluster;
     this.closing = closing;
@@ -37,22 +37,22 @@ export class Directory {
    * Records a response header. The first header pins the cluster ID unless the caller set one, and a newer epoch starts
    * member discovery in the background. Returns an error if the response is from another cluster.
    */
-  heard(endpoint: Endpoint, header: SessionHeader | null, kind: Kind): QuorateError | undefined {
+  recordResponse(endpoint: Endpoint, header: SessionHeader | null, kind: OperationKind): QuorateError | undefined {
     const time = this.pool.platform.now();
-    endpoint.heardAt = time;
-    const home = this.pool.dueHome(time);
-    if (home !== undefined) void this.lookAt(home);
+    endpoint.lastMessageAt = time;
+    const primary = this.pool.failbackCandidate(time);
+    if (primary !== undefined) void this.tryFailback(primary);
     // A node that has not joined a cluster has no cluster ID and knows no members.
     if (header === null || header.clusterId === "") return undefined;
     this.cluster ??= header.clusterId;
     if (header.clusterId !== this.cluster) {
-      endpoint.foreign();
-      return foreignError(endpoint.url, header.clusterId, this.cluster, kind);
+      endpoint.recordClusterMismatch();
+      return clusterMismatchError(endpoint.url, header.clusterId, this.cluster, kind);
     }
-    endpoint.familiar = true;
+    endpoint.isClusterVerified = true;
     const isOutdated = this.pool.discovery && header.epoch > this.epoch;
-    if (isOutdated && !this.learning && this.pool.platform.now() - this.learntAt >= learnIntervalMs)
-      void this.learn(endpoint);
+    if (isOutdated && !this.isDiscovering && this.pool.platform.now() - this.discoveredAt >= discoveryIntervalMs)
+      void this.discoverMembers(endpoint);
     return undefined;
   }
 
@@ -60,20 +60,22 @@ export class Directory {
    * Checks that an endpoint responds promptly and belongs to this cluster, before a write is sent to it. Concurrent
    * callers share one request.
    */
-  prove(endpoint: Endpoint): Promise<Proof> {
-    const proof = this.proofs.get(endpoint) ?? this.ask(endpoint).finally(() => this.proofs.delete(endpoint));
-    this.proofs.set(endpoint, proof);
-    return proof;
+  checkLiveness(endpoint: Endpoint): Promise<LivenessResult> {
+    const check =
+      this.livenessChecks.get(endpoint) ??
+      this.sendLivenessCheck(endpoint).finally(() => this.livenessChecks.delete(endpoint));
+    this.livenessChecks.set(endpoint, check);
+    return check;
   }
 
-  private async ask(endpoint: Endpoint): Promise<Proof> {
-    const answer = await endpoint.unary(services.Maintenance.Status, {}, proofMs, this.closing);
-    if (answer.kind === "answered") {
-      const error = this.heard(endpoint, headerOf(answer.response.header), "read");
+  private async sendLivenessCheck(endpoint: Endpoint): Promise<LivenessResult> {
+    const result = await endpoint.unary(services.Maintenance.Status, {}, livenessCheckTimeoutMs, this.closing);
+    if (result.kind === "answered") {
+      const error = this.recordResponse(endpoint, headerOf(result.response.header), "read");
       return error === undefined ? { kind: "alive" } : { kind: "foreign", error };
     }
-    if (answer.kind !== "refused" || !isFromServer(answer.error)) return { kind: "silent" };
-    endpoint.heardAt = this.pool.platform.now();
+    if (result.kind !== "refused" || !isFromServer(result.error)) return { kind: "silent" };
+    endpoint.lastMessageAt = this.pool.platform.now();
     return { kind: "alive" };
   }
 
@@ -81,30 +83,30 @@ export class Directory {
    * Fails back to the first configured endpoint if it is healthy again. It may be the nearest one, and without failback
    * a rolling restart would leave all clients on one node. Never rejects.
    */
-  private async lookAt(home: Endpoint): Promise<void> {
-    if ((await home.connected(connectMs, this.closing)) !== "ready") return;
-    const health = await home.unary(healthCheck, null, proofMs, this.closing);
+  private async tryFailback(primary: Endpoint): Promise<void> {
+    if ((await primary.connected(connectMs, this.closing)) !== "ready") return;
+    const health = await primary.unary(healthCheck, null, livenessCheckTimeoutMs, this.closing);
     if (health.kind !== "answered" || health.response !== "serving") return;
-    if ((await this.prove(home)).kind !== "alive") return;
-    home.worked();
-    this.pool.prefer(home);
+    if ((await this.checkLiveness(primary)).kind !== "alive") return;
+    primary.recordSuccess();
+    this.pool.prefer(primary);
   }
 
   /** Discovers the members. Never rejects: no operation depends on it, and the next response triggers it again. */
-  private async learn(endpoint: Endpoint): Promise<void> {
-    this.learning = true;
-    this.learntAt = this.pool.platform.now();
-    const answer = await endpoint.unary(services.Cluster.MemberList, {}, learnMs, this.closing);
-    this.learning = false;
-    if (answer.kind !== "answered") return;
-    const { header, members, joining } = answer.response;
+  private async discoverMembers(endpoint: Endpoint): Promise<void> {
+    this.isDiscovering = true;
+    this.discoveredAt = this.pool.platform.now();
+    const result = await endpoint.unary(services.Cluster.MemberList, {}, discoveryTimeoutMs, this.closing);
+    this.isDiscovering = false;
+    if (result.kind !== "answered") return;
+    const { header, members, joining } = result.response;
     const epoch = header?.clusterId === this.cluster ? (safeInteger(header?.epoch ?? "") ?? -1) : -1;
     if (epoch <= this.epoch || this.closing.aborted) return;
     this.epoch = epoch;
     // A witness or a suspended voter only proxies requests, so it is used only if no voter is reachable.
     const isVoter = ({ role }: MemberReceived): boolean => role === "" || role === "voter";
     const others = members.filter((member) => !isVoter(member));
-    this.pool.learn(urlsOf(members.filter(isVoter)), urlsOf([...joining, ...others]));
+    this.pool.setMembers(urlsOf(members.filter(isVoter)), urlsOf([...joining, ...others]));
   }
 }
 
@@ -112,7 +114,7 @@ function urlsOf(members: readonly MemberReceived[]): readonly string[] {
   return members.map(({ peerUrl }) => parseEndpoint(peerUrl)).filter((url) => url !== undefined);
 }
 
-function foreignError(url: string, found: string, expected: string, kind: Kind): QuorateError {
+function clusterMismatchError(url: string, found: string, expected: string, kind: OperationKind): QuorateError {
   return new QuorateError(
     `${url} belongs to cluster ${found}, expected cluster ${expected}; check the client's endpoints`,
     {

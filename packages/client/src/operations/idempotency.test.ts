@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
-import { Refusal, never } from "../fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { NodeRejection, neverRespond } from "../fake-node.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -10,37 +10,37 @@ const once = { idempotencyKey: "a" };
 
 describe("R16: the outcome of a write with an idempotency key", () => {
   it("is unknown if one node is down and the other received the write but never responded", async () => {
-    const [down, frozen] = await nodes(2);
+    const [down, frozen] = await startFakeNodes(2);
     down.kill();
-    frozen.on["TxnOnce"] = never;
-    const error = await failureOf(clientOf([down, frozen]).put("k", "v", { ...once, timeoutMs: 1_000 }));
+    frozen.on["TxnOnce"] = neverRespond;
+    const error = await rejectionOf(connectTo([down, frozen]).put("k", "v", { ...once, timeoutMs: 1_000 }));
     expect(frozen.calls).toContain("TxnOnce");
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "unknown", retryable: true });
     expect(error.message).not.toContain("nothing was applied");
   });
 
   it("is not-applied if it was never sent", async () => {
-    const [down] = await nodes(1);
+    const [down] = await startFakeNodes(1);
     down.kill();
-    const error = await failureOf(clientOf([down]).put("k", "v", { ...once, timeoutMs: 200 }));
+    const error = await rejectionOf(connectTo([down]).put("k", "v", { ...once, timeoutMs: 200 }));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied" });
   });
 
   it("is unknown if it is cancelled after it was sent", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const cancel = new AbortController();
     node.on["TxnOnce"] = () => {
       cancel.abort();
-      return never();
+      return neverRespond();
     };
-    const error = await failureOf(clientOf([node]).put("k", "v", { ...once, signal: cancel.signal }));
+    const error = await rejectionOf(connectTo([node]).put("k", "v", { ...once, signal: cancel.signal }));
     expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown" });
   });
 
-  const lost = new Refusal(status.UNAVAILABLE);
-  const declined = new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
+  const lost = new NodeRejection(status.UNAVAILABLE);
+  const declined = new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
   const rejection = (reason: string, facts = {}) =>
-    new Refusal(status.FAILED_PRECONDITION, reason, "not-applied", facts);
+    new NodeRejection(status.FAILED_PRECONDITION, reason, "not-applied", facts);
   const rejected = "REJECTED_BY_TRANSITION";
 
   it.each([
@@ -61,17 +61,17 @@ describe("R16: the outcome of a write with an idempotency key", () => {
     ],
     ["a NO_QUORUM error, then an unrecorded rejection", declined, rejection(rejected), rejected, "not-applied"],
   ])("accounts for both attempts after %s", async (_, first, second, reason, outcome) => {
-    const [node] = await nodes(1);
-    node.on["TxnOnce"] = () => Promise.reject(node.count("TxnOnce") === 1 ? first : second);
-    const error = await failureOf(clientOf([node]).machine("m", "1").execute("t", undefined, once));
+    const [node] = await startFakeNodes(1);
+    node.on["TxnOnce"] = () => Promise.reject(node.callCount("TxnOnce") === 1 ? first : second);
+    const error = await rejectionOf(connectTo([node]).machine("m", "1").execute("t", undefined, once));
     expect(error).toMatchObject({ reason, outcome });
   });
 
   it("is not-applied on a node of another cluster, which never receives it", async () => {
-    const [node] = await nodes(1);
-    const error = await failureOf(clientOf([node], { clusterId: "other" }).put("k", "v", once));
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf(connectTo([node], { clusterId: "other" }).put("k", "v", once));
     expect(error).toMatchObject({ reason: "CLUSTER_ID_MISMATCH", outcome: "not-applied" });
-    expect(node.count("TxnOnce")).toBe(0);
+    expect(node.callCount("TxnOnce")).toBe(0);
   });
 });
 
@@ -79,53 +79,54 @@ describe("a write with an idempotency key", () => {
   const applied = { succeeded: true, results: [{ kind: "put", revision: "", version: 1, created: true }] };
 
   it("shares a session message with concurrent writes", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     node.on["TxnOnce"] = () => applied;
     node.on["Write"] = () => ({ version: 1 });
-    const client = clientOf([node]);
+    const client = connectTo([node]);
     await client.put("k", "v");
     await Promise.all([client.put("k", "v", once), client.put("k", "v", { idempotencyKey: "b", ttlMs: 1_000 })]);
     expect(node.messages.map(({ requests }) => requests)).toEqual([1, 2]);
   });
 
   it("gives the next node more time after an attempt has timed out on a slow cluster", async () => {
-    const [first, second] = await nodes(2);
+    const [first, second] = await startFakeNodes(2);
     first.on["TxnOnce"] = () => {
       vi.advanceTimersByTime(900);
-      return Promise.reject(new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
+      return Promise.reject(new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
     };
     second.on["TxnOnce"] = () => {
       vi.advanceTimersByTime(1_500);
       return applied;
     };
-    await clientOf([first, second]).put("k", "v", once);
-    expect([first.count("TxnOnce"), second.count("TxnOnce")]).toEqual([1, 1]);
+    await connectTo([first, second]).put("k", "v", once);
+    expect([first.callCount("TxnOnce"), second.callCount("TxnOnce")]).toEqual([1, 1]);
   });
 
   it("has an unknown outcome if its first attempt on an open session is lost and the retry is denied", async () => {
-    const [node] = await nodes(1);
-    const denied = new Refusal(status.PERMISSION_DENIED, "PERMISSION_DENIED", "not-applied");
-    node.on["TxnOnce"] = () => Promise.reject(node.count("TxnOnce") === 1 ? new Refusal(status.UNAVAILABLE) : denied);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const denied = new NodeRejection(status.PERMISSION_DENIED, "PERMISSION_DENIED", "not-applied");
+    node.on["TxnOnce"] = () =>
+      Promise.reject(node.callCount("TxnOnce") === 1 ? new NodeRejection(status.UNAVAILABLE) : denied);
+    const client = connectTo([node]);
     await client.put("k", "v");
-    const error = await failureOf(client.put("k", "v", once));
+    const error = await rejectionOf(client.put("k", "v", once));
     expect(error).toMatchObject({ reason: "PERMISSION_DENIED", outcome: "unknown" });
   });
 
   it.each(["a new", "an open"])(
     "falls back to unary calls after an older node rejects it on %s session",
     async (age) => {
-      const [node] = await nodes(1);
+      const [node] = await startFakeNodes(1);
       node.isOutdated = true;
       const keys: string[] = [];
       node.on["TxnOnce"] = ({ idempotencyKey }: { idempotencyKey: string }) => {
         keys.push(idempotencyKey);
         return { succeeded: true, results: [{ put: { version: 1 } }] };
       };
-      const client = clientOf([node]);
+      const client = connectTo([node]);
       if (age === "an open") await client.put("k", "v");
       for (const idempotencyKey of ["a", "b"]) await client.put("k", "v", { idempotencyKey });
-      expect([keys, node.count("Unknown")]).toEqual([["a", "b"], 1]);
+      expect([keys, node.callCount("Unknown")]).toEqual([["a", "b"], 1]);
     },
   );
 });

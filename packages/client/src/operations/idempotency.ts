@@ -29,7 +29,7 @@ export function withIdempotencyKey<Operation extends { readonly kind: "put" | "t
 }
 
 /** Runs one write as a transaction, at most once if it has an idempotency key. Rejects if `expected` does not hold. */
-export async function stepIf<Kind extends Write["kind"]>(
+export async function runStepAsTxn<Kind extends Write["kind"]>(
   operator: Operator,
   name: string,
   step: Write & { readonly kind: Kind },
@@ -40,7 +40,7 @@ export async function stepIf<Kind extends Write["kind"]>(
     expected === undefined ? [] : [{ ...subjectOf(step), result: "EQUAL", target: expected }];
   const txn: Txn<TxnStep> = { kind: "txn", compare, success: [step], failure: [], preview: false };
   const { succeeded, results } = await operator.operate(name, "write", withIdempotencyKey(txn, options), options);
-  if (expected !== undefined && !succeeded) throw mismatch(step, expected);
+  if (expected !== undefined && !succeeded) throw preconditionError(step, expected);
   return results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
 }
 
@@ -51,14 +51,14 @@ export function deleteOnce(
   options: CallOptions & OnceOptions,
 ): Promise<{ readonly deleted: number }> {
   const expected = ifRevision === undefined ? undefined : ({ kind: "revision", revision: ifRevision } as const);
-  return stepIf(operator, "delete", { ...step, ifRevision: undefined }, options, expected);
+  return runStepAsTxn(operator, "delete", { ...step, ifRevision: undefined }, options, expected);
 }
 
 function subjectOf(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {
   return "key" in step ? { key: step.key, machine: "", id: "" } : { key: "", machine: step.machine, id: step.id };
 }
 
-function mismatch(step: Write, expected: ExpectedContent): QuorateError {
+function preconditionError(step: Write, expected: ExpectedContent): QuorateError {
   const subject = "key" in step ? `key ${JSON.stringify(step.key)}` : `${step.machine} ${JSON.stringify(step.id)}`;
   const [found, reason, code] =
     expected.kind === "absent"

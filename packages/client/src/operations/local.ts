@@ -2,15 +2,15 @@ import type { SessionAnswer, SessionOperation, SessionResult } from "@quorate/pr
 import { offAbort, onAbort } from "../abort.ts";
 import { isIdempotent } from "../connection/session-call.ts";
 import { QuorateError } from "../error.ts";
-import { type Kind, judge } from "../failure.ts";
-import { reserveMs, rest } from "./operation.ts";
+import { type OperationKind, classifyFailure } from "../failure.ts";
+import { reserveMs, sleepWithBackoff } from "./operation.ts";
 import {
-  type AnswerTo,
+  type ResponseTo,
   type CallOptions,
   type Interruption,
   type Operator,
   type Runner,
-  misanswered,
+  wrongResponseKindError,
 } from "./runner.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
@@ -34,53 +34,53 @@ export class LocalOperator implements Operator {
 
   async operate<Operation extends SessionOperation>(
     name: string,
-    kind: Kind,
+    kind: OperationKind,
     operation: Operation,
     options: CallOptions,
-  ): Promise<AnswerTo<Operation>> {
+  ): Promise<ResponseTo<Operation>> {
     this.runner.admit(operation);
     const sent = isIdempotent(operation) ? new SentAttempts() : undefined;
     try {
-      const answer = await this.runner.stoppable(name, options, (timeoutMs, stop, interruption) =>
-        this.attempts(operation, sent === undefined ? kind : "read", timeoutMs, stop, interruption, sent),
+      const answer = await this.runner.runCancellable(name, options, (timeoutMs, stop, interruption) =>
+        this.runWithRetries(operation, sent === undefined ? kind : "read", timeoutMs, stop, interruption, sent),
       );
-      if (answer.kind !== operation.kind) throw misanswered(operation, kind, answer);
-      return answer as AnswerTo<Operation>;
+      if (answer.kind !== operation.kind) throw wrongResponseKindError(operation, kind, answer);
+      return answer as ResponseTo<Operation>;
     } catch (error) {
-      throw sent !== undefined && error instanceof QuorateError ? sent.conclude(name, error) : error;
+      throw sent !== undefined && error instanceof QuorateError ? sent.finalError(name, error) : error;
     } finally {
       this.runner.release(operation);
     }
   }
 
   /** Retries only when it is certain that nothing was applied (R16). An idempotent write is retried like a read. */
-  private async attempts(
+  private async runWithRetries(
     operation: SessionOperation,
-    kind: Kind,
+    kind: OperationKind,
     timeoutMs: number,
     stop: AbortSignal,
     interruption: Interruption,
     sent: SentAttempts | undefined,
   ): Promise<SessionAnswer> {
-    const endBy = this.runner.platform.now() + timeoutMs;
-    const startBy = endBy - reserveMs({ kind, startMs: timeoutMs });
+    const deadline = this.runner.platform.now() + timeoutMs;
+    const startBy = deadline - reserveMs({ kind, startMs: timeoutMs });
     for (let round = 0; ; round++) {
       if (stop.aborted) throw interruption("not-applied");
-      const result = await unlessStopped(this.node.operate(operation, endBy - this.runner.platform.now()), stop);
+      const result = await raceWithAbort(this.node.operate(operation, deadline - this.runner.platform.now()), stop);
       if (result === undefined) sent?.add({ kind: "stopped", sent: true });
       if (result === undefined) throw interruption(kind === "read" ? "not-applied" : "unknown");
       if (result.kind !== "error") return result;
       sent?.add({ kind: "refused", error: result });
-      const { error, again } = judge(result, kind, this.node.url);
-      if (!again || this.runner.platform.now() >= startBy) throw error;
-      await rest(this.runner.platform, round, startBy, stop);
+      const { error, shouldRetry } = classifyFailure(result, kind, this.node.url);
+      if (!shouldRetry || this.runner.platform.now() >= startBy) throw error;
+      await sleepWithBackoff(this.runner.platform, round, startBy, stop);
       if (this.runner.platform.now() >= startBy) throw error;
     }
   }
 }
 
 /** Resolves with undefined if the signal is aborted first. */
-function unlessStopped<Value>(promise: Promise<Value>, stop: AbortSignal): Promise<Value | undefined> {
+function raceWithAbort<Value>(promise: Promise<Value>, stop: AbortSignal): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
     const stopped = (): void => resolve(undefined);
     onAbort(stop, stopped);

@@ -1,48 +1,56 @@
 import type { SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer } from "../connection/method.ts";
+import type { CallResult } from "../connection/method.ts";
 import { QuorateError, withMessage } from "../error.ts";
-import { type Judgement, type Kind, judge } from "../failure.ts";
+import { type FailureClassification, type OperationKind, classifyFailure } from "../failure.ts";
 import { parseMembers } from "../input/url.ts";
-import { connectMs, pauseMsMax, pauseMsMin, readAttemptMs, silenceMs, trustMs, writeReserveMs } from "../limits.ts";
+import {
+  connectMs,
+  backoffMsMax,
+  backoffMsMin,
+  readAttemptMs,
+  silenceMs,
+  livenessValidMs,
+  writeReserveMs,
+} from "../limits.ts";
 import type { Platform, Timer } from "../platform.ts";
 import { status } from "../status.ts";
-import { pause, within } from "../wait.ts";
-import type { Directory } from "./discovery.ts";
-import type { Pool } from "./pool.ts";
+import { sleep, waitWithTimeout } from "../wait.ts";
+import type { Discovery } from "./discovery.ts";
+import type { EndpointPool } from "./pool.ts";
 
 /** An operation that is retried across endpoints. */
 export interface Operation<Response> {
-  readonly kind: Kind;
+  readonly kind: OperationKind;
   /** It is retried like a read, but must not reach a node of another cluster. */
   readonly isIdempotentWrite?: boolean;
   /** The overall timeout of the operation. */
   readonly timeoutMs: number;
   /** The time allowed for finding an endpoint to send it to. */
   readonly startMs: number;
-  readonly call: (endpoint: Endpoint, limitMs: number) => Promise<Answer<Response>>;
+  readonly call: (endpoint: Endpoint, limitMs: number) => Promise<CallResult<Response>>;
   readonly header: (response: Response) => SessionHeader | null;
 }
 
 /** The state that all operations of a client share. */
 export interface Network {
-  readonly pool: Pool;
-  readonly directory: Directory;
+  readonly pool: EndpointPool;
+  readonly directory: Discovery;
 }
 
 /** The first attempt of an operation, made on the fast path before {@link runWithFailover}. */
-export interface Begun<Response> {
+export interface FirstAttempt<Response> {
   readonly startedAt: number;
   /** The endpoint and result of that attempt. `answer` is undefined if nothing was sent. */
   readonly endpoint: Endpoint;
-  readonly answer: Answer<Response> | undefined;
+  readonly answer: CallResult<Response> | undefined;
 }
 
 /** The result of one attempt. `done` is a success and `over` a final error. Every other kind leads to a retry. */
-type Attempt<Response> =
+type AttemptOutcome<Response> =
   | { readonly kind: "done"; readonly response: Response }
   | { readonly kind: "over"; readonly error: QuorateError }
-  | { readonly kind: "refused"; readonly judgement: Judgement }
+  | { readonly kind: "refused"; readonly classification: FailureClassification }
   | { readonly kind: "unreachable" }
   | { readonly kind: "silent" }
   /** The operation's deadline ended the connection attempt before the connect timeout did. */
@@ -55,48 +63,49 @@ type Attempt<Response> =
  * nothing was applied (R16): nothing was sent, the node said so, or it is a read. `stop` cancels it immediately, with
  * the error that `interruption` creates for its outcome.
  */
-export async function perform<Response>(
+export async function runWithFailover<Response>(
   network: Network,
   operation: Operation<Response>,
   stop: AbortSignal,
   interruption: (outcome: "not-applied" | "unknown") => QuorateError,
-  begun?: Begun<Response>,
+  firstAttempt?: FirstAttempt<Response>,
 ): Promise<Response> {
   const { platform } = network.pool;
-  const startedAt = begun?.startedAt ?? platform.now();
-  const endBy = startedAt + operation.timeoutMs;
+  const startedAt = firstAttempt?.startedAt ?? platform.now();
+  const deadline = startedAt + operation.timeoutMs;
   const startBy = startedAt + operation.startMs - reserveMs(operation);
-  let refusal: Judgement | undefined;
+  let rejection: FailureClassification | undefined;
   let attempts = 0;
   let timeouts = 0;
   let onlyUnreachable = true;
-  let mistakes = "";
-  let first = begun?.answer === undefined ? undefined : { endpoint: begun.endpoint, answer: begun.answer };
+  let diagnosis = "";
+  let first =
+    firstAttempt?.answer === undefined ? undefined : { endpoint: firstAttempt.endpoint, answer: firstAttempt.answer };
   for (let round = 0; ; round++) {
     const tried = new Set<Endpoint>();
     for (
-      let endpoint = first?.endpoint ?? network.pool.next(tried);
+      let endpoint = first?.endpoint ?? network.pool.nextUntried(tried);
       endpoint !== undefined;
-      endpoint = network.pool.next(tried)
+      endpoint = network.pool.nextUntried(tried)
     ) {
       if (first === undefined) {
         if (stop.aborted) throw interruption("not-applied");
         if (platform.now() >= startBy)
-          throw outOfTime(refusal, attempts, onlyUnreachable, platform.now() - startedAt, mistakes);
+          throw retriesExhaustedError(rejection, attempts, onlyUnreachable, platform.now() - startedAt, diagnosis);
       }
       tried.add(endpoint);
       attempts++;
       const attemptedAt = first === undefined ? platform.now() : startedAt;
       const last =
         first === undefined
-          ? await attempt(network, operation, endpoint, {
+          ? await tryEndpoint(network, operation, endpoint, {
               startBy,
-              endBy,
+              deadline,
               doublings: Math.max(round, timeouts),
               stop,
               interruption,
             })
-          : settle(network, operation, endpoint, first.answer, interruption);
+          : classifyResult(network, operation, endpoint, first.answer, interruption);
       first = undefined;
       if (last.kind === "done") {
         // Stay on this endpoint, so that only one operation pays for the failover.
@@ -105,15 +114,15 @@ export async function perform<Response>(
       }
       if (last.kind === "over") throw last.error;
       if (hasTimedOut(last, platform.now() - attemptedAt)) timeouts++;
-      refusal = mostTelling(refusal, last);
+      rejection = mostInformativeFailure(rejection, last);
       // A connection attempt that the deadline cut short does not contradict the failed attempts before it.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
-      if (last.kind === "refused" && last.judgement.pause) await rest(platform, round, startBy, stop);
+      if (last.kind === "refused" && last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
     }
     // Diagnose in the background, so that the diagnosis cannot delay the error.
     if (round === 0 && onlyUnreachable)
-      void network.pool.transport.diagnose(network.pool.urls()).then((found) => (mistakes = found));
-    await rest(platform, round, startBy, stop);
+      void network.pool.transport.diagnose(network.pool.urls()).then((found) => (diagnosis = found));
+    await sleepWithBackoff(platform, round, startBy, stop);
   }
 }
 
@@ -121,82 +130,90 @@ export async function perform<Response>(
  * Whether an attempt ran out of time, in the client or on the node, whose deadline is earlier. The next attempt then gets
  * longer: on a slow cluster, equally short attempts would all fail, and compete with each other for the same keys.
  */
-function hasTimedOut({ kind }: Attempt<unknown>, tookMs: number): boolean {
+function hasTimedOut({ kind }: AttemptOutcome<unknown>, tookMs: number): boolean {
   return kind === "late" || (kind === "refused" && tookMs >= readAttemptMs / 2);
 }
 
 /** An error from a node is more informative than a later timeout or broken connection. */
-function mostTelling(before: Judgement | undefined, last: Attempt<unknown>): Judgement | undefined {
-  const judgement = last.kind === "refused" ? last.judgement : undefined;
-  return before?.fromServer === true && judgement?.fromServer !== true ? before : judgement;
+function mostInformativeFailure(
+  before: FailureClassification | undefined,
+  last: AttemptOutcome<unknown>,
+): FailureClassification | undefined {
+  const classification = last.kind === "refused" ? last.classification : undefined;
+  return before?.fromServer === true && classification?.fromServer !== true ? before : classification;
 }
 
 /**
  * The time before the deadline in which no write is sent. A write sent that late rarely succeeds, and would turn a
  * not-applied outcome into an unknown one.
  */
-export function reserveMs({ kind, startMs }: { readonly kind: Kind; readonly startMs: number }): number {
+export function reserveMs({ kind, startMs }: { readonly kind: OperationKind; readonly startMs: number }): number {
   return kind === "read" ? 0 : Math.min(writeReserveMs, startMs / 5);
 }
 
-interface Progress {
+interface AttemptContext {
   /** The latest time at which a request may be sent. */
   readonly startBy: number;
-  readonly endBy: number;
+  readonly deadline: number;
   /** How often the timeout of a read attempt has doubled. */
   readonly doublings: number;
   readonly stop: AbortSignal;
   readonly interruption: (outcome: "not-applied" | "unknown") => QuorateError;
 }
 
-async function attempt<Response>(
+async function tryEndpoint<Response>(
   network: Network,
   operation: Operation<Response>,
   endpoint: Endpoint,
-  progress: Progress,
-): Promise<Attempt<Response>> {
-  const { startBy, stop, interruption } = progress;
+  context: AttemptContext,
+): Promise<AttemptOutcome<Response>> {
+  const { startBy, stop, interruption } = context;
   const limitMs = Math.min(connectMs, startBy - endpoint.platform.now());
   const connection = await endpoint.connected(limitMs, stop);
   if (connection !== "ready") {
     if (connection === "stopped") return { kind: "over", error: interruption("not-applied") };
-    endpoint.failed();
+    endpoint.recordFailure();
     if (connection === "failed") return { kind: "unreachable" };
     // Compare the limit instead of reading the clock, because a timer can fire slightly before now() reaches the
     // deadline.
     return { kind: limitMs < connectMs ? "cut-off" : "silent" };
   }
-  if (operation.kind === "write" || (operation.isIdempotentWrite === true && !endpoint.familiar)) {
-    const doubt = await prove(network, endpoint, progress);
-    if (doubt !== undefined) return doubt;
+  if (operation.kind === "write" || (operation.isIdempotentWrite === true && !endpoint.isClusterVerified)) {
+    const checkFailure = await checkBeforeWrite(network, endpoint, context);
+    if (checkFailure !== undefined) return checkFailure;
   }
   if (stop.aborted) return { kind: "over", error: interruption("not-applied") };
-  return send(network, operation, endpoint, progress);
+  return send(network, operation, endpoint, context);
 }
 
 /**
  * Checks that the node is alive and belongs to this cluster before a write is sent, because a write to a hung node
  * cannot be retried and has an unknown outcome. Returns undefined if the write may be sent.
  */
-async function prove(network: Network, endpoint: Endpoint, progress: Progress): Promise<Attempt<never> | undefined> {
-  if (endpoint.familiar && endpoint.platform.now() - endpoint.heardAt < trustMs) return undefined;
-  const { startBy, stop, interruption } = progress;
-  const waited = await within(
+async function checkBeforeWrite(
+  network: Network,
+  endpoint: Endpoint,
+  context: AttemptContext,
+): Promise<AttemptOutcome<never> | undefined> {
+  if (endpoint.isClusterVerified && endpoint.platform.now() - endpoint.lastMessageAt < livenessValidMs)
+    return undefined;
+  const { startBy, stop, interruption } = context;
+  const waited = await waitWithTimeout(
     endpoint.platform,
-    network.directory.prove(endpoint),
+    network.directory.checkLiveness(endpoint),
     startBy - endpoint.platform.now(),
     stop,
   );
   if (waited.kind === "stopped") return { kind: "over", error: interruption("not-applied") };
   if (waited.kind === "late") return { kind: "silent" };
-  const proof = waited.value;
-  switch (proof.kind) {
+  const liveness = waited.value;
+  switch (liveness.kind) {
     case "alive":
       return undefined;
     case "foreign":
-      return { kind: "over", error: proof.error };
+      return { kind: "over", error: liveness.error };
     case "silent":
-      endpoint.failed();
+      endpoint.recordFailure();
       return { kind: "silent" };
   }
 }
@@ -205,73 +222,80 @@ async function send<Response>(
   network: Network,
   operation: Operation<Response>,
   endpoint: Endpoint,
-  { endBy, doublings, interruption }: Progress,
-): Promise<Attempt<Response>> {
+  { deadline, doublings, interruption }: AttemptContext,
+): Promise<AttemptOutcome<Response>> {
   const { kind } = operation;
-  const left = endBy - endpoint.platform.now();
+  const left = deadline - endpoint.platform.now();
   const limitMs = kind === "read" ? Math.min(left, readAttemptMs * 2 ** doublings) : left;
-  const silence = kind === "write" ? watchSilence(endpoint) : undefined;
+  const silence = kind === "write" ? startSilenceTimer(endpoint) : undefined;
   const answer = await operation.call(endpoint, limitMs);
   endpoint.platform.clear(silence);
-  return settle(network, operation, endpoint, answer, interruption);
+  return classifyResult(network, operation, endpoint, answer, interruption);
 }
 
 /** Classifies the result of a call and updates the endpoint's health. */
-function settle<Response>(
+function classifyResult<Response>(
   network: Network,
   { kind, timeoutMs, header }: Operation<Response>,
   endpoint: Endpoint,
-  answer: Answer<Response>,
-  interruption: Progress["interruption"],
-): Attempt<Response> {
+  answer: CallResult<Response>,
+  interruption: AttemptContext["interruption"],
+): AttemptOutcome<Response> {
   switch (answer.kind) {
     case "answered": {
-      const error = network.directory.heard(endpoint, header(answer.response), kind);
+      const error = network.directory.recordResponse(endpoint, header(answer.response), kind);
       if (error !== undefined) return { kind: "over", error };
-      network.pool.worked(endpoint);
+      network.pool.recordSuccess(endpoint);
       return { kind: "done", response: answer.response };
     }
     case "unsent":
-      endpoint.failed();
+      endpoint.recordFailure();
       return { kind: "unreachable" };
     case "refused": {
-      const judgement = judge(answer.error, kind, endpoint.url);
-      takeNote(network.pool, endpoint, judgement);
-      return judgement.again ? { kind: "refused", judgement } : { kind: "over", error: judgement.error };
+      const classification = classifyFailure(answer.error, kind, endpoint.url);
+      recordNodeError(network.pool, endpoint, classification);
+      return classification.shouldRetry
+        ? { kind: "refused", classification }
+        : { kind: "over", error: classification.error };
     }
     case "late":
-      endpoint.failed();
-      return kind === "read" ? { kind: "late" } : { kind: "over", error: lateError(timeoutMs, endpoint) };
+      endpoint.recordFailure();
+      return kind === "read" ? { kind: "late" } : { kind: "over", error: writeTimeoutError(timeoutMs, endpoint) };
     case "stopped":
       return { kind: "over", error: interruption(kind === "read" || !answer.sent ? "not-applied" : "unknown") };
   }
 }
 
 /** Steers new operations away from an endpoint that sends nothing while a write is pending. */
-function watchSilence(endpoint: Endpoint): Timer {
+function startSilenceTimer(endpoint: Endpoint): Timer {
   const sentAt = endpoint.platform.now();
   return endpoint.platform.setTimeout(() => {
-    if (endpoint.heardAt < sentAt) endpoint.failed();
+    if (endpoint.lastMessageAt < sentAt) endpoint.recordFailure();
   }, silenceMs);
 }
 
 /** Updates endpoint selection after an error from a node. */
-export function takeNote(pool: Pool, endpoint: Endpoint, judgement: Judgement): void {
-  if (judgement.fromServer) endpoint.heardAt = endpoint.platform.now();
-  if (judgement.endpoint === "failed") endpoint.failed();
-  if (judgement.endpoint === "dropped") endpoint.dropped();
-  const { members } = judgement.error.metadata;
-  if (judgement.endpoint === "dropped" && members !== undefined) pool.hint(parseMembers(members));
+export function recordNodeError(pool: EndpointPool, endpoint: Endpoint, classification: FailureClassification): void {
+  if (classification.fromServer) endpoint.lastMessageAt = endpoint.platform.now();
+  if (classification.endpoint === "failed") endpoint.recordFailure();
+  if (classification.endpoint === "dropped") endpoint.recordOutOfService();
+  const { members } = classification.error.metadata;
+  if (classification.endpoint === "dropped" && members !== undefined) pool.addFallbackUrls(parseMembers(members));
 }
 
 /** Exponential backoff with jitter, so that clients that failed together do not retry together. */
-export async function rest(platform: Platform, round: number, startBy: number, stop: AbortSignal): Promise<void> {
-  const most = Math.min(pauseMsMax, pauseMsMin * 2 ** Math.min(round, 10));
+export async function sleepWithBackoff(
+  platform: Platform,
+  round: number,
+  startBy: number,
+  stop: AbortSignal,
+): Promise<void> {
+  const most = Math.min(backoffMsMax, backoffMsMin * 2 ** Math.min(round, 10));
   const chosen = most / 2 + (platform.random() * most) / 2;
-  await pause(platform, Math.min(chosen, startBy - platform.now()), stop);
+  await sleep(platform, Math.min(chosen, startBy - platform.now()), stop);
 }
 
-function lateError(timeoutMs: number, endpoint: Endpoint): QuorateError {
+function writeTimeoutError(timeoutMs: number, endpoint: Endpoint): QuorateError {
   const advice = "the outcome is unknown: read the current state before retrying";
   return new QuorateError(`${endpoint.url} did not respond within ${timeoutMs} ms; ${advice}`, {
     reason: "DEADLINE",
@@ -286,21 +310,21 @@ function lateError(timeoutMs: number, endpoint: Endpoint): QuorateError {
  * The error for a timeout with nothing applied: the last error from a node if there is one, otherwise UNREACHABLE or
  * DEADLINE.
  */
-function outOfTime(
-  refusal: Judgement | undefined,
+function retriesExhaustedError(
+  rejection: FailureClassification | undefined,
   attempts: number,
   onlyUnreachable: boolean,
   elapsedMs: number,
-  mistakes: string,
+  diagnosis: string,
 ): QuorateError {
   const effort = `${attempts} attempts in ${Math.round(elapsedMs)} ms`;
-  if (refusal !== undefined) {
-    const { error } = refusal;
+  if (rejection !== undefined) {
+    const { error } = rejection;
     return withMessage(error, `${error.message}; gave up after ${effort}`);
   }
   const unreachable = onlyUnreachable && attempts > 0;
   const why = unreachable ? "no endpoint accepts connections" : "no endpoint responded before the timeout";
-  return new QuorateError(`${why} (${effort}); nothing was applied${unreachable ? mistakes : ""}`, {
+  return new QuorateError(`${why} (${effort}); nothing was applied${unreachable ? diagnosis : ""}`, {
     reason: unreachable ? "UNREACHABLE" : "DEADLINE",
     outcome: "not-applied",
     retryable: true,

@@ -2,18 +2,18 @@ import { status } from "@grpc/grpc-js";
 import { describe, expect, it, vi } from "vitest";
 import type { Client, ConnectOptions } from "../client.ts";
 import { useEventLoopClock } from "../clock.test-support.ts";
-import { type FakeNode, Refusal } from "../fake-node.test-support.ts";
-import { clientOf, nodes } from "../harness.test-support.ts";
-import { followMs } from "../limits.ts";
+import { type FakeNode, NodeRejection } from "../fake-node.test-support.ts";
+import { connectTo, startFakeNodes } from "../harness.test-support.ts";
+import { ownerHintTtlMs } from "../limits.ts";
 
 /** A client of the first of three members, which hints at the second. */
-async function start(options: Omit<ConnectOptions, "endpoints"> = {}) {
+async function startCluster(options: Omit<ConnectOptions, "endpoints"> = {}) {
   useEventLoopClock();
-  const all = await nodes(3);
-  const [home, owner, third] = all;
+  const all = await startFakeNodes(3);
+  const [preferred, owner, third] = all;
   for (const node of all) node.members = all.map(({ name, url }) => ({ name, peerUrl: url }));
-  home.ownerUrl = owner.url;
-  return { home, owner, third, client: clientOf([home], { directWrites: true, ...options }) };
+  preferred.ownerUrl = owner.url;
+  return { home: preferred, owner, third, client: connectTo([preferred], { directWrites: true, ...options }) };
 }
 
 async function putUntil(client: Client, isDone: () => boolean): Promise<void> {
@@ -24,8 +24,8 @@ async function putUntil(client: Client, isDone: () => boolean): Promise<void> {
 }
 
 async function putUntilAt(client: Client, node: FakeNode): Promise<void> {
-  const before = node.count("Put");
-  await putUntil(client, () => node.count("Put") > before);
+  const before = node.callCount("Put");
+  await putUntil(client, () => node.callCount("Put") > before);
 }
 
 /** Several times the number of puts that it takes to follow a hint. */
@@ -35,25 +35,25 @@ async function putMany(client: Client): Promise<void> {
 
 describe("an owner hint", () => {
   it("redirects writes to the owner, but not reads", async () => {
-    const { home, owner, client } = await start();
+    const { home: preferred, owner, client } = await startCluster();
     await putUntilAt(client, owner);
     await client.delete("k");
     await client.compareAndSet("k", { absent: true }, "v");
     await client.get("k");
-    expect([owner.count("Delete"), owner.count("CompareAndSet"), owner.count("Get")]).toEqual([1, 1, 0]);
-    expect(home.count("Get")).toBe(1);
+    expect([owner.callCount("Delete"), owner.callCount("CompareAndSet"), owner.callCount("Get")]).toEqual([1, 1, 0]);
+    expect(preferred.callCount("Get")).toBe(1);
   });
 
   it("is not replaced by other hints until it expires", async () => {
-    const { home, owner, third, client } = await start();
+    const { home: preferred, owner, third, client } = await startCluster();
     await putUntilAt(client, owner);
-    home.ownerUrl = third.url;
+    preferred.ownerUrl = third.url;
     for (let elapsedMs = 0; elapsedMs < 3_000; elapsedMs += 100) {
       await Promise.all([client.put("k", "v"), client.get("k")]);
       vi.advanceTimersByTime(100);
     }
     expect(third.calls).toEqual([]);
-    for (let elapsedMs = 0; elapsedMs < followMs; elapsedMs += 500) {
+    for (let elapsedMs = 0; elapsedMs < ownerHintTtlMs; elapsedMs += 500) {
       await client.put("k", "v");
       vi.advanceTimersByTime(500);
     }
@@ -61,68 +61,68 @@ describe("an owner hint", () => {
   });
 
   it("is abandoned, and not passed on, when the owner hints at another node", async () => {
-    const { home, owner, third, client } = await start();
+    const { home: preferred, owner, third, client } = await startCluster();
     await putUntilAt(client, owner);
-    [home.ownerUrl, owner.ownerUrl] = ["", third.url];
+    [preferred.ownerUrl, owner.ownerUrl] = ["", third.url];
     for (let elapsedMs = 0; elapsedMs < 2_000; elapsedMs += 100) {
       await client.put("k", "v");
       vi.advanceTimersByTime(100);
     }
-    const before = home.count("Put");
+    const before = preferred.callCount("Put");
     await putMany(client);
-    expect([home.count("Put") - before, third.calls]).toEqual([60, []]);
+    expect([preferred.callCount("Put") - before, third.calls]).toEqual([60, []]);
   });
 
   it("is ignored if it names a node that is not a member", async () => {
-    const { home, owner, client } = await start();
-    home.members = home.members.filter(({ name }) => name !== owner.name);
+    const { home: preferred, owner, client } = await startCluster();
+    preferred.members = preferred.members.filter(({ name }) => name !== owner.name);
     await putMany(client);
     expect(owner.calls).toEqual([]);
   });
 
   it("is ignored by default", async () => {
-    const { home, owner } = await start();
-    await putMany(clientOf([home, owner]));
+    const { home: preferred, owner } = await startCluster();
+    await putMany(connectTo([preferred, owner]));
     expect(owner.calls).toEqual([]);
   });
 
   it("is followed without discovery only to a configured endpoint", async () => {
-    const { home, owner, client } = await start({ discovery: false });
+    const { home: preferred, owner, client } = await startCluster({ discovery: false });
     await putMany(client);
     expect(owner.calls).toEqual([]);
-    await putUntilAt(clientOf([home, owner], { discovery: false, directWrites: true }), owner);
+    await putUntilAt(connectTo([preferred, owner], { discovery: false, directWrites: true }), owner);
   });
 
   it("sends no write to a node of another cluster", async () => {
-    const { owner, client } = await start();
+    const { owner, client } = await startCluster();
     owner.clusterId = "c2";
-    await putUntil(client, () => owner.count("Status") > 0);
+    await putUntil(client, () => owner.callCount("Status") > 0);
     await putMany(client);
     expect(owner.calls).toEqual(["Status"]);
   });
 
   it("delays no write if the owner does not respond", async () => {
-    const { owner, client } = await start();
+    const { owner, client } = await startCluster();
     owner.paused = true;
-    await putUntil(client, () => owner.count("Status") > 0);
+    await putUntil(client, () => owner.callCount("Status") > 0);
     await putMany(client);
     expect(owner.calls).toEqual(["Status"]);
   });
 
   it("is abandoned when the owner rejects a write, which is retried at the preferred endpoint", async () => {
-    const { home, owner, client } = await start();
-    owner.on["Put"] = () => Promise.reject(new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
+    const { home: preferred, owner, client } = await startCluster();
+    owner.on["Put"] = () => Promise.reject(new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
     await putUntilAt(client, owner);
-    const before = home.count("Put");
+    const before = preferred.callCount("Put");
     await putMany(client);
-    expect([home.count("Put") - before, owner.count("Put")]).toEqual([60, 1]);
+    expect([preferred.callCount("Put") - before, owner.callCount("Put")]).toEqual([60, 1]);
   });
 
   it("is followed again after the owner has restarted", async () => {
-    const { home, owner, client } = await start();
+    const { home: preferred, owner, client } = await startCluster();
     await putUntilAt(client, owner);
     await owner.stop();
-    await putUntilAt(client, home);
+    await putUntilAt(client, preferred);
     await owner.restart();
     vi.advanceTimersByTime(5_000);
     await putUntilAt(client, owner);

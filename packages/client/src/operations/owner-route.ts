@@ -1,7 +1,7 @@
 import type { SessionOperation } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import { parseEndpoint } from "../input/url.ts";
-import { avoidMs, connectMs, followMs, sessionIdleMs } from "../limits.ts";
+import { avoidMs, connectMs, ownerHintTtlMs, sessionIdleMs } from "../limits.ts";
 import type { Network } from "./operation.ts";
 
 /**
@@ -27,39 +27,39 @@ export class OwnerRoute {
   /** Returns the owner if the operation should go there and can be sent immediately. */
   endpointFor({ kind }: SessionOperation, time: number): Endpoint | undefined {
     // Transitions are excluded: the owner may lack the state machine, and then declines them when they are forwarded.
-    return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usable(time) : undefined;
+    return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usableOwner(time) : undefined;
   }
 
   /** Handles a hint from an endpoint of this cluster. */
-  hinted(from: Endpoint, url: string): void {
+  handleHint(from: Endpoint, url: string): void {
     const { pool } = this.network;
     const time = this.network.pool.platform.now();
     if (time < this.ignoreUntil) return;
     // The owner forwards most writes itself now, so it has lost the keys.
     if (from === this.owner) this.owner = undefined;
-    if (from !== pool.first(time) || this.usable(time) !== undefined) return;
+    if (from !== pool.preferredIfHealthy(time) || this.usableOwner(time) !== undefined) return;
     const owner = pool.find(parseEndpoint(url) ?? "");
     if (owner === undefined || owner === from) return;
     // A node that once drained is avoided until it serves again, which the hint suggests. A recent failure still counts.
     if (owner.avoidUntil > time && Number.isFinite(owner.avoidUntil)) return;
     this.ignoreUntil = time + avoidMs;
-    void this.follow(owner);
+    void this.followHint(owner);
   }
 
-  private usable(time: number): Endpoint | undefined {
+  private usableOwner(time: number): Endpoint | undefined {
     const { owner } = this;
     if (owner === undefined || time >= this.followUntil || owner.avoidUntil > time) return undefined;
-    return owner.ready("write", time) === undefined ? undefined : owner;
+    return owner.readySession("write", time) === undefined ? undefined : owner;
   }
 
   /** Connects to the owner and routes writes to it if it passes a liveness check. Never rejects. */
-  private async follow(owner: Endpoint): Promise<void> {
+  private async followHint(owner: Endpoint): Promise<void> {
     if ((await owner.connected(connectMs, this.closing)) !== "ready") return;
-    if ((await this.network.directory.prove(owner)).kind !== "alive") return;
-    owner.worked();
+    if ((await this.network.directory.checkLiveness(owner)).kind !== "alive") return;
+    owner.recordSuccess();
     owner.openSession();
     this.owner = owner;
-    this.followUntil = this.network.pool.platform.now() + followMs;
+    this.followUntil = this.network.pool.platform.now() + ownerHintTtlMs;
     // Let the nodes' statistics reflect the move before acting on them again.
     this.ignoreUntil = this.network.pool.platform.now() + sessionIdleMs;
   }

@@ -1,11 +1,11 @@
 import { Endpoint } from "../connection/endpoint.ts";
 import type { Transport } from "../connection/transport.ts";
-import { awayMs, endpointsMax } from "../limits.ts";
+import { failbackIntervalMs, endpointsMax } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
 import { isDowngrade } from "../tls/downgrade.ts";
 
 /** The endpoints of a client, and the order in which operations try them. */
-export class Pool {
+export class EndpointPool {
   readonly transport: Transport;
   readonly platform: Platform;
   /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
@@ -17,15 +17,15 @@ export class Pool {
   /** The endpoint that operations try first: the first configured endpoint, or its replacement after a failover. */
   private preferred: Endpoint | undefined;
   /** The time of the next failback check. */
-  private lookAt: number = Number.POSITIVE_INFINITY;
+  private failbackAt: number = Number.POSITIVE_INFINITY;
 
   constructor(seeds: readonly string[], transport: Transport, discovery: boolean) {
     this.discovery = discovery;
     this.transport = transport;
     this.platform = transport.platform ?? nodePlatform;
     this.seeds = [...new Set(seeds)];
-    this.settle();
-    this.preferred = this.home;
+    this.rebuild();
+    this.preferred = this.firstSeed;
   }
 
   /** The URLs in use: the configured ones at first, and the members' after discovery. */
@@ -42,7 +42,7 @@ export class Pool {
    * Returns the best endpoint that has not been tried. The order is: the preferred endpoint, members, joining or hinted
    * nodes, configured URLs, and finally endpoints that failed recently.
    */
-  next(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
+  nextUntried(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
     const time = this.platform.now();
     const penalty = (endpoint: Endpoint): number => Math.max(0, endpoint.avoidUntil - time);
     let best: Endpoint | undefined;
@@ -55,42 +55,45 @@ export class Pool {
   }
 
   /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link nextUntried}. */
-  first(time: number): Endpoint | undefined {
+  preferredIfHealthy(time: number): Endpoint | undefined {
     return this.preferred !== undefined && this.preferred.avoidUntil <= time ? this.preferred : undefined;
   }
 
   /** Records a success. The endpoint becomes the preferred one if the current one has failed. */
-  worked(endpoint: Endpoint): void {
-    endpoint.worked();
-    if (endpoint !== this.preferred && this.first(this.platform.now()) === undefined) this.prefer(endpoint);
+  recordSuccess(endpoint: Endpoint): void {
+    endpoint.recordSuccess();
+    if (endpoint !== this.preferred && this.preferredIfHealthy(this.platform.now()) === undefined)
+      this.prefer(endpoint);
   }
 
   /** Makes this the preferred endpoint. */
   prefer(endpoint: Endpoint): void {
     if (endpoint === this.preferred) return;
     this.preferred = endpoint;
-    this.lookAt =
-      endpoint === this.home ? Number.POSITIVE_INFINITY : this.platform.now() + awayMs * (1 + this.platform.random());
+    this.failbackAt =
+      endpoint === this.firstSeed
+        ? Number.POSITIVE_INFINITY
+        : this.platform.now() + failbackIntervalMs * (1 + this.platform.random());
   }
 
   /** Returns the first configured endpoint if a failback check is due. */
-  dueHome(time: number): Endpoint | undefined {
-    if (time < this.lookAt) return undefined;
-    this.lookAt = time + awayMs * (1 + this.platform.random());
-    return this.home;
+  failbackCandidate(time: number): Endpoint | undefined {
+    if (time < this.failbackAt) return undefined;
+    this.failbackAt = time + failbackIntervalMs * (1 + this.platform.random());
+    return this.firstSeed;
   }
 
   /** Switches to the members' URLs. Those of a joining set are used only if no member serves. */
-  learn(members: readonly string[], joining: readonly string[]): void {
-    this.members = this.usable(members).slice(0, endpointsMax);
-    this.fallback = this.usable(joining).slice(0, endpointsMax);
-    this.settle();
+  setMembers(members: readonly string[], joining: readonly string[]): void {
+    this.members = this.filterAdvertised(members).slice(0, endpointsMax);
+    this.fallback = this.filterAdvertised(joining).slice(0, endpointsMax);
+    this.rebuild();
   }
 
   /** Adds the URLs that an endpoint suggested when it refused to serve. */
-  hint(urls: readonly string[]): void {
-    this.fallback = [...new Set([...this.usable(urls), ...this.fallback])].slice(0, endpointsMax);
-    this.settle();
+  addFallbackUrls(urls: readonly string[]): void {
+    this.fallback = [...new Set([...this.filterAdvertised(urls), ...this.fallback])].slice(0, endpointsMax);
+    this.rebuild();
   }
 
   close(): void {
@@ -100,16 +103,16 @@ export class Pool {
     }
   }
 
-  private usable(advertised: readonly string[]): readonly string[] {
+  private filterAdvertised(advertised: readonly string[]): readonly string[] {
     return this.discovery ? advertised.filter((url) => !isDowngrade(url, this.seeds)) : [];
   }
 
-  private get home(): Endpoint | undefined {
+  private get firstSeed(): Endpoint | undefined {
     return this.endpoints.get(this.seeds[0] ?? "");
   }
 
   /** Rebuilds the map from the URLs in use, in order, reusing existing endpoints. */
-  private settle(): void {
+  private rebuild(): void {
     const before = new Map(this.endpoints);
     this.endpoints.clear();
     for (const url of new Set([...this.members, ...this.fallback, ...this.seeds])) {

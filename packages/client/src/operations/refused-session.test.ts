@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
-import { never } from "../fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { neverRespond } from "../fake-node.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
 it("does not resend a write if a session stream that has already returned responses is reset with REFUSED_STREAM", async () => {
-  const [first, second] = await nodes(2);
-  const client = clientOf([first, second]);
+  const [first, second] = await startFakeNodes(2);
+  const client = connectTo([first, second]);
   await client.put("k", "before");
   first.on["Put"] = () => {
     first.refuseSessions();
-    return never();
+    return neverRespond();
   };
-  const error = await failureOf(client.put("k", "v"));
+  const error = await rejectionOf(client.put("k", "v"));
   expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown", retryable: false });
-  expect([first.count("Put"), second.count("Put")]).toEqual([2, 0]);
+  expect([first.callCount("Put"), second.callCount("Put")]).toEqual([2, 0]);
 });

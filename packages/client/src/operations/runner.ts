@@ -6,23 +6,29 @@ import type {
   SessionOperation,
 } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import { isTraced, traced } from "../connection/tracing.ts";
+import { isTraced, runInSpan } from "../connection/tracing.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer, Method } from "../connection/method.ts";
+import type { CallResult, Method } from "../connection/method.ts";
 import { isIdempotent, sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
-import { type Answered, headerOf } from "../connection/unary-call.ts";
+import { type OperationResponse, headerOf } from "../connection/unary-call.ts";
 import { QuorateError, badResponseError } from "../error.ts";
-import { type Judgement, type Kind, judge } from "../failure.ts";
+import { type FailureClassification, type OperationKind, classifyFailure } from "../failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
 import type { Platform } from "../platform.ts";
 import { status } from "../status.ts";
-import { type Asked, type Attempted, type DirectCallOwner, DirectCall } from "./direct-call.ts";
-import { Directory } from "./discovery.ts";
-import { type Begun, type Network, type Operation as Performed, perform, takeNote } from "./operation.ts";
+import { type ResolvedOptions, type AttemptResult, type DirectCallOwner, DirectCall } from "./direct-call.ts";
+import { Discovery } from "./discovery.ts";
+import {
+  type FirstAttempt,
+  type Network,
+  type Operation as Performed,
+  runWithFailover,
+  recordNodeError,
+} from "./operation.ts";
 import { OwnerRoute } from "./owner-route.ts";
-import { Pool } from "./pool.ts";
+import { EndpointPool } from "./pool.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
 /** Options that every operation accepts. */
@@ -37,23 +43,26 @@ export interface CallOptions {
 export interface Unary<Request, Response> {
   readonly name: string;
   /** `idempotent` is a write that is always safe to retry. */
-  readonly kind: Kind | "idempotent";
+  readonly kind: OperationKind | "idempotent";
   readonly method: Method<Request, Response>;
   readonly request: Request;
 }
 
 /** The response type of an operation. */
-export type AnswerTo<Operation extends SessionOperation> = Extract<SessionAnswer, { readonly kind: Operation["kind"] }>;
+export type ResponseTo<Operation extends SessionOperation> = Extract<
+  SessionAnswer,
+  { readonly kind: Operation["kind"] }
+>;
 
 /** Runs key and machine operations, over the network or on an embedded node. */
 export interface Operator {
   /** Bytes in the response may be views of a larger buffer. Throws synchronously if the operation cannot start. */
   operate<Operation extends SessionOperation>(
     name: string,
-    kind: Kind,
+    kind: OperationKind,
     operation: Operation,
     options: CallOptions,
-  ): Promise<AnswerTo<Operation>>;
+  ): Promise<ResponseTo<Operation>>;
 }
 
 /** Runs a client's operations and ends them all when the client is closed. */
@@ -71,13 +80,13 @@ export class Runner implements DirectCallOwner, Operator {
   private operations = 0;
   private bytes = 0;
   /** The last header checked. All responses in a message share one header object. */
-  private known: SessionHeader | undefined;
+  private lastCheckedHeader: SessionHeader | undefined;
   /** The failure that closed the client, if any. */
   private failure: unknown;
   /** Set once the client stops accepting new operations. */
   private drained: Promise<void> | undefined;
   /** Called when no operation is in flight. */
-  private idle: () => void = () => {};
+  private onIdle: () => void = () => {};
 
   constructor(
     endpoints: readonly string[],
@@ -87,8 +96,8 @@ export class Runner implements DirectCallOwner, Operator {
     discovery = true,
     directWrites = false,
   ) {
-    const pool = new Pool(endpoints, transport, discovery);
-    const directory = new Directory(pool, clusterId, this.closing.signal);
+    const pool = new EndpointPool(endpoints, transport, discovery);
+    const directory = new Discovery(pool, clusterId, this.closing.signal);
     this.platform = pool.platform;
     this.network = { pool, directory };
     this.route = directWrites ? new OwnerRoute(this.network, this.closing.signal) : undefined;
@@ -101,18 +110,18 @@ export class Runner implements DirectCallOwner, Operator {
    */
   untilClosed(name: string, closed: (error: QuorateError | undefined) => void): () => void {
     const { signal } = this.closing;
-    if (signal.aborted || this.drained !== undefined) throw this.interrupted(name, "not-applied", undefined);
+    if (signal.aborted || this.drained !== undefined) throw this.cancellationError(name, "not-applied", undefined);
     const callback = (): void =>
-      closed(this.failure === undefined ? undefined : this.interrupted(name, "not-applied", undefined));
+      closed(this.failure === undefined ? undefined : this.cancellationError(name, "not-applied", undefined));
     onAbort(signal, callback);
     return () => offAbort(signal, callback);
   }
 
   /** Classifies an error from a node and updates the endpoint's health. */
-  judge(endpoint: Endpoint, error: SessionFailure): Judgement {
-    const judgement = judge(error, "read", endpoint.url);
-    takeNote(this.network.pool, endpoint, judgement);
-    return judgement;
+  classifyNodeError(endpoint: Endpoint, error: SessionFailure): FailureClassification {
+    const classification = classifyFailure(error, "read", endpoint.url);
+    recordNodeError(this.network.pool, endpoint, classification);
+    return classification;
   }
 
   /** Whether the client accepts no new operations, and waits for those in flight. */
@@ -141,59 +150,62 @@ export class Runner implements DirectCallOwner, Operator {
    */
   operate<Operation extends SessionOperation>(
     name: string,
-    kind: Kind,
+    kind: OperationKind,
     operation: Operation,
     options: CallOptions,
-  ): Promise<AnswerTo<Operation>> {
-    if (isTraced()) return traced(name, operation, () => this.begin(name, kind, operation, options));
-    return this.begin(name, kind, operation, options);
+  ): Promise<ResponseTo<Operation>> {
+    if (isTraced()) return runInSpan(name, operation, () => this.startOperation(name, kind, operation, options));
+    return this.startOperation(name, kind, operation, options);
   }
 
-  private begin<Operation extends SessionOperation>(
+  private startOperation<Operation extends SessionOperation>(
     name: string,
-    kind: Kind,
+    kind: OperationKind,
     operation: Operation,
     options: CallOptions,
-  ): Promise<AnswerTo<Operation>> {
-    const asked = this.asked(name, options);
+  ): Promise<ResponseTo<Operation>> {
+    const resolved = this.resolveOptions(name, options);
     this.admit(operation);
     const time = this.platform.now();
-    const endpoint = this.route?.endpointFor(operation, time) ?? this.network.pool.first(time);
-    const session = endpoint?.sessionSupports(operation) === true ? endpoint.ready(kind, time) : undefined;
-    if (endpoint === undefined || session === undefined || asked.signal?.aborted === true) {
-      return this.attempts(operation, kind, asked) as Promise<AnswerTo<Operation>>;
+    const endpoint = this.route?.endpointFor(operation, time) ?? this.network.pool.preferredIfHealthy(time);
+    const session = endpoint?.sessionSupports(operation) === true ? endpoint.readySession(kind, time) : undefined;
+    if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
+      return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
     }
     return new Promise<SessionAnswer>((resolve, reject) => {
-      const call = new DirectCall(this, operation, kind, asked, endpoint, resolve, reject);
+      const call = new DirectCall(this, operation, kind, resolved, endpoint, resolve, reject);
       const mayRetry = kind === "read" || isIdempotent(operation);
-      call.begin(session, mayRetry ? Math.min(asked.timeoutMs, readAttemptMs) : asked.timeoutMs);
-    }) as Promise<AnswerTo<Operation>>;
+      call.start(session, mayRetry ? Math.min(resolved.timeoutMs, readAttemptMs) : resolved.timeoutMs);
+    }) as Promise<ResponseTo<Operation>>;
   }
 
-  isOurs(endpoint: Endpoint, header: SessionHeader | null): boolean {
-    if (header === this.known && header !== null) return true;
-    if (this.network.directory.heard(endpoint, header, "read") !== undefined) return false;
-    this.known = header ?? undefined;
-    this.network.pool.worked(endpoint);
-    if (endpoint.ownerUrl !== undefined) this.route?.hinted(endpoint, endpoint.ownerUrl);
+  verifyCluster(endpoint: Endpoint, header: SessionHeader | null): boolean {
+    if (header === this.lastCheckedHeader && header !== null) return true;
+    if (this.network.directory.recordResponse(endpoint, header, "read") !== undefined) return false;
+    this.lastCheckedHeader = header ?? undefined;
+    this.network.pool.recordSuccess(endpoint);
+    if (endpoint.ownerUrl !== undefined) this.route?.handleHint(endpoint, endpoint.ownerUrl);
     endpoint.ownerUrl = undefined;
     return true;
   }
 
-  done({ operation, kind, resolve, reject }: DirectCall, answer: SessionAnswer): void {
+  complete({ operation, kind, resolve, reject }: DirectCall, answer: SessionAnswer): void {
     this.release(operation);
     if (answer.kind === operation.kind) resolve(answer);
-    else reject(misanswered(operation, kind, answer));
+    else reject(wrongResponseKindError(operation, kind, answer));
   }
 
-  goOn({ operation, kind, asked, beganAt, resolve, reject }: DirectCall, attempted: Attempted): void {
-    this.attempts(operation, kind, asked, { startedAt: beganAt, ...attempted }).then(resolve, reject);
+  continueWithRetries(
+    { operation, kind, options: resolveOptions, beganAt, resolve, reject }: DirectCall,
+    attempted: AttemptResult,
+  ): void {
+    this.runWithRetries(operation, kind, resolveOptions, { startedAt: beganAt, ...attempted }).then(resolve, reject);
   }
 
   /** Counts an operation as in flight until it is released. Throws OVERLOADED at the limit. */
   admit(operation: SessionOperation): void {
     const size = sizeOf(operation);
-    if (this.operations >= operationsMax || this.bytes + size > operationBytesMax) throw overloaded();
+    if (this.operations >= operationsMax || this.bytes + size > operationBytesMax) throw overloadedError();
     this.operations++;
     this.bytes += size;
   }
@@ -205,15 +217,15 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Runs the retry loop across endpoints. */
-  private async attempts(
+  private async runWithRetries(
     operation: SessionOperation,
-    kind: Kind,
-    { name, timeoutMs, signal }: Asked,
-    begun?: Begun<Answered>,
+    kind: OperationKind,
+    { name, timeoutMs, signal }: ResolvedOptions,
+    firstAttempt?: FirstAttempt<OperationResponse>,
   ): Promise<SessionAnswer> {
     try {
-      const { answer } = await this.stoppable(name, { timeoutMs, signal }, (timeoutMs, stop, interruption) => {
-        const attempts: Performed<Answered> = {
+      const { answer } = await this.runCancellable(name, { timeoutMs, signal }, (timeoutMs, stop, interruption) => {
+        const runWithRetries: Performed<OperationResponse> = {
           kind,
           timeoutMs,
           startMs: timeoutMs,
@@ -222,17 +234,17 @@ export class Runner implements DirectCallOwner, Operator {
           header: (response) => response.header,
         };
         return isIdempotent(operation)
-          ? this.performIdempotent(name, attempts, stop, interruption, begun)
-          : perform(this.network, attempts, stop, interruption, begun);
+          ? this.runIdempotent(name, runWithRetries, stop, interruption, firstAttempt)
+          : runWithFailover(this.network, runWithRetries, stop, interruption, firstAttempt);
       });
-      if (answer.kind !== operation.kind) throw misanswered(operation, kind, answer);
+      if (answer.kind !== operation.kind) throw wrongResponseKindError(operation, kind, answer);
       return answer;
     } finally {
       this.release(operation);
     }
   }
 
-  asked(name: string, options: CallOptions): Asked {
+  resolveOptions(name: string, options: CallOptions): ResolvedOptions {
     const timeoutMs = options.timeoutMs === undefined ? this.timeoutMs : requireTimeout(options.timeoutMs);
     return { name, timeoutMs, signal: requireSignal(options.signal) };
   }
@@ -244,8 +256,8 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<Response> {
     const { name, kind, method, request } = operation;
     const run = (): Promise<Response> =>
-      this.stoppable(name, options, (timeoutMs, stop, interruption) => {
-        const attempts: Performed<Response> = {
+      this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
+        const runWithRetries: Performed<Response> = {
           kind: kind === "idempotent" ? "write" : kind,
           timeoutMs,
           startMs: timeoutMs,
@@ -253,32 +265,32 @@ export class Runner implements DirectCallOwner, Operator {
           header: (response) => headerOf(response.header),
         };
         return kind === "idempotent"
-          ? this.performIdempotent(name, attempts, stop, interruption)
-          : perform(this.network, attempts, stop, interruption);
+          ? this.runIdempotent(name, runWithRetries, stop, interruption)
+          : runWithFailover(this.network, runWithRetries, stop, interruption);
       });
-    return isTraced() ? traced(name, request as object, run) : run();
+    return isTraced() ? runInSpan(name, request as object, run) : run();
   }
 
   /** Retries a write like a read, and derives its outcome from all its attempts (R16). */
-  private async performIdempotent<Response>(
+  private async runIdempotent<Response>(
     name: string,
     write: Performed<Response>,
     stop: AbortSignal,
     interruption: Interruption,
-    begun?: Begun<Response>,
+    firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
     const sent = new SentAttempts();
-    if (begun?.answer !== undefined) sent.add(begun.answer);
+    if (firstAttempt?.answer !== undefined) sent.add(firstAttempt.answer);
     const call: Performed<Response>["call"] = async (endpoint, limitMs) => {
       const answer = await write.call(endpoint, limitMs);
       sent.add(answer);
       return answer;
     };
-    const attempts = { ...write, kind: "read", isIdempotentWrite: true, call } as const;
+    const runWithRetries = { ...write, kind: "read", isIdempotentWrite: true, call } as const;
     try {
-      return await perform(this.network, attempts, stop, interruption, begun);
+      return await runWithFailover(this.network, runWithRetries, stop, interruption, firstAttempt);
     } catch (error) {
-      throw error instanceof QuorateError ? sent.conclude(name, error) : error;
+      throw error instanceof QuorateError ? sent.finalError(name, error) : error;
     }
   }
 
@@ -286,10 +298,10 @@ export class Runner implements DirectCallOwner, Operator {
   open<Opened extends { readonly header: SessionHeader | null }>(
     name: string,
     options: CallOptions,
-    open: (endpoint: Endpoint, limitMs: number, stop: AbortSignal) => Promise<Answer<Opened>>,
+    open: (endpoint: Endpoint, limitMs: number, stop: AbortSignal) => Promise<CallResult<Opened>>,
   ): Promise<Opened> {
-    return this.stoppable(name, options, (timeoutMs, stop, interruption) =>
-      perform(
+    return this.runCancellable(name, options, (timeoutMs, stop, interruption) =>
+      runWithFailover(
         this.network,
         {
           kind: "read",
@@ -308,15 +320,15 @@ export class Runner implements DirectCallOwner, Operator {
    * Runs a membership change until its progress stream ends. The client's default timeout applies to finding an
    * endpoint, and a longer one to the change itself.
    */
-  change<Request, Response>(
+  runChange<Request, Response>(
     operation: { readonly name: string; readonly method: Method<Request, Response>; readonly request: Request },
     options: CallOptions,
     onMessage: (message: Response) => void,
   ): Promise<void> {
     const { name, method, request } = operation;
-    const patience = { ...options, timeoutMs: options.timeoutMs ?? changeTimeoutMsDefault };
-    return this.stoppable(name, patience, (timeoutMs, stop, interruption) =>
-      perform(
+    const withTimeout = { ...options, timeoutMs: options.timeoutMs ?? changeTimeoutMsDefault };
+    return this.runCancellable(name, withTimeout, (timeoutMs, stop, interruption) =>
+      runWithFailover(
         this.network,
         {
           kind: "write",
@@ -332,22 +344,22 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /** Runs a task that is cancelled by the caller's signal or by closing the client. */
-  async stoppable<Result>(
+  async runCancellable<Result>(
     name: string,
     options: CallOptions,
     run: (timeoutMs: number, stop: AbortSignal, interruption: Interruption) => Promise<Result>,
   ): Promise<Result> {
-    const { timeoutMs, signal } = this.asked(name, options);
+    const { timeoutMs, signal } = this.resolveOptions(name, options);
     const stop = new AbortController();
     const cancel = (): void => stop.abort();
     if (signal?.aborted === true || this.closing.signal.aborted || this.drained !== undefined) stop.abort();
     if (signal !== undefined) onAbort(signal, cancel);
     this.running.add(stop);
     try {
-      return await run(timeoutMs, stop.signal, (outcome) => this.interrupted(name, outcome, signal));
+      return await run(timeoutMs, stop.signal, (outcome) => this.cancellationError(name, outcome, signal));
     } finally {
       this.running.delete(stop);
-      if (this.running.size === 0) this.idle();
+      if (this.running.size === 0) this.onIdle();
       if (signal !== undefined) offAbort(signal, cancel);
     }
   }
@@ -355,7 +367,7 @@ export class Runner implements DirectCallOwner, Operator {
   /** Stops accepting new operations. Resolves when those in flight have finished. */
   drain(): Promise<void> {
     this.drained ??= new Promise((resolve) => {
-      this.idle = resolve;
+      this.onIdle = resolve;
       if (this.running.size === 0) resolve();
     });
     return this.drained;
@@ -369,7 +381,11 @@ export class Runner implements DirectCallOwner, Operator {
     this.network.pool.close();
   }
 
-  private interrupted(name: string, outcome: "not-applied" | "unknown", signal: AbortSignal | undefined): QuorateError {
+  private cancellationError(
+    name: string,
+    outcome: "not-applied" | "unknown",
+    signal: AbortSignal | undefined,
+  ): QuorateError {
     const { failure } = this;
     const cancelled = signal?.aborted === true;
     const words =
@@ -391,7 +407,7 @@ export class Runner implements DirectCallOwner, Operator {
 /** Creates the error for a cancelled operation, given its outcome. */
 export type Interruption = (outcome: "not-applied" | "unknown") => QuorateError;
 
-function overloaded(): QuorateError {
+function overloadedError(): QuorateError {
   const limits = `${operationsMax} operations or ${operationBytesMax} bytes`;
   return new QuorateError(
     `the client has reached its limit of ${limits} in flight; wait for some to complete before starting more`,
@@ -406,7 +422,11 @@ function overloaded(): QuorateError {
 }
 
 /** Creates the error for a response whose kind does not match its request. */
-export function misanswered(operation: SessionOperation, kind: Kind, answer: SessionAnswer): QuorateError {
+export function wrongResponseKindError(
+  operation: SessionOperation,
+  kind: OperationKind,
+  answer: SessionAnswer,
+): QuorateError {
   return badResponseError(
     `internal error: expected a ${operation.kind} response from the node, got ${answer.kind}`,
     kind === "read" ? "not-applied" : "unknown",

@@ -1,6 +1,6 @@
-import type { Answer } from "../connection/method.ts";
+import type { CallResult } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
-import { judge } from "../failure.ts";
+import { classifyFailure } from "../failure.ts";
 import { status } from "../status.ts";
 
 /** Callers assume that these reasons mean that nothing changed, without checking the outcome. */
@@ -15,14 +15,15 @@ export class SentAttempts {
   private isInDoubt = false;
 
   /** Records the result of an attempt. */
-  add(answer: Answer<unknown>): void {
+  add(answer: CallResult<unknown>): void {
     if (answer.kind === "unsent" || (answer.kind === "stopped" && !answer.sent)) return;
     this.isSent = true;
-    this.isInDoubt ||= answer.kind !== "refused" || judge(answer.error, "write", "").error.outcome !== "not-applied";
+    this.isInDoubt ||=
+      answer.kind !== "refused" || classifyFailure(answer.error, "write", "").error.outcome !== "not-applied";
   }
 
   /** The error for the caller, given the one that ended the retries. */
-  conclude(name: string, error: QuorateError): QuorateError {
+  finalError(name: string, error: QuorateError): QuorateError {
     // A rejection that is recorded under the idempotency key is the result of every attempt.
     if (error.metadata["recorded"] === "true") return error;
     // A node that failed with a retryable error could not look up the idempotency key, so an earlier call with that key

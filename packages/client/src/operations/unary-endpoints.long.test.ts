@@ -1,6 +1,6 @@
 import { describe, it } from "vitest";
 import { FakeNode } from "../fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
 // Runs these suites again against nodes without sessions, so that every operation is a unary call.
 FakeNode.hasSessions = false;
@@ -10,7 +10,7 @@ await import("../interrupt.test.ts");
 
 describe("the deadline of a unary call", () => {
   it("also cancels the call on the node", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const ended = new Promise<void>((resolve) => {
       node.on["Put"] = async (_request, { cancelled }) => {
         await cancelled;
@@ -18,7 +18,7 @@ describe("the deadline of a unary call", () => {
         return {};
       };
     });
-    await failureOf(clientOf([node], { timeoutMs: 300 }).put("k", "v"));
+    await rejectionOf(connectTo([node], { timeoutMs: 300 }).put("k", "v"));
     await ended;
   });
 });

@@ -2,7 +2,7 @@ import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
 import { Endpoint } from "../connection/endpoint.ts";
 import { unusedUrl } from "../fake-node.test-support.ts";
-import { clientOf, failureOf } from "../harness.test-support.ts";
+import { connectTo, rejectionOf } from "../harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -10,7 +10,7 @@ beforeEach(useEventLoopClock);
 it("reports UNREACHABLE when the timer of the last connection attempt fires early", async () => {
   const connected = vi.spyOn(Endpoint.prototype, "connected").mockResolvedValueOnce("failed").mockResolvedValue("late");
   onTestFinished(() => connected.mockRestore());
-  const error = await failureOf(clientOf([await unusedUrl()], { timeoutMs: 200 }).get("k"));
+  const error = await rejectionOf(connectTo([await unusedUrl()], { timeoutMs: 200 }).get("k"));
   expect(connected.mock.calls.length).toBeGreaterThan(1);
   expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied" });
 });

@@ -2,12 +2,12 @@ import type { X509Certificate } from "node:crypto";
 
 /** Describes a certificate for messages, by its subject and file. */
 export function named(certificate: X509Certificate, origin?: string): string {
-  const subject = nameIn(certificate.subject) || `with serial number ${certificate.serialNumber}`;
+  const subject = commonNameOf(certificate.subject) || `with serial number ${certificate.serialNumber}`;
   return `the certificate ${subject}${origin === undefined ? "" : ` (${origin})`}`;
 }
 
 /** Returns the common name of a subject or issuer, or the whole name if it has no common name. */
-function nameIn(subject: string | undefined): string {
+function commonNameOf(subject: string | undefined): string {
   const lines = (subject ?? "").split("\n");
   return lines.find((line) => line.startsWith("CN=")) ?? lines.join(", ");
 }
@@ -75,14 +75,14 @@ export function refusal(code: string, { certificate, host, authorities, now }: S
     return `${it} was issued by a CA in ${authorities} that is expired or not yet valid at ${moment(now)}: renew that CA certificate`;
   }
   if (unknownIssuer.has(code)) {
-    const issuer = nameIn(certificate.issuer);
-    const from = issuer === nameIn(certificate.subject) ? "itself (self-signed)" : issuer;
+    const issuer = commonNameOf(certificate.issuer);
+    const from = issuer === commonNameOf(certificate.subject) ? "itself (self-signed)" : issuer;
     const advice = "add its CA there, and append any intermediate CAs to the certificate file";
     return `${it} was issued by ${from}, which is not trusted by ${authorities}: ${advice}`;
   }
   if (code === "INVALID_PURPOSE") {
     const use = host === undefined ? "clientAuth" : "serverAuth";
-    return `${it} has the wrong key usage: ${whyUnusable(certificate, use)}; nodes need both serverAuth and clientAuth`;
+    return `${it} has the wrong key usage: ${explainWrongKeyUsage(certificate, use)}; nodes need both serverAuth and clientAuth`;
   }
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") {
     const hosts = hostsOf(certificate);
@@ -102,8 +102,8 @@ export function lacksUsage(certificate: X509Certificate, use: keyof typeof usage
 }
 
 /** OpenSSL reports one code for the key usage and the extended key usage of every certificate in the chain. */
-function whyUnusable(certificate: X509Certificate, use: keyof typeof usageIds): string {
+function explainWrongKeyUsage(certificate: X509Certificate, use: keyof typeof usageIds): string {
   if (lacksUsage(certificate, use)) return `its extended key usage lacks ${use}`;
-  const issuers = `its issuer ${nameIn(certificate.issuer)} or of a CA above it`;
+  const issuers = `its issuer ${commonNameOf(certificate.issuer)} or of a CA above it`;
   return `the extended key usage of ${issuers} lacks ${use}, or its own key usage lacks digitalSignature`;
 }

@@ -75,14 +75,14 @@ export function readAuthorities(source: string | Uint8Array, option: string): Pe
   const pem = readPem(source, option);
   const certificates = certificatesIn(pem.text);
   if (certificates.length === 0) throw new TlsError(`${pem.origin} contains no certificate`);
-  for (const certificate of certificates) parsed(certificate, pem.origin);
+  for (const certificate of certificates) parseCertificate(certificate, pem.origin);
   return { ...pem, text: certificates.join("\n") };
 }
 
 /** Pairs a certificate with its private key. Throws a {@link TlsError} if they do not match. */
 export function pairOf(cert: Pem, key: Pem): Pair {
   const texts = certificatesIn(cert.text);
-  const certificates = texts.map((text) => parsed(text, cert.origin));
+  const certificates = texts.map((text) => parseCertificate(text, cert.origin));
   const [first] = certificates;
   if (first === undefined) {
     if (cert.text.includes("BEGIN CERTIFICATE")) throw new TlsError(`${cert.origin} contains a truncated certificate`);
@@ -91,7 +91,7 @@ export function pairOf(cert: Pem, key: Pem): Pair {
       : "";
     throw new TlsError(`${cert.origin} contains no certificate${advice}`);
   }
-  const secret = keyIn(key);
+  const secret = parsePrivateKey(key);
   // Some files list the CAs first, so the leaf is the certificate that matches the key.
   const own = certificates.findIndex((certificate) => certificate.checkPrivateKey(secret));
   const certificate = certificates[own];
@@ -102,11 +102,11 @@ export function pairOf(cert: Pem, key: Pem): Pair {
   }
   const chain = [texts[own], ...texts.filter((_, index) => index !== own)].join("\n");
   const pkcs8 = secret.export({ type: "pkcs8", format: "pem" }).toString();
-  return usable({ certificate, origin: cert.origin, chain, key: pkcs8 });
+  return requireUsable({ certificate, origin: cert.origin, chain, key: pkcs8 });
 }
 
 /** OpenSSL rejects weak keys and signatures only when it loads them, and does not name the file. */
-function usable(pair: Pair): Pair {
+function requireUsable(pair: Pair): Pair {
   const { certificate, origin, chain, key } = pair;
   try {
     createSecureContext({ cert: chain, key });
@@ -122,7 +122,7 @@ function usable(pair: Pair): Pair {
   }
 }
 
-function parsed(text: string, origin: string): X509Certificate {
+function parseCertificate(text: string, origin: string): X509Certificate {
   try {
     return new X509Certificate(text);
   } catch (error) {
@@ -130,7 +130,7 @@ function parsed(text: string, origin: string): X509Certificate {
   }
 }
 
-function keyIn({ text, origin }: Pem): KeyObject {
+function parsePrivateKey({ text, origin }: Pem): KeyObject {
   if (!text.includes("PRIVATE KEY-----")) {
     const advice =
       certificatesIn(text).length > 0 ? " but a certificate; check whether the certificate and key are swapped" : "";

@@ -26,9 +26,10 @@ const begin = "-----BEGIN ";
  * TlsError} on failure.
  */
 export function readPem(source: string | Uint8Array, option: string): Pem {
-  if (typeof source !== "string" || source.includes(begin)) return { text: plain(source, option), origin: option };
+  if (typeof source !== "string" || source.includes(begin))
+    return { text: normalizePem(source, option), origin: option };
   try {
-    return { text: plain(readFileSync(source), source), origin: source };
+    return { text: normalizePem(readFileSync(source), source), origin: source };
   } catch (error) {
     if (error instanceof TlsError) throw error;
     const why = error instanceof Error ? error.message : String(error);
@@ -37,8 +38,8 @@ export function readPem(source: string | Uint8Array, option: string): Pem {
 }
 
 /** Normalizes PEM for OpenSSL by removing the byte order marks and whitespace that editors and shells add. */
-function plain(content: string | Uint8Array, origin: string): string {
-  const text = typeof content === "string" ? content : decoded(content);
+function normalizePem(content: string | Uint8Array, origin: string): string {
+  const text = typeof content === "string" ? content : decodeText(content);
   if (!text.includes(begin)) {
     const advice = text.trim() === "" ? "is empty" : `is not in PEM format: it has no "${begin}…" line`;
     throw new TlsError(`${origin} ${advice}`);
@@ -46,7 +47,7 @@ function plain(content: string | Uint8Array, origin: string): string {
   return text.replaceAll(/^[\ufeff \t]+|[ \t\r]+$/gm, "");
 }
 
-function decoded(bytes: Uint8Array): string {
+function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
   return new TextDecoder("utf-8").decode(bytes);

@@ -3,7 +3,7 @@ import { TlsError } from "./pem.ts";
 import { type Credentials, type TlsOptions, readCredentials } from "./credentials.ts";
 
 /** How long loaded credentials are cached, in milliseconds. */
-const freshMs = 1_000;
+const cacheMs = 1_000;
 
 /** The TLS credentials and the token of a client. */
 export interface Encryption {
@@ -20,7 +20,7 @@ export interface Encryption {
 }
 
 /** The credentials of a client, reloaded for new connections. */
-export class Renewal implements Encryption {
+export class ReloadingCredentials implements Encryption {
   readonly token: string | undefined;
   readonly serverName: string | undefined;
   private readonly options: TlsOptions;
@@ -41,7 +41,7 @@ export class Renewal implements Encryption {
   }
 
   current(): Credentials {
-    if (this.credentials !== undefined && performance.now() - this.readAt < freshMs) return this.credentials;
+    if (this.credentials !== undefined && performance.now() - this.readAt < cacheMs) return this.credentials;
     this.readAt = performance.now();
     try {
       this.credentials = readCredentials(this.options);

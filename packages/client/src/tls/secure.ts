@@ -37,30 +37,30 @@ export function secure(destination: Destination, credentials: Credentials): Secu
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   });
   const ready = new Promise<TLSSocket>((resolve, reject) => {
-    let isKnown = false;
-    const refuse = (why: string, cause?: unknown): void => {
+    let isVerified = false;
+    const fail = (why: string, cause?: unknown): void => {
       socket.destroy();
       reject(new TlsError(why, { cause }));
     };
-    const lost = (error?: unknown): void => refuse(whyLost(error, isKnown, credentials), error);
-    const heard = (): void => {
-      if (!isKnown || socket.readableLength === 0) return;
-      socket.off("readable", heard).off("close", lost).off("error", lost);
+    const onClosed = (error?: unknown): void => fail(explainEarlyClose(error, isVerified, credentials), error);
+    const onReadable = (): void => {
+      if (!isVerified || socket.readableLength === 0) return;
+      socket.off("readable", onReadable).off("close", onClosed).off("error", onClosed);
       resolve(socket);
     };
     // A permanent listener, so that a later socket error cannot crash the process.
     socket.on("error", () => undefined);
-    socket.once("error", lost).once("close", lost);
+    socket.once("error", onClosed).once("close", onClosed);
     socket.once("secureConnect", () => {
       const code = String(socket.authorizationError);
       if (verifies && !socket.authorized) {
         // Call this only once: it consumes the certificate chain.
         const certificate = socket.getPeerX509Certificate();
-        return refuse(refusal(code, { certificate, host, authorities, now: new Date() }));
+        return fail(refusal(code, { certificate, host, authorities, now: new Date() }));
       }
-      isKnown = true;
+      isVerified = true;
       // In TLS 1.3 the server rejects a client certificate only after the handshake, so wait for its first bytes.
-      socket.on("readable", heard);
+      socket.on("readable", onReadable);
     });
   });
   return { ready, cancel: () => socket.destroy() };
@@ -76,11 +76,11 @@ const alerts: readonly (readonly [code: RegExp, why: string])[] = [
 ];
 
 /** Explains why a connection closed before the server sent any data. */
-function whyLost(error: unknown, isKnown: boolean, { own }: Credentials): string {
+function explainEarlyClose(error: unknown, isVerified: boolean, { own }: Credentials): string {
   const { code = "", message = "" } = (error ?? {}) as { readonly code?: string; readonly message?: string };
   const known = alerts.find(([pattern]) => pattern.test(code));
   if (known !== undefined) return known[1];
-  const isAboutCertificate = isKnown || /CERTIFICATE|HANDSHAKE_FAILURE|UNKNOWN_CA/.test(code);
+  const isAboutCertificate = isVerified || /CERTIFICATE|HANDSHAKE_FAILURE|UNKNOWN_CA/.test(code);
   if (!isAboutCertificate && code !== "ECONNRESET") return message || "the connection was closed";
   const ended = "closed the connection during the TLS handshake";
   if (own === undefined) return `${ended}: it requires a client certificate`;

@@ -1,67 +1,67 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { QuorateError, deadlineError } from "../error.ts";
 import { significant } from "../input/options.ts";
-import { invalid, requireOptionsOf } from "../input/validate.ts";
+import { invalidArgument, requireOptionsOf } from "../input/validate.ts";
 import { reserveMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { pause, within } from "../wait.ts";
+import { sleep, waitWithTimeout } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
 
 /**
  * The maximum backoff before a function runs again. The backoff is at most the duration of the last run, and shrinks
  * with each conflict, so that a transaction that has lost often goes next.
  */
-const pauseMsMax = 250;
+const backoffMsMax = 250;
 
 /** The transaction whose function is currently running, used to detect nesting. */
-const around = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
+const currentRun = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
 
 /**
  * The result of one run. `changed` means that its reads are out of date and it must run again. `isRefreshed`
  * means that the next run has the current values, which a backoff would only let go stale.
  */
-export type Ended<Result> =
+export type RunResult<Result> =
   | { readonly kind: "done"; readonly result: Result }
   | { readonly kind: "changed"; readonly isRefreshed?: boolean };
 
 /** Applies the deadline and the signal that all runs of a function share. */
-export interface Attempt {
+export interface RunContext {
   /** Runs the caller's function. Rejects only on a timeout or cancellation, even if the function is still running. */
-  act<Result>(act: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
+  runCallback<Result>(runCallback: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
   /** Runs an operation with the remaining time as its timeout. */
-  ask<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
+  runOperation<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
 }
 
 /** Runs `runOnce` until it completes without a conflict. Any error ends the loop, in particular an unknown outcome. */
-export async function repeat<Result>(
+export async function retryOnConflict<Result>(
   { runner, operator, name }: { readonly runner: Runner; readonly operator: Operator; readonly name: string },
   options: CallOptions,
-  runOnce: (attempt: Attempt) => Promise<Ended<Result>>,
+  runOnce: (attempt: RunContext) => Promise<RunResult<Result>>,
 ): Promise<Result> {
   if ((options as OnceOptions | null)?.idempotencyKey !== undefined) {
-    throw invalid(
+    throw invalidArgument(
       `${name}() does not support idempotencyKey, because its callback runs in the client; use txn() instead`,
     );
   }
   requireOptionsOf(significant.write, options);
-  const outer = around.getStore();
+  const outer = currentRun.getStore();
   if (outer?.isOver === false && outer.operator === operator) {
-    throw invalid(
+    throw invalidArgument(
       `${name} cannot be called inside a transaction or update function, which may run more than once; use the function's argument instead`,
     );
   }
-  return await runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
-    const endBy = runner.platform.now() + timeoutMs;
+  return await runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
+    const deadline = runner.platform.now() + timeoutMs;
     // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
     // unknown one.
-    const startBy = endBy - reserveMs({ kind: "write", startMs: timeoutMs });
+    const startBy = deadline - reserveMs({ kind: "write", startMs: timeoutMs });
     let conflicts = 0;
-    const late = (): QuorateError => outOfTime(name, timeoutMs, conflicts);
-    const attempt: Attempt = {
-      async act(act) {
+    const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts);
+    const attempt: RunContext = {
+      async runCallback(act) {
         const mark = { operator, isOver: false };
-        const acting = around.run(mark, async () => act());
-        const waited = await within(
+        const acting = currentRun.run(mark, async () => act());
+        const waited = await waitWithTimeout(
           runner.platform,
           Promise.allSettled([acting]),
           startBy - runner.platform.now(),
@@ -69,11 +69,11 @@ export async function repeat<Result>(
         );
         mark.isOver = true;
         if (waited.kind === "value") return waited.value[0];
-        throw waited.kind === "stopped" ? interruption("not-applied") : late();
+        throw waited.kind === "stopped" ? interruption("not-applied") : timeoutError();
       },
-      async ask(operate) {
+      async runOperation(operate) {
         try {
-          return await operate({ timeoutMs: Math.max(1, endBy - runner.platform.now()), signal: stop });
+          return await operate({ timeoutMs: Math.max(1, deadline - runner.platform.now()), signal: stop });
         } catch (error) {
           // The inner operation cannot tell whether the caller's signal or client.close() cancelled it.
           const isStopped =
@@ -86,11 +86,11 @@ export async function repeat<Result>(
       const beganAt = runner.platform.now();
       const ended = await runOnce(attempt);
       if (ended.kind === "done") return ended.result;
-      const most = Math.min(pauseMsMax, (runner.platform.now() - beganAt) / ++conflicts);
+      const most = Math.min(backoffMsMax, (runner.platform.now() - beganAt) / ++conflicts);
       if (ended.isRefreshed !== true)
-        await pause(runner.platform, Math.min(runner.platform.random() * most, startBy - runner.platform.now()), stop);
+        await sleep(runner.platform, Math.min(runner.platform.random() * most, startBy - runner.platform.now()), stop);
       if (stop.aborted) throw interruption("not-applied");
-      if (runner.platform.now() >= startBy) throw late();
+      if (runner.platform.now() >= startBy) throw timeoutError();
     }
   });
 }
@@ -99,7 +99,7 @@ export async function repeat<Result>(
  * Builds the timeout error. A starved function is usually still running at the deadline, so the message blames the
  * conflicts if there were any.
  */
-function outOfTime(name: string, timeoutMs: number, conflicts: number): QuorateError {
+function transactionTimeoutError(name: string, timeoutMs: number, conflicts: number): QuorateError {
   if (conflicts === 0) {
     return deadlineError(
       `the ${name} timed out after ${timeoutMs} ms: its function did not return; nothing was applied`,

@@ -3,7 +3,7 @@ import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/cont
 import { QuorateError, badResponseError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { type Significant, significant } from "../input/options.ts";
-import { invalid, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
+import { invalidArgument, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
 import { type Life, requireExpiry } from "../leases/leases.ts";
 import type { Executed, MachineState } from "../machines.ts";
@@ -56,17 +56,17 @@ export interface UntypedTransactionMachine {
 export type Preview = (steps: readonly TxnStep[]) => Promise<readonly (TxnStepAnswer | undefined)[]>;
 
 /** The results of one atomic read, keyed by the serialized name of each key or instance. */
-export type Known = ReadonlyMap<string, TxnStepAnswer>;
+export type ReadCache = ReadonlyMap<string, TxnStepAnswer>;
 
 type Execute = Omit<TxnStep & { readonly kind: "execute" }, "moment"> & { moment?: string };
 
 /** The reads and writes of one run on one key or instance. */
-interface Subject {
+interface RegisterAccess {
   readonly name: Pick<TxnComparison, "key" | "machine" | "id">;
   /** The operation that reads it. */
-  readonly look: TxnStep & { readonly kind: "get" | "readState" };
+  readonly readStep: TxnStep & { readonly kind: "get" | "readState" };
   /** The revision at the first read. Empty if the key or instance did not exist. */
-  seen: string | undefined;
+  readRevision: string | undefined;
   /** The result of the first read. */
   found: Promise<TxnStepAnswer> | undefined;
   readonly steps: TxnStep[];
@@ -76,7 +76,7 @@ interface Subject {
  * One run of a transaction function. It records the read set and buffers the writes. A transition's output comes from a
  * dry run on a node, which replays the earlier steps on the state that was read.
  */
-export class Run implements Transaction {
+export class TransactionRun implements Transaction {
   /** The buffered writes, in call order. */
   readonly steps: TxnStep[] = [];
   /** The first error. A run with an error is never committed. */
@@ -84,51 +84,51 @@ export class Run implements Transaction {
   /** Whether a value in the read set is known to have changed. */
   isStale = false;
   private readonly preview: Preview;
-  private readonly known: Known;
-  private readonly subjects = new Map<string, Subject>();
+  private readonly cache: ReadCache;
+  private readonly subjects = new Map<string, RegisterAccess>();
   private readonly pending = new Set<Promise<unknown>>();
   private isOver = false;
 
   /** `cache` holds the values that the previous validation returned, which need not be read again. */
-  constructor(preview: Preview, known: Known) {
+  constructor(preview: Preview, cache: ReadCache) {
     this.preview = preview;
-    this.known = known;
+    this.cache = cache;
   }
 
   /** The comparisons that validate the read set at commit. */
   get compare(): readonly TxnComparison[] {
-    return this.read.map(({ name, seen = "" }) => ({
+    return this.readSet.map(({ name, readRevision = "" }) => ({
       ...name,
       result: "EQUAL",
-      target: seen === "" ? { kind: "absent" } : { kind: "revision", revision: seen },
+      target: readRevision === "" ? { kind: "absent" } : { kind: "revision", revision: readRevision },
     }));
   }
 
   /** Whether every value that the run read belongs to the atomic read with which it started. */
   get isSnapshot(): boolean {
-    return this.read.every(({ name, seen }) => {
-      const known = this.known.get(textOf(name));
-      return known !== undefined && "revision" in known && known.revision === seen;
+    return this.readSet.every(({ name, readRevision }) => {
+      const cache = this.cache.get(cacheKeyOf(name));
+      return cache !== undefined && "revision" in cache && cache.revision === readRevision;
     });
   }
 
   /** The operations that reread the read set. */
-  get looks(): readonly TxnStep[] {
-    return this.read.map(({ look }) => look);
+  get rereadSteps(): readonly TxnStep[] {
+    return this.readSet.map(({ readStep }) => readStep);
   }
 
   /** Converts the results of {@link rereadSteps} into the cache for the next run. */
-  knownBy(answers: readonly (TxnStepAnswer | undefined)[]): Known {
+  toReadCache(results: readonly (TxnStepAnswer | undefined)[]): ReadCache {
     return new Map(
-      this.read.flatMap(({ name }, index) => {
-        const answer = answers[index];
-        return answer === undefined ? [] : [[textOf(name), answer] as const];
+      this.readSet.flatMap(({ name }, index) => {
+        const result = results[index];
+        return result === undefined ? [] : [[cacheKeyOf(name), result] as const];
       }),
     );
   }
 
-  private get read(): readonly Subject[] {
-    return [...this.subjects.values()].filter(({ seen }) => seen !== undefined);
+  private get readSet(): readonly RegisterAccess[] {
+    return [...this.subjects.values()].filter(({ readRevision }) => readRevision !== undefined);
   }
 
   /** Rejects further operations, and resolves when the pending ones have settled. */
@@ -138,33 +138,36 @@ export class Run implements Transaction {
   }
 
   get(key: string, options?: unknown): Promise<Entry | undefined> {
-    return this.act(options, [], async () => {
-      const subject = this.keyed(key);
-      const last = subject.steps.at(-1);
+    return this.startOperation(options, [], async () => {
+      const getOrCreateAccess = this.accessToKey(key);
+      const last = getOrCreateAccess.steps.at(-1);
       if (last !== undefined)
         return "value" in last ? { value: new Uint8Array(last.value), revision: "", version: 0 } : undefined;
-      const found = await this.find(subject);
+      const found = await this.readOnce(getOrCreateAccess);
       if (found.kind !== "get" || found.value === undefined) return undefined;
       return { value: new Uint8Array(found.value), revision: found.revision, version: found.version };
     });
   }
 
   put(key: string, value: string | Uint8Array, options: Life = {}): Promise<void> {
-    return this.act(undefined, [], async () => {
+    return this.startOperation(undefined, [], async () => {
       rejectBareTtl(options);
       requireOnly(options, ["ttlMs", "lease"], significant.write);
-      const [subject, put, expiry] = [
-        this.keyed(key),
+      const [getOrCreateAccess, put, expiry] = [
+        this.accessToKey(key),
         { key, value: requireValue(value) },
         requireExpiry(options ?? {}),
       ];
-      this.add(subject, expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry });
+      this.bufferWrite(
+        getOrCreateAccess,
+        expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry },
+      );
     });
   }
 
   delete(key: string, options?: unknown): Promise<void> {
-    return this.act(options, significant.delete, async () =>
-      this.add(this.keyed(key), { kind: "delete", key, ifRevision: undefined }),
+    return this.startOperation(options, significant.delete, async () =>
+      this.bufferWrite(this.accessToKey(key), { kind: "delete", key, ifRevision: undefined }),
     );
   }
 
@@ -174,37 +177,45 @@ export class Run implements Transaction {
     const name = typeof machine === "string" ? machine : machine.name;
     return {
       execute: (transition: string, input?: unknown, options?: unknown) =>
-        this.act(options, significant.write, () => this.execute(name, id, transition, input)),
-      get: (options?: unknown) => this.act(options, [], () => this.state(name, id)),
+        this.startOperation(options, significant.write, () => this.execute(name, id, transition, input)),
+      get: (options?: unknown) => this.startOperation(options, [], () => this.readState(name, id)),
       delete: (options?: unknown) =>
-        this.act(options, significant.delete, async () =>
-          this.add(this.instance(name, id), { kind: "deleteState", machine: name, id, ifRevision: undefined }),
+        this.startOperation(options, significant.delete, async () =>
+          this.bufferWrite(this.accessToInstance(name, id), {
+            kind: "deleteState",
+            machine: name,
+            id,
+            ifRevision: undefined,
+          }),
         ),
     };
   }
 
   private async execute(machine: string, id: string, transition: string, input: unknown): Promise<Executed<Json>> {
-    const subject = this.instance(machine, id);
+    const getOrCreateAccess = this.accessToInstance(machine, id);
     const named = { machine, id, transition: requireText("transition", transition) };
     const step: Execute = { kind: "execute", ...named, inputJson: encodeInput(input) };
-    this.add(subject, step);
-    const answer = await this.ask(subject, subject.steps);
-    if (answer?.kind !== "execute") throw misanswered();
+    this.bufferWrite(getOrCreateAccess, step);
+    const result = await this.dryRun(getOrCreateAccess, getOrCreateAccess.steps);
+    if (result?.kind !== "execute") throw mismatchedResponseError();
     // The commit must use the same time and random numbers as the dry run whose output the function saw.
-    if (answer.moment !== undefined) step.moment = answer.moment;
+    if (result.moment !== undefined) step.moment = result.moment;
     return {
-      output: decodeJson(answer.outputJson, "not-applied") as Json,
-      revision: answer.revision,
-      version: answer.version,
+      output: decodeJson(result.outputJson, "not-applied") as Json,
+      revision: result.revision,
+      version: result.version,
     };
   }
 
-  private async state(machine: string, id: string): Promise<MachineState<Json>> {
-    const subject = this.instance(machine, id);
-    const { steps, look } = subject;
-    const answer = steps.length === 0 ? await this.find(subject) : await this.ask(subject, [...steps, look]);
-    if (answer?.kind !== "readState") throw misanswered();
-    const { stateJson, revision, version } = answer;
+  private async readState(machine: string, id: string): Promise<MachineState<Json>> {
+    const getOrCreateAccess = this.accessToInstance(machine, id);
+    const { steps, readStep } = getOrCreateAccess;
+    const result =
+      steps.length === 0
+        ? await this.readOnce(getOrCreateAccess)
+        : await this.dryRun(getOrCreateAccess, [...steps, readStep]);
+    if (result?.kind !== "readState") throw mismatchedResponseError();
+    const { stateJson, revision, version } = result;
     return {
       state: decodeJson(stateJson, "not-applied") as Json,
       revision: revision === "" ? undefined : revision,
@@ -213,61 +224,66 @@ export class Run implements Transaction {
   }
 
   /** Repeatable read: every read returns the result of the first. */
-  private find(subject: Subject): Promise<TxnStepAnswer> {
-    const known = subject.seen === undefined ? this.known.get(textOf(subject.name)) : undefined;
-    if (known !== undefined && "revision" in known) {
-      subject.seen = known.revision;
-      subject.found = Promise.resolve(known);
+  private readOnce(getOrCreateAccess: RegisterAccess): Promise<TxnStepAnswer> {
+    const cache =
+      getOrCreateAccess.readRevision === undefined ? this.cache.get(cacheKeyOf(getOrCreateAccess.name)) : undefined;
+    if (cache !== undefined && "revision" in cache) {
+      getOrCreateAccess.readRevision = cache.revision;
+      getOrCreateAccess.found = Promise.resolve(cache);
     }
-    subject.found ??= this.ask(subject, []);
-    return subject.found;
+    getOrCreateAccess.found ??= this.dryRun(getOrCreateAccess, []);
+    return getOrCreateAccess.found;
   }
 
   /** Dry-runs the steps and returns the result of the last. Without steps, returns the current value. */
-  private async ask(subject: Subject, steps: readonly TxnStep[]): Promise<TxnStepAnswer> {
-    const answers = await this.preview([subject.look, ...steps]);
-    const [found, last] = [answers[0], answers.at(-1)];
-    if (found === undefined || last === undefined || !("revision" in found)) throw misanswered();
-    subject.seen ??= found.revision;
-    if (subject.seen === found.revision) return last;
+  private async dryRun(getOrCreateAccess: RegisterAccess, steps: readonly TxnStep[]): Promise<TxnStepAnswer> {
+    const results = await this.preview([getOrCreateAccess.readStep, ...steps]);
+    const [found, last] = [results[0], results.at(-1)];
+    if (found === undefined || last === undefined || !("revision" in found)) throw mismatchedResponseError();
+    getOrCreateAccess.readRevision ??= found.revision;
+    if (getOrCreateAccess.readRevision === found.revision) return last;
     this.isStale = true;
-    throw changed();
+    throw readChangedError();
   }
 
-  private add(subject: Subject, step: TxnStep): void {
-    subject.steps.push(step);
+  private bufferWrite(getOrCreateAccess: RegisterAccess, step: TxnStep): void {
+    getOrCreateAccess.steps.push(step);
     this.steps.push(step);
   }
 
-  private keyed(key: string): Subject {
+  private accessToKey(key: string): RegisterAccess {
     requireText("key", key);
-    return this.subject({ key, machine: "", id: "" }, { kind: "get", key });
+    return this.getOrCreateAccess({ key, machine: "", id: "" }, { kind: "get", key });
   }
 
-  private instance(machine: string, id: string): Subject {
+  private accessToInstance(machine: string, id: string): RegisterAccess {
     requireText("machine name", machine);
     requireText("instance id", id);
-    return this.subject({ key: "", machine, id }, { kind: "readState", machine, id });
+    return this.getOrCreateAccess({ key: "", machine, id }, { kind: "readState", machine, id });
   }
 
-  private subject(name: Subject["name"], look: Subject["look"]): Subject {
-    const text = textOf(name);
-    const known = this.subjects.get(text);
-    if (known !== undefined) return known;
-    const subject = { name, look, seen: undefined, found: undefined, steps: [] };
-    this.subjects.set(text, subject);
-    return subject;
+  private getOrCreateAccess(name: RegisterAccess["name"], readStep: RegisterAccess["readStep"]): RegisterAccess {
+    const text = cacheKeyOf(name);
+    const cache = this.subjects.get(text);
+    if (cache !== undefined) return cache;
+    const getOrCreateAccess = { name, readStep, readRevision: undefined, found: undefined, steps: [] };
+    this.subjects.set(text, getOrCreateAccess);
+    return getOrCreateAccess;
   }
 
   /**
    * Starts an operation immediately, so that operations keep the caller's order whether or not each is awaited. It
    * takes no options; `rejected` matches those that must not be ignored, such as `ifRevision`.
    */
-  private act<Result>(options: unknown, rejected: Significant, act: () => Promise<Result>): Promise<Result> {
-    if (this.isOver) return Promise.reject(tooLate());
-    const result = this.guard(() => {
+  private startOperation<Result>(
+    options: unknown,
+    rejected: Significant,
+    startOperation: () => Promise<Result>,
+  ): Promise<Result> {
+    if (this.isOver) return Promise.reject(transactionEndedError());
+    const result = this.recordFirstFailure(() => {
       requireOnly(options, [], rejected);
-      return act();
+      return startOperation();
     });
     this.pending.add(result);
     // If the function does not await the operation, the transaction itself reports the error.
@@ -275,10 +291,10 @@ export class Run implements Transaction {
     return result;
   }
 
-  private async guard<Result>(act: () => Promise<Result>): Promise<Result> {
+  private async recordFirstFailure<Result>(startOperation: () => Promise<Result>): Promise<Result> {
     if (this.failure !== undefined) throw this.failure;
     try {
-      return await act();
+      return await startOperation();
     } catch (error) {
       this.failure ??= error as Error;
       throw error;
@@ -286,15 +302,15 @@ export class Run implements Transaction {
   }
 }
 
-function textOf({ key, machine, id }: Subject["name"]): string {
+function cacheKeyOf({ key, machine, id }: RegisterAccess["name"]): string {
   return JSON.stringify([key, machine, id]);
 }
 
-function tooLate(): QuorateError {
-  return invalid("the transaction has already ended: await all of its operations before its function returns");
+function transactionEndedError(): QuorateError {
+  return invalidArgument("the transaction has already ended: await all of its operations before its function returns");
 }
 
-function changed(): QuorateError {
+function readChangedError(): QuorateError {
   return new QuorateError("a value that the transaction read has changed; the transaction will be retried", {
     reason: "REVISION_MISMATCH",
     outcome: "not-applied",
@@ -303,7 +319,7 @@ function changed(): QuorateError {
   });
 }
 
-function misanswered(): QuorateError {
+function mismatchedResponseError(): QuorateError {
   return badResponseError(
     "internal error: the node's response does not match the operations of the transaction",
     "not-applied",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clientOf, nodes } from "../harness.test-support.ts";
+import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 
 interface Request {
   readonly compare: readonly unknown[];
@@ -9,14 +9,14 @@ interface Request {
 
 describe("a transaction function", () => {
   it("releases its reservation if it ends without a commit", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const validations: Request[] = [];
     node.on["Txn"] = (request: Request) => {
       if (request.compare.length > 0) validations.push(request);
       const entry = { kind: "get", value: Buffer.from("v"), revision: `r${validations.length}`, version: 1 };
       return { succeeded: request.compare.length === 0, results: [entry] };
     };
-    await clientOf([node]).transaction(async (transaction) => {
+    await connectTo([node]).transaction(async (transaction) => {
       await transaction.get("a");
       if (validations.length < 2) await transaction.put("a", "w");
     });

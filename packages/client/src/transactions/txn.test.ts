@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { afterEach, describe, expect, it } from "vitest";
-import { FakeNode, Refusal } from "../fake-node.test-support.ts";
-import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { FakeNode, NodeRejection } from "../fake-node.test-support.ts";
+import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
 afterEach(() => {
   FakeNode.hasSessions = true;
@@ -9,13 +9,13 @@ afterEach(() => {
 
 describe("txn", () => {
   it("accepts a lease object in either branch, as put does", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const requests: unknown[] = [];
     node.on["Txn"] = (received: never) => {
       requests.push(received);
       return { succeeded: true, results: [{ kind: "put", created: true, revision: "", version: 1 }] };
     };
-    const client = clientOf([node]);
+    const client = connectTo([node]);
     for (const lease of ["lease-7", { id: "lease-7" }]) {
       const branch = [{ put: { key: "a", value: "1", lease } }];
       await client.txn({ then: branch, else: branch });
@@ -25,7 +25,7 @@ describe("txn", () => {
   });
 
   it("sends all comparisons and operations, and returns the result of each operation", async () => {
-    const [node] = await nodes(1);
+    const [node] = await startFakeNodes(1);
     const bytes = Uint8Array.of(0, 255);
     let request: unknown;
     node.on["Txn"] = (received: never) => {
@@ -37,7 +37,7 @@ describe("txn", () => {
       ];
       return { succeeded: true, results };
     };
-    const answer = clientOf([node]).txn({
+    const answer = connectTo([node]).txn({
       compare: [
         { key: "a", revision: "r1" },
         { machine: "m", id: "1", version: 3, result: "LESS" },
@@ -77,8 +77,8 @@ describe("txn", () => {
     ],
     ["a value that is too large", { then: [{ put: { key: "a", value: new Uint8Array(2 ** 21 + 1) } }] }, "at most"],
   ])("rejects %s before anything is sent", async (_, request, words) => {
-    const [node] = await nodes(1);
-    const error = await failureOf(clientOf([node]).txn(request));
+    const [node] = await startFakeNodes(1);
+    const error = await rejectionOf(connectTo([node]).txn(request));
     expect(error).toMatchObject({ outcome: "not-applied" });
     expect(error.message).toContain(words);
     expect(node.calls).toEqual([]);
@@ -88,15 +88,15 @@ describe("txn", () => {
     "fails with UNIMPLEMENTED on a node that does not support transactions (sessions: %s)",
     async (hasSessions) => {
       FakeNode.hasSessions = hasSessions;
-      const [node] = await nodes(1);
+      const [node] = await startFakeNodes(1);
       // Release 0.1.0 returns this error for an unknown operation in a session. A unary call fails with UNIMPLEMENTED
       // instead.
-      const unknown = new Refusal(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied");
+      const unknown = new NodeRejection(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied");
       unknown.message = "the request has no operation that this node knows";
       if (hasSessions) node.on["Txn"] = () => Promise.reject(unknown);
-      const error = await failureOf(clientOf([node]).transaction((tx) => tx.put("a", "1")));
+      const error = await rejectionOf(connectTo([node]).transaction((tx) => tx.put("a", "1")));
       expect(error).toMatchObject({ reason: "UNIMPLEMENTED", outcome: "not-applied", retryable: false });
-      expect(node.count("Txn")).toBe(1);
+      expect(node.callCount("Txn")).toBe(1);
     },
   );
 });

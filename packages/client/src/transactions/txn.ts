@@ -1,10 +1,10 @@
 import type { Json } from "@quorate/machine";
 import { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "@quorate/protos/calls";
 import type { Txn, TxnStep } from "@quorate/protos/contract";
-import type { Kind } from "../failure.ts";
+import type { OperationKind } from "../failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
-import { invalid, requireOptionsOf, requireSize } from "../input/validate.ts";
+import { invalidArgument, requireOptionsOf, requireSize } from "../input/validate.ts";
 import type { CallOptions, Operator } from "../operations/runner.ts";
 import { type OnceOptions, withIdempotencyKey } from "../operations/idempotency.ts";
 
@@ -85,33 +85,33 @@ export interface TxnResponse {
 }
 
 /** Runs a {@link TxnRequest}. */
-export async function transact(
+export async function runTxn(
   operator: Operator,
   request: TxnRequest,
   options: CallOptions & OnceOptions = {},
 ): Promise<TxnResponse> {
   requireOptionsOf(significant.write, options, "idempotencyKey");
-  const txn = txnOf(request);
+  const txn = parseTxnRequest(request);
   // Even a transaction that only reads writes its idempotency record.
-  const kind = options.idempotencyKey === undefined ? kindOf(txn) : "write";
-  const answer = await operator.operate("transaction", kind, withIdempotencyKey(txn, options), options);
-  return { succeeded: answer.succeeded, results: txnOutcomes(txn, answer).map(resultOf) };
+  const kind = options.idempotencyKey === undefined ? operationKindOf(txn) : "write";
+  const response = await operator.operate("transaction", kind, withIdempotencyKey(txn, options), options);
+  return { succeeded: response.succeeded, results: txnOutcomes(txn, response).map(toTxnResult) };
 }
 
 /** A transaction that changes nothing counts as a read, so it is always safe to retry. */
-export function kindOf({ success, failure, preview }: Txn<TxnStep>): Kind {
+export function operationKindOf({ success, failure, preview }: Txn<TxnStep>): OperationKind {
   const isRead = [...success, ...failure].every((step) => step?.kind === "get" || step?.kind === "readState");
   return preview || isRead ? "read" : "write";
 }
 
-function txnOf(request: TxnRequest): Txn<TxnStep> {
+function parseTxnRequest(request: TxnRequest): Txn<TxnStep> {
   try {
     const txn = readTxnDocument(withLeaseIds(request), encodeInput);
     const steps = [...txn.success, ...txn.failure];
     for (const step of steps) if (step !== undefined && "value" in step) requireSize("value", step.value.length);
     return txn;
   } catch (error) {
-    throw error instanceof TxnError ? invalid(error.message) : error;
+    throw error instanceof TxnError ? invalidArgument(error.message) : error;
   }
 }
 
@@ -132,7 +132,7 @@ function withLeaseId(
   return id === undefined ? operation : { ...operation, put: { ...operation?.put, lease: id } };
 }
 
-function resultOf({ outputJson, stateJson, ...result }: TxnOutcome): TxnResult {
+function toTxnResult({ outputJson, stateJson, ...result }: TxnOutcome): TxnResult {
   if (outputJson !== undefined) return { output: decodeJson(outputJson, "applied") as Json };
   if (stateJson !== undefined) return { state: decodeJson(stateJson, "applied") as Json, ...result };
   // Copy the value: a view would keep the whole received frame in memory.

@@ -2,11 +2,11 @@ import type { Json } from "@quorate/machine";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
-import { invalid, requireOptionsOf, typeName } from "../input/validate.ts";
+import { invalidArgument, requireOptionsOf, typeName } from "../input/validate.ts";
 import { type Life, requireExpiry } from "../leases/leases.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { repeat } from "./retry.ts";
+import { retryOnConflict } from "./retry.ts";
 
 /** A JSON object: the default value type of `update`. */
 export interface JsonObject {
@@ -27,41 +27,45 @@ export async function update<Value>(
   options: CallOptions & Life = {},
 ): Promise<Written & { readonly value: Value }> {
   if (typeof act !== "function")
-    throw invalid(`update requires a function such as (old) => ({ … }) as its second argument, got ${typeName(act)}`);
+    throw invalidArgument(
+      `update requires a function such as (old) => ({ … }) as its second argument, got ${typeName(act)}`,
+    );
   requireOptionsOf(significant.write, options, "ttlMs", "lease", "idempotencyKey");
   requireExpiry(options);
   const { ttlMs, lease, ...call } = options;
   const kv = new KeyValue(operator);
-  return await repeat({ runner, operator, name: "update" }, call, async (attempt) => {
-    const entry = await attempt.ask((within) => kv.get(key, within));
-    const old = entry && jsonIn(key, entry);
-    const acted = await attempt.act(() => act(old as Value | undefined));
+  return await retryOnConflict({ runner, operator, name: "update" }, call, async (attempt) => {
+    const entry = await attempt.runOperation((callOptions) => kv.get(key, callOptions));
+    const old = entry && parseJsonValue(key, entry);
+    const acted = await attempt.runCallback(() => act(old as Value | undefined));
     if (acted.status === "rejected") {
-      const current = await attempt.ask((within) => kv.get(key, within));
+      const current = await attempt.runOperation((callOptions) => kv.get(key, callOptions));
       if (current?.revision !== entry?.revision) return { kind: "changed" };
       throw acted.reason;
     }
     const { value } = acted;
     const text = encodeInput(value);
     if (text === "")
-      throw invalid("the update function must return a value, got undefined; return the old value to keep it");
+      throw invalidArgument("the update function must return a value, got undefined; return the old value to keep it");
     const expected = entry === undefined ? ({ absent: true } as const) : { revision: entry.revision };
     try {
-      const written = await attempt.ask((within) => kv.compareAndSet(key, expected, text, { ...within, ttlMs, lease }));
+      const written = await attempt.runOperation((callOptions) =>
+        kv.compareAndSet(key, expected, text, { ...callOptions, ttlMs, lease }),
+      );
       return { kind: "done", result: { value, ...written } };
     } catch (error) {
-      if (error instanceof QuorateError && faster.has(error.reason)) return { kind: "changed" };
+      if (error instanceof QuorateError && conflictReasons.has(error.reason)) return { kind: "changed" };
       throw error;
     }
   });
 }
 
-const faster: ReadonlySet<string> = new Set(["REVISION_MISMATCH", "KEY_EXISTS"]);
+const conflictReasons: ReadonlySet<string> = new Set(["REVISION_MISMATCH", "KEY_EXISTS"]);
 
-function jsonIn(key: string, { value }: Entry): unknown {
+function parseJsonValue(key: string, { value }: Entry): unknown {
   try {
     return JSON.parse(utf8.decode(value));
   } catch {
-    throw invalid(`cannot update key ${JSON.stringify(key)}: its current value is not valid JSON`);
+    throw invalidArgument(`cannot update key ${JSON.stringify(key)}: its current value is not valid JSON`);
   }
 }

@@ -1,8 +1,8 @@
 import type { AuthChangeRequest } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
-import { integer } from "../input/integer.ts";
+import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
-import { invalid, requireOnly, requireOptions } from "../input/validate.ts";
+import { invalidArgument, requireOnly, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** A right that a role grants on keys or state machine instances. */
@@ -75,7 +75,7 @@ export interface Auth {
   }>;
 }
 
-export function authOf(runner: Runner): Auth {
+export function createAuthApi(runner: Runner): Auth {
   const { Status, WhoAmI, List, Change } = services.Auth;
   return {
     async isEnabled(options = {}) {
@@ -92,11 +92,11 @@ export function authOf(runner: Runner): Auth {
     },
     async list(options = {}) {
       requireOptions(options);
-      const answer = await runner.unary({ name: "list", kind: "read", method: List, request: {} }, options);
-      const users = answer.users.map(({ name, roles, tokens }) => {
-        return { name, roles, tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs: integer(createdMs) })) };
+      const response = await runner.unary({ name: "list", kind: "read", method: List, request: {} }, options);
+      const users = response.users.map(({ name, roles, tokens }) => {
+        return { name, roles, tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs: parseUint64(createdMs) })) };
       });
-      return { users, roles: answer.roles };
+      return { users, roles: response.roles };
     },
     async change(change, options = {}) {
       requireOptions(options);
@@ -125,19 +125,22 @@ const changeNames = [
 ];
 
 /** Unknown properties that would add to a change, or restrict it. */
-const ofChanges = [...significant.expiry, /^(add|delete|give|take|grant|revoke|user|role|perm|right|pref|key|machine)/];
+const significantChangeProperties = [
+  ...significant.expiry,
+  /^(add|delete|give|take|grant|revoke|user|role|perm|right|pref|key|machine)/,
+];
 
 /** Protobuf encoding would silently drop unknown properties, and all changes but one. */
 function requireChange(change: AuthChange): AuthChangeRequest {
-  requireOnly(change, changeNames, ofChanges);
+  requireOnly(change, changeNames, significantChangeProperties);
   const request = change as AuthChangeRequest;
   const given = Object.entries(request).flatMap(([name, value]) =>
     value !== undefined && changeNames.includes(name) ? [name] : [],
   );
-  if (given.length > 1) throw invalid(`auth.change takes one change at a time, got ${given.join(" and ")}`);
+  if (given.length > 1) throw invalidArgument(`auth.change takes one change at a time, got ${given.join(" and ")}`);
   const { giveRole, takeRole, grant, revoke } = request;
-  requireOnly(giveRole ?? takeRole ?? {}, ["user", "role"], ofChanges);
-  requireOnly(grant ?? revoke ?? {}, ["role", "permission"], ofChanges);
-  requireOnly((grant ?? revoke)?.permission ?? {}, ["right", "on", "prefix"], ofChanges);
+  requireOnly(giveRole ?? takeRole ?? {}, ["user", "role"], significantChangeProperties);
+  requireOnly(grant ?? revoke ?? {}, ["role", "permission"], significantChangeProperties);
+  requireOnly((grant ?? revoke)?.permission ?? {}, ["right", "on", "prefix"], significantChangeProperties);
   return request;
 }

@@ -1,7 +1,7 @@
 import type { Json } from "@quorate/machine";
 import { decodeJson } from "../input/json.ts";
 import type { ListedEntry, ListedState } from "../lists.ts";
-import type { News } from "./deduplication.ts";
+import type { DeliverableEvent } from "./deduplication.ts";
 
 /** The part of a `put` or `delete` event that marks the boundaries of transactions. */
 export interface Grouped {
@@ -28,13 +28,13 @@ export type StateEvent<State> =
   | ({ readonly type: "delete"; readonly id: string } & Grouped)
   | { readonly type: "synced" };
 
-export function keyEventOf({ kind, key, value, revision, version, more }: News): KeyEvent {
+export function toKeyEvent({ kind, key, value, revision, version, more }: DeliverableEvent): KeyEvent {
   if (kind === "SYNCED") return { type: "synced" };
   const event: KeyEvent = kind === "DELETE" ? { type: "delete", key } : { type: "put", key, value, revision, version };
   return more === true ? { ...event, more } : event;
 }
 
-export function stateEventOf({ kind, key: id, value, revision, version, more }: News): StateEvent<Json> {
+export function toStateEvent({ kind, key: id, value, revision, version, more }: DeliverableEvent): StateEvent<Json> {
   if (kind === "SYNCED") return { type: "synced" };
   const grouped: Grouped = more === true ? { more } : {};
   if (kind === "DELETE") return { type: "delete", id, ...grouped };

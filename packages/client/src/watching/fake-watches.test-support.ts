@@ -12,7 +12,7 @@ type Stream = ServerDuplexStream<WatchRequestReceived, WatchResponse>;
 type Values = ReadonlyMap<string, Buffer>;
 
 /** The change listeners for each map of values that fake nodes share. */
-const watching = new WeakMap<Values, Set<(key: string) => void>>();
+const changeListeners = new WeakMap<Values, Set<(key: string) => void>>();
 const heartbeatMs = 100;
 
 /** The watch service of a fake node. It watches only keys, and ignores state machine targets. */
@@ -22,7 +22,7 @@ export class FakeWatches {
   /** If set, new streams fail with this error. */
   failure: Partial<ServiceError> | undefined;
   /** If set, new watches are rejected with this error. */
-  refusal: SessionError | undefined;
+  rejection: SessionError | undefined;
   /** False for a node without a quorum, which sends heartbeats but cannot confirm progress. */
   hasQuorum = true;
   readonly streams: Set<Stream> = new Set();
@@ -33,11 +33,11 @@ export class FakeWatches {
   constructor(values: Values, header: () => SessionHeader | undefined) {
     this.values = values;
     this.header = header;
-    if (!watching.has(values)) watching.set(values, new Set());
+    if (!changeListeners.has(values)) changeListeners.set(values, new Set());
   }
 
-  static changed(values: Values, key: string): void {
-    for (const tell of watching.get(values) ?? []) tell(key);
+  static notifyChange(values: Values, key: string): void {
+    for (const notify of changeListeners.get(values) ?? []) notify(key);
   }
 
   /** Announces that the node is draining, and ends all streams. */
@@ -52,36 +52,36 @@ export class FakeWatches {
     if (this.failure !== undefined) return void call.emit("error", this.failure);
     this.streams.add(call);
     const watches = new Map<number, WatchCreateReceived>();
-    const say = (message: WatchResponse): void => {
+    const send = (message: WatchResponse): void => {
       const header = this.header();
       if (header !== undefined && !call.writableEnded) call.write({ header, ...message });
     };
-    const tell = (key: string): void => {
+    const notify = (key: string): void => {
       for (const [id, { key: one, prefix }] of watches) {
         if (one === undefined ? key.startsWith(prefix ?? "") : key === one)
-          say({ watches: [{ id, events: [this.eventOf(key)] }] });
+          send({ watches: [{ id, events: [this.eventOf(key)] }] });
       }
     };
-    const beating = setInterval(() => say({}), heartbeatMs);
-    say({});
-    watching.get(this.values)?.add(tell);
+    const heartbeatTimer = setInterval(() => send({}), heartbeatMs);
+    send({});
+    changeListeners.get(this.values)?.add(notify);
     call.on("data", ({ create, cancel, progress }: WatchRequestReceived) => {
       if (cancel !== undefined) watches.delete(cancel);
       if (progress !== undefined && this.hasQuorum) {
-        say({ watches: [{ id: progress, events: [{ kind: "PROGRESS", position: "p" }] }] });
+        send({ watches: [{ id: progress, events: [{ kind: "PROGRESS", position: "p" }] }] });
       }
       if (!create) return;
       this.created.push(create);
       const { id, key, prefix = "", after } = create;
-      if (this.refusal !== undefined) return say({ watches: [{ id, error: this.refusal }] });
+      if (this.rejection !== undefined) return send({ watches: [{ id, error: this.rejection }] });
       watches.set(id, create);
       const keys = [...this.values.keys()].filter((one) => (key === undefined ? one.startsWith(prefix) : one === key));
       const reset: WatchEvent[] = after === "" ? [] : [{ kind: "RESET", position: "p" }];
-      say({ watches: [{ id, events: [...reset, ...keys.map(this.eventOf), { kind: "SYNCED", position: "p" }] }] });
+      send({ watches: [{ id, events: [...reset, ...keys.map(this.eventOf), { kind: "SYNCED", position: "p" }] }] });
     });
     call.on("cancelled", () => {
-      clearInterval(beating);
-      watching.get(this.values)?.delete(tell);
+      clearInterval(heartbeatTimer);
+      changeListeners.get(this.values)?.delete(notify);
       this.streams.delete(call);
     });
     call.on("error", () => undefined);

@@ -1,16 +1,16 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { clientOf, nodes } from "../harness.test-support.ts";
+import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 import type { Followed } from "./followed.ts";
 
-const patient = { timeout: 15_000 };
+const longTimeout = { timeout: 15_000 };
 const textOf = (map: ReadonlyMap<string, { readonly value: Uint8Array }>) =>
   Buffer.from(map.get("a")?.value ?? []).toString();
 const currentMs = ({ currentAt }: Followed<unknown, unknown>): number => currentAt?.getTime() ?? Number.NaN;
 
-describe("client.follow when its endpoint starts serving a different cluster", patient, () => {
+describe("client.follow when its endpoint starts serving a different cluster", longTimeout, () => {
   it("closes with CLUSTER_ID_MISMATCH, and leaves no stream open there", async () => {
-    const [node] = await nodes(1);
-    const map = clientOf([node]).follow("a");
+    const [node] = await startFakeNodes(1);
+    const map = connectTo([node]).follow("a");
     await map.ready;
     node.clusterId = "restored";
     node.watches.drain();
@@ -19,35 +19,35 @@ describe("client.follow when its endpoint starts serving a different cluster", p
   });
 
   it("closes if the other members stay down, without applying values from the new cluster", async () => {
-    const [first, second] = await nodes(2);
-    const client = clientOf([first, second]);
+    const [first, second] = await startFakeNodes(2);
+    const client = connectTo([first, second]);
     await client.put("a", "old");
     const map = client.follow("a");
     await map.ready;
     second.kill();
     first.clusterId = "restored";
-    await clientOf([first]).put("a", "new");
+    await connectTo([first]).put("a", "new");
     expect(await map.closed).toMatchObject({ reason: "CLUSTER_ID_MISMATCH" });
     expect(textOf(map)).toBe("old");
   });
 
   it("continues at a member of its own cluster if only one address was reassigned", async () => {
-    const [first, second] = await nodes(2);
-    const map = clientOf([first, second]).follow("a");
+    const [first, second] = await startFakeNodes(2);
+    const map = connectTo([first, second]).follow("a");
     await map.ready;
     first.clusterId = "other";
     first.watches.drain();
-    await clientOf([second]).put("a", "new");
-    await expect.poll(() => textOf(map), patient).toBe("new");
+    await connectTo([second]).put("a", "new");
+    await expect.poll(() => textOf(map), longTimeout).toBe("new");
   });
 });
 
-describe("currentAt of a followed map", patient, () => {
+describe("currentAt of a followed map", longTimeout, () => {
   it("advances without changes, and not on heartbeats of a node without a quorum", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
     onTestFinished(() => void vi.useRealTimers());
-    const [node] = await nodes(1);
-    const client = clientOf([node]);
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
     const startedAt = Date.now();
     const map = client.follow("a");
     expect(map.currentAt).toBeUndefined();
@@ -70,6 +70,6 @@ describe("currentAt of a followed map", patient, () => {
 
     const recoveredAt = Date.now();
     node.watches.drain();
-    await expect.poll(() => currentMs(map), patient).toBeGreaterThanOrEqual(recoveredAt);
+    await expect.poll(() => currentMs(map), longTimeout).toBeGreaterThanOrEqual(recoveredAt);
   });
 });

@@ -51,17 +51,17 @@ export interface Follow {
   (what: WatchedMachines, options?: CallOptions): Followed<FollowedState<Json>, StateChange<Json>>;
 }
 
-export function followBy(watch: Watch): Follow {
+export function createFollow(watch: Watch): Follow {
   const watchAny = watch as (what: Watchable, options?: WatchOptions) => Watching<AnyEvent>;
-  const follow = (what: Watchable, options?: WatchOptions): Following =>
-    new Following(new Date(), watchAny(what, options));
+  const follow = (what: Watchable, options?: WatchOptions): FollowedMap =>
+    new FollowedMap(new Date(), watchAny(what, options));
   return follow as unknown as Follow;
 }
 
 type AnyEvent = KeyEvent | StateEvent<Json>;
 type Change = KeyChange | StateChange<Json>;
 
-class Following extends Map<string, Entry | FollowedState<Json>> {
+class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
   readonly ready: Promise<void>;
   readonly closed: Promise<QuorateError | undefined>;
   private readonly watching: Watching<AnyEvent>;
@@ -84,12 +84,12 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
     });
     // A caller that does not await `ready` gets the error from `closed`.
     this.ready.catch(() => undefined);
-    this.closed = this.follow(synced).then(
+    this.closed = this.consumeEvents(synced).then(
       () => undefined,
       (error: QuorateError) => error,
     );
     // This has no effect if `ready` has already resolved.
-    void this.closed.then((error) => failed(error ?? closedEarly()));
+    void this.closed.then((error) => failed(error ?? closedBeforeReadyError()));
   }
 
   get currentAt(): Date | undefined {
@@ -106,7 +106,7 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
     this.watching.close();
   }
 
-  private async follow(synced: () => void): Promise<void> {
+  private async consumeEvents(synced: () => void): Promise<void> {
     /** The last change of each key in the current group. The initial contents are one group. */
     const group = new Map<string, Change>();
     for await (const event of this.watching) {
@@ -127,9 +127,9 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
   /** Updates the map synchronously, so that no caller sees part of a group (R32). */
   private apply(group: readonly Change[]): void {
     const changes = group.filter((change) => change.type === "put" || this.delete(nameOf(change)));
-    for (const change of changes) if (change.type === "put") this.set(nameOf(change), heldBy(change));
+    for (const change of changes) if (change.type === "put") this.set(nameOf(change), mapValueOf(change));
     for (const [index, change] of changes.entries()) {
-      for (const listener of this.listeners) report(listener, withMore(change, index < changes.length - 1));
+      for (const listener of this.listeners) notifyListener(listener, withMore(change, index < changes.length - 1));
     }
   }
 }
@@ -144,13 +144,13 @@ function withMore(change: Change, hasMore: boolean): Change {
   return hasMore ? { ...bare, more: true } : bare;
 }
 
-function heldBy(change: Change & { readonly type: "put" }): Entry | FollowedState<Json> {
+function mapValueOf(change: Change & { readonly type: "put" }): Entry | FollowedState<Json> {
   const { revision, version } = change;
   return "id" in change ? { state: change.state, revision, version } : { value: change.value, revision, version };
 }
 
 /** Rethrows an exception from the listener as an uncaught exception, so that it does not end the watch. */
-function report(listener: (change: Change) => void, change: Change): void {
+function notifyListener(listener: (change: Change) => void, change: Change): void {
   try {
     listener(change);
   } catch (error) {
@@ -160,6 +160,6 @@ function report(listener: (change: Change) => void, change: Change): void {
   }
 }
 
-function closedEarly(): QuorateError {
+function closedBeforeReadyError(): QuorateError {
   return cancelledError("the map returned by follow() was closed before its initial contents were loaded");
 }

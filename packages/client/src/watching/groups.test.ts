@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { queuedEvents } from "../limits.ts";
 import { nodePlatform } from "../platform.ts";
-import { Memory, type News } from "./deduplication.ts";
-import { keyEventOf } from "./events.ts";
-import { followBy } from "./followed.ts";
-import { Queue } from "./queue.ts";
+import { EventDeduplicator, type DeliverableEvent } from "./deduplication.ts";
+import { toKeyEvent } from "./events.ts";
+import { createFollow } from "./followed.ts";
+import { WatchEventQueue } from "./queue.ts";
 import type { Told } from "./source.ts";
 import { Watcher } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
@@ -18,43 +18,43 @@ function parse(texts: string): Told[] {
   });
 }
 
-function print(news: readonly News[]): string {
-  const name = ({ kind, key, revision }: News) =>
+function print(events: readonly DeliverableEvent[]): string {
+  const name = ({ kind, key, revision }: DeliverableEvent) =>
     ({ PUT: `${key}=${revision}`, DELETE: `-${key}`, SYNCED: kind })[kind];
-  return news.map((one) => name(one) + (one.more === true ? "+" : "")).join(" ");
+  return events.map((one) => name(one) + (one.more === true ? "+" : "")).join(" ");
 }
 
 describe("a group of watch events that must be applied together (R32)", () => {
   it("ends even if its last event is a duplicate", () => {
-    const memory = new Memory();
-    memory.take(parse("a=1 b=1 SYNCED"));
-    expect(print(memory.take(parse("a=2+ b=2+")))).toBe("a=2+");
-    expect(print(memory.take(parse("-c")))).toBe("b=2");
+    const deduplicator = new EventDeduplicator();
+    deduplicator.process(parse("a=1 b=1 SYNCED"));
+    expect(print(deduplicator.process(parse("a=2+ b=2+")))).toBe("a=2+");
+    expect(print(deduplicator.process(parse("-c")))).toBe("b=2");
   });
 
   it("continues with the differences after a failover", () => {
-    const memory = new Memory();
-    memory.take(parse("a=1 b=1 c=1 SYNCED"));
-    expect(print(memory.take(parse("a=2+ RESET a=2 b=2")))).toBe("");
-    expect(print(memory.take(parse("SYNCED")))).toBe("a=2+ -c+ b=2");
+    const deduplicator = new EventDeduplicator();
+    deduplicator.process(parse("a=1 b=1 c=1 SYNCED"));
+    expect(print(deduplicator.process(parse("a=2+ RESET a=2 b=2")))).toBe("");
+    expect(print(deduplicator.process(parse("SYNCED")))).toBe("a=2+ -c+ b=2");
   });
 
   it("covers all unread events after a slow consumer's queue is compacted", () => {
-    const queue = new Queue();
-    for (const one of parse(`a=2+ b=2 c=1${" a=3".repeat(queuedEvents - 3)}`)) queue.push(one as News);
-    expect(print(Array.from({ length: queue.length }, () => queue.shift() as News))).toBe("b=2+ c=1+ a=3");
+    const queue = new WatchEventQueue();
+    for (const one of parse(`a=2+ b=2 c=1${" a=3".repeat(queuedEvents - 3)}`)) queue.push(one as DeliverableEvent);
+    expect(print(Array.from({ length: queue.length }, () => queue.shift() as DeliverableEvent))).toBe("b=2+ c=1+ a=3");
   });
 
   it("is applied by follow before any listener is called, and so are the initial contents", async () => {
     const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
     const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
-    const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: keyEventOf });
-    const map = followBy((() => watcher) as unknown as Watch)({ prefix: "" });
+    const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: toKeyEvent });
+    const map = createFollow((() => watcher) as unknown as Watch)({ prefix: "" });
     const seen: string[] = [];
     map.on("change", ({ key, more }) => {
       seen.push(`${key}${more ? "+" : ""}: ${[...map].map(([name, { revision }]) => name + revision).join(" ")}`);
     });
-    watcher.take(parse("a=1 b=1 SYNCED -a+ b=2+ c=1 b=3 b=4+ c=2+"));
+    watcher.receive(parse("a=1 b=1 SYNCED -a+ b=2+ c=1 b=3 b=4+ c=2+"));
     watcher.end(undefined);
     await map.closed;
     expect(seen).toEqual(["a+: a1 b1", "b: a1 b1", "a+: b2 c1", "b+: b2 c1", "c: b2 c1", "b: b3 c1"]);

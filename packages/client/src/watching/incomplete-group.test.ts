@@ -2,8 +2,8 @@ import { setImmediate } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
 import { queuedEvents } from "../limits.ts";
 import { nodePlatform } from "../platform.ts";
-import { keyEventOf } from "./events.ts";
-import { followBy } from "./followed.ts";
+import { toKeyEvent } from "./events.ts";
+import { createFollow } from "./followed.ts";
 import type { Told } from "./source.ts";
 import { Watcher } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
@@ -15,20 +15,20 @@ function event(kind: Told["kind"], key = "", more = false): Told {
 it("does not advance currentAt past writes that wait in an incomplete group (R32)", async () => {
   const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
   const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
-  const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: keyEventOf });
-  const map = followBy((() => watcher) as unknown as Watch)({ prefix: "" });
+  const watcher = new Watcher(source, { ...options, platform: nodePlatform, eventOf: toKeyEvent });
+  const map = createFollow((() => watcher) as unknown as Watch)({ prefix: "" });
   onTestFinished(() => map.close());
-  watcher.take([event("SYNCED")]);
+  watcher.receive([event("SYNCED")]);
   await map.ready;
   const [before, requestedAt] = [map.currentAt, new Date(Date.now() + 1_000)];
   watcher.awaitedMark = { kind: "PROGRESS", requestedAt };
-  watcher.take([event("PUT", "a"), event("PUT", "b"), event("PROGRESS")]);
+  watcher.receive([event("PUT", "a"), event("PUT", "b"), event("PROGRESS")]);
   // Compaction of the queue moves "b" into this group.
-  watcher.take(Array.from({ length: queuedEvents + 1 }, (_, index) => event("PUT", `k${index}`, true)));
+  watcher.receive(Array.from({ length: queuedEvents + 1 }, (_, index) => event("PUT", `k${index}`, true)));
   // The map reads the queue in microtasks.
   await setImmediate();
   expect([map.has("b"), map.currentAt]).toEqual([false, before]);
-  watcher.take([event("PUT", "last")]);
+  watcher.receive([event("PUT", "last")]);
   await setImmediate();
   expect([map.has("b"), map.currentAt]).toEqual([true, requestedAt]);
 });

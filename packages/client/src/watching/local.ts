@@ -1,7 +1,7 @@
 import type { SessionFailure } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import { judge } from "../failure.ts";
-import { rest } from "../operations/operation.ts";
+import { classifyFailure } from "../failure.ts";
+import { sleepWithBackoff } from "../operations/operation.ts";
 import { nodePlatform } from "../platform.ts";
 import { ProgressPoll } from "./progress.ts";
 import type { Listener, Source, Target, Told } from "./source.ts";
@@ -40,9 +40,9 @@ export class LocalSource implements Source {
   }
 
   add(listener: Listener): void {
-    const leaving = new AbortController();
-    this.listeners.set(listener, leaving);
-    void this.tell(listener, leaving.signal);
+    const removal = new AbortController();
+    this.listeners.set(listener, removal);
+    void this.watchWithRetries(listener, removal.signal);
   }
 
   remove(listener: Listener): void {
@@ -55,19 +55,19 @@ export class LocalSource implements Source {
     this.poll.add(listener);
   }
 
-  private async tell(listener: Listener, stop: AbortSignal): Promise<void> {
+  private async watchWithRetries(listener: Listener, stop: AbortSignal): Promise<void> {
     for (let round = 0; !stop.aborted; round++) {
-      const failure = await this.tellOnce(listener, stop);
+      const failure = await this.watchOnce(listener, stop);
       // A node that stops also closes its client.
       if (failure === undefined) return;
-      const { error, again } = judge(failure, "read", this.node.url);
-      if (!again) return listener.end(error);
-      listener.trouble = error;
-      await rest(nodePlatform, round, Number.POSITIVE_INFINITY, stop);
+      const { error, shouldRetry } = classifyFailure(failure, "read", this.node.url);
+      if (!shouldRetry) return listener.end(error);
+      listener.lastError = error;
+      await sleepWithBackoff(nodePlatform, round, Number.POSITIVE_INFINITY, stop);
     }
   }
 
-  private async tellOnce(listener: Listener, stop: AbortSignal): Promise<SessionFailure | undefined> {
+  private async watchOnce(listener: Listener, stop: AbortSignal): Promise<SessionFailure | undefined> {
     listener.awaitedMark = { kind: "SYNCED", requestedAt: new Date() };
     const watch = this.node.watch(listener.target, listener.position);
     this.watches.set(listener, watch);
@@ -75,10 +75,10 @@ export class LocalSource implements Source {
     onAbort(stop, close);
     try {
       for (;;) {
-        const told = await watch.next();
-        if (told === undefined || "kind" in told) return told;
-        listener.take(told);
-        await listener.room();
+        const events = await watch.next();
+        if (events === undefined || "kind" in events) return events;
+        listener.receive(events);
+        await listener.waitForSpace();
       }
     } finally {
       offAbort(stop, close);

@@ -1,33 +1,33 @@
 import type { SessionFailure } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer } from "../connection/method.ts";
+import type { CallResult } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
-import { watchAgainMs } from "../limits.ts";
-import { rest } from "../operations/operation.ts";
+import { watchRetryMs } from "../limits.ts";
+import { sleepWithBackoff } from "../operations/operation.ts";
 import type { Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { ProgressPoll } from "./progress.ts";
-import { Stream, type StreamEvents } from "./stream.ts";
+import { WatchStream, type StreamEvents } from "./stream.ts";
 import type { Listener, Source } from "./source.ts";
 
 /** A stream that ends sooner than this does not reset the backoff. */
-const shortMs = 1_000;
+const stableStreamMs = 1_000;
 
 /** How long the other endpoints are tried while one of them belongs to a different cluster. */
-const foreignMs = 5_000;
+const otherClusterGraceMs = 5_000;
 
 /** Serves all watches of a client from one stream to one node, and fails over when that stream is lost. */
 export class NetworkSource implements Source, StreamEvents {
   private readonly runner: Runner;
   private readonly listeners = new Set<Listener>();
-  private stream: Stream | undefined;
+  private stream: WatchStream | undefined;
   /** Cancels the search for a node. */
   private search: AbortController | undefined;
   /** The number of attempts since the last long-lived stream, for backoff. */
   private round = 0;
   private openedAt = 0;
   /** The URLs of nodes that do not support watches. */
-  private readonly lacking = new Set<string>();
+  private readonly unsupportedUrls = new Set<string>();
   /**
    * The endpoints that have responded for a different cluster since this cluster last responded, and when the first of
    * them did.
@@ -43,7 +43,7 @@ export class NetworkSource implements Source, StreamEvents {
   add(listener: Listener): void {
     this.listeners.add(listener);
     if (this.stream !== undefined) this.stream.create(listener);
-    else if (this.search === undefined) void this.open();
+    else if (this.search === undefined) void this.openWithRetries();
   }
 
   remove(listener: Listener): void {
@@ -55,7 +55,7 @@ export class NetworkSource implements Source, StreamEvents {
     this.round = 0;
     this.foreign = undefined;
     this.search?.abort();
-    this.stream?.leave();
+    this.stream?.close();
     this.stream = undefined;
   }
 
@@ -63,28 +63,28 @@ export class NetworkSource implements Source, StreamEvents {
     this.poll.add(listener);
   }
 
-  moved(stream: Stream): void {
+  onHeaderChanged(stream: WatchStream): void {
     // A node that had no cluster when the stream opened may have joined a different one.
-    if (!this.runner.isOurs(stream.endpoint, stream.header)) this.goOn(stream);
+    if (!this.runner.verifyCluster(stream.endpoint, stream.header)) this.failOver(stream);
   }
 
-  refused(stream: Stream, listener: Listener, failure: SessionFailure): void {
-    const { error, again, endpoint } = this.runner.judge(stream.endpoint, failure);
-    if (!again) return listener.end(error);
-    listener.trouble = error;
-    if (endpoint !== "fine") return this.goOn(stream);
-    const timer = this.runner.platform.setTimeout(() => this.resume(listener), watchAgainMs);
+  onWatchRejected(stream: WatchStream, listener: Listener, failure: SessionFailure): void {
+    const { error, shouldRetry, endpoint } = this.runner.classifyNodeError(stream.endpoint, failure);
+    if (!shouldRetry) return listener.end(error);
+    listener.lastError = error;
+    if (endpoint !== "fine") return this.failOver(stream);
+    const timer = this.runner.platform.setTimeout(() => this.resume(listener), watchRetryMs);
     timer.unref();
   }
 
-  full(listener: Listener, room: Promise<void>): void {
-    void room.then(() => this.resume(listener));
+  onBufferFull(listener: Listener, hasSpace: Promise<void>): void {
+    void hasSpace.then(() => this.resume(listener));
   }
 
-  ended(stream: Stream, why: "draining" | "broken"): void {
-    if (why === "draining") stream.endpoint.dropped();
-    else stream.endpoint.failed();
-    this.goOn(stream);
+  onEnded(stream: WatchStream, why: "draining" | "broken"): void {
+    if (why === "draining") stream.endpoint.recordOutOfService();
+    else stream.endpoint.recordFailure();
+    this.failOver(stream);
   }
 
   private resume(listener: Listener): void {
@@ -92,23 +92,24 @@ export class NetworkSource implements Source, StreamEvents {
   }
 
   /** Closes this stream and fails over to another node. */
-  private goOn(stream: Stream): void {
+  private failOver(stream: WatchStream): void {
     if (stream !== this.stream) return;
-    stream.leave();
+    stream.close();
     this.stream = undefined;
-    if (this.runner.platform.now() - this.openedAt > shortMs) this.round = 0;
-    if (this.listeners.size > 0) void this.open();
+    if (this.runner.platform.now() - this.openedAt > stableStreamMs) this.round = 0;
+    if (this.listeners.size > 0) void this.openWithRetries();
   }
 
   /** Retries until a stream is open or no watches are left. */
-  private async open(): Promise<void> {
+  private async openWithRetries(): Promise<void> {
     while (this.stream === undefined && this.listeners.size > 0) {
       const search = new AbortController();
       this.search = search;
-      if (this.round++ > 0) await rest(this.runner.platform, this.round, Number.POSITIVE_INFINITY, search.signal);
-      const stream = await this.find(search.signal);
+      if (this.round++ > 0)
+        await sleepWithBackoff(this.runner.platform, this.round, Number.POSITIVE_INFINITY, search.signal);
+      const stream = await this.findStream(search.signal);
       if (stream?.isOpen !== true) continue;
-      if (this.listeners.size === 0) stream.leave();
+      if (this.listeners.size === 0) stream.close();
       else this.stream = stream;
     }
     this.search = undefined;
@@ -116,31 +117,31 @@ export class NetworkSource implements Source, StreamEvents {
     for (const listener of this.listeners) this.stream?.create(listener);
   }
 
-  private async find(signal: AbortSignal): Promise<Stream | undefined> {
-    const waiting = [...this.listeners].filter(({ hasBegun }) => !hasBegun);
+  private async findStream(signal: AbortSignal): Promise<WatchStream | undefined> {
+    const waiting = [...this.listeners].filter(({ hasStarted }) => !hasStarted);
     const timeoutMs =
       waiting.length === 0
         ? undefined
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
-    let opened: Stream | undefined;
+    let opened: WatchStream | undefined;
     try {
       const stream = await this.runner.open("watch", { timeoutMs, signal }, async (endpoint, limitMs, stop) => {
-        const answer = await this.openAt(endpoint, limitMs, stop);
-        if (answer.kind === "answered") opened = answer.response;
-        return answer;
+        const result = await this.openAt(endpoint, limitMs, stop);
+        if (result.kind === "answered") opened = result.response;
+        return result;
       });
       if (stream.header?.clusterId) this.foreign = undefined;
       return stream;
     } catch (error) {
       // The stream is already open if it was rejected because its header names a different cluster.
-      opened?.leave();
+      opened?.close();
       if (signal.aborted) return undefined;
       if (!(error instanceof QuorateError)) throw error;
-      const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isReplaced(error) : !error.retryable;
+      const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isClusterReplaced(error) : !error.retryable;
       for (const listener of this.listeners) {
-        const isLate = !listener.hasBegun && listener.deadline <= this.runner.platform.now();
-        if (isFinal || (!listener.hasBegun && !error.retryable)) listener.end(error);
-        else if (isLate) listener.end(listener.trouble ?? error);
+        const isLate = !listener.hasStarted && listener.deadline <= this.runner.platform.now();
+        if (isFinal || (!listener.hasStarted && !error.retryable)) listener.end(error);
+        else if (isLate) listener.end(listener.lastError ?? error);
       }
       return undefined;
     }
@@ -150,22 +151,24 @@ export class NetworkSource implements Source, StreamEvents {
    * Whether a different cluster has replaced this one, as after a restore. A single address may also have been
    * reassigned, so the remaining endpoints get some time to respond.
    */
-  private isReplaced({ metadata }: QuorateError): boolean {
+  private isClusterReplaced({ metadata }: QuorateError): boolean {
     this.foreign ??= { since: this.runner.platform.now(), urls: new Set() };
     const { since, urls } = this.foreign;
     urls.add(metadata["endpoint"]);
-    return this.runner.platform.now() - since >= foreignMs || this.runner.urls().every((url) => urls.has(url));
+    return (
+      this.runner.platform.now() - since >= otherClusterGraceMs || this.runner.urls().every((url) => urls.has(url))
+    );
   }
 
-  private async openAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<Answer<Stream>> {
-    const answer = await Stream.open(endpoint, limitMs, stop, this);
-    this.lacking.delete(endpoint.url);
-    if (answer.kind !== "refused" || answer.error.code !== status.UNIMPLEMENTED) return answer;
-    this.lacking.add(endpoint.url);
+  private async openAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<CallResult<WatchStream>> {
+    const result = await WatchStream.open(endpoint, limitMs, stop, this);
+    this.unsupportedUrls.delete(endpoint.url);
+    if (result.kind !== "refused" || result.error.code !== status.UNIMPLEMENTED) return result;
+    this.unsupportedUrls.add(endpoint.url);
     // During a rolling upgrade, other nodes may support watches.
-    const isLast = this.runner.urls().every((url) => this.lacking.has(url));
+    const isLast = this.runner.urls().every((url) => this.unsupportedUrls.has(url));
     const message = "the node runs an older release that does not support watches; upgrade it";
     const reason = isLast ? "UNIMPLEMENTED" : "NOT_READY";
-    return { kind: "refused", error: { ...answer.error, message, reason, outcome: "not-applied" } };
+    return { kind: "refused", error: { ...result.error, message, reason, outcome: "not-applied" } };
   }
 }

@@ -37,14 +37,14 @@ export interface Listener {
   /** The deadline for the first event, on the client's monotonic clock. */
   readonly deadline: number;
   /** Whether any event has arrived. After that, the watch has no deadline. */
-  readonly hasBegun: boolean;
+  readonly hasStarted: boolean;
   /** Set by the source when it creates the watch or requests progress; cleared by the listener when the mark arrives. */
   awaitedMark: AwaitedMark | undefined;
-  take(told: readonly Told[]): void;
+  receive(events: readonly Told[]): void;
   /** Returns undefined if the buffer has space. Otherwise returns a promise that resolves when it has. */
-  room(): Promise<void> | undefined;
+  waitForSpace(): Promise<void> | undefined;
   /** The last error from a node, which is reported instead of a less informative timeout. */
-  trouble: QuorateError | undefined;
+  lastError: QuorateError | undefined;
   /** Ends the watch with an error, or with undefined if the client was closed. */
   end(error: QuorateError | undefined): void;
 }

@@ -2,11 +2,11 @@ import type { SessionFailure, SessionHeader, WatchEventReceived } from "@quorate
 import { services } from "@quorate/protos/calls";
 import type { Call } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
-import type { Answer } from "../connection/method.ts";
+import type { CallResult } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
 import { offAbort, onAbort } from "../abort.ts";
-import { integer } from "../input/integer.ts";
-import { heartbeatMs, silentBeatsMax } from "../limits.ts";
+import { parseUint64 } from "../input/integer.ts";
+import { heartbeatMs, missedHeartbeatsMax } from "../limits.ts";
 import type { Timer } from "../platform.ts";
 import type { Listener, Told } from "./source.ts";
 
@@ -15,17 +15,17 @@ const { path, requestSerialize, responseDeserialize } = services.Watch.Watch;
 /** The callbacks of an open stream. */
 export interface StreamEvents {
   /** The node reports a different configuration or cluster than before. The owner may close the stream. */
-  moved(stream: Stream): void;
+  onHeaderChanged(stream: WatchStream): void;
   /** The node rejected or ended one watch. The stream continues without it. */
-  refused(stream: Stream, listener: Listener, error: SessionFailure): void;
+  onWatchRejected(stream: WatchStream, listener: Listener, error: SessionFailure): void;
   /** A listener's buffer is full. The stream continues without that watch. */
-  full(listener: Listener, room: Promise<void>): void;
+  onBufferFull(listener: Listener, hasSpace: Promise<void>): void;
   /** The stream has ended. */
-  ended(stream: Stream, why: "draining" | "broken"): void;
+  onEnded(stream: WatchStream, why: "draining" | "broken"): void;
 }
 
 /** The client side of one `Watch.Watch` stream, which carries all watches on one node. */
-export class Stream {
+export class WatchStream {
   readonly endpoint: Endpoint;
   /** The header of the last message. */
   header: SessionHeader | null = null;
@@ -35,7 +35,7 @@ export class Stream {
   private readonly listeners = new Map<number, Listener>();
   private readonly ids = new Map<Listener, number>();
   private nextId = 1;
-  private silentBeats = 0;
+  private missedHeartbeats = 0;
   private timer: Timer | undefined;
   private isOver = false;
 
@@ -45,19 +45,24 @@ export class Stream {
   }
 
   /** Resolves with the stream when its first message arrives. */
-  static open(endpoint: Endpoint, limitMs: number, signal: AbortSignal, events: StreamEvents): Promise<Answer<Stream>> {
+  static open(
+    endpoint: Endpoint,
+    limitMs: number,
+    signal: AbortSignal,
+    events: StreamEvents,
+  ): Promise<CallResult<WatchStream>> {
     return new Promise((resolve) => {
-      const stream = new Stream(endpoint, events);
-      const settle = (answer: Answer<Stream>): void => {
+      const stream = new WatchStream(endpoint, events);
+      const settle = (result: CallResult<WatchStream>): void => {
         endpoint.platform.clear(timer);
         offAbort(signal, stop);
-        if (answer.kind !== "answered") stream.leave();
-        resolve(answer);
+        if (result.kind !== "answered") stream.close();
+        resolve(result);
       };
       const stop = (): void => settle({ kind: "stopped", sent: true });
       const timer = endpoint.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
       onAbort(signal, stop);
-      stream.call = endpoint.begin(path, {
+      stream.call = endpoint.startBidiCall(path, {
         message: (bytes) => {
           stream.receive(bytes);
           if (!stream.hasBegun) settle({ kind: "answered", response: stream });
@@ -93,7 +98,7 @@ export class Stream {
   cancel(listener: Listener): void {
     const id = this.ids.get(listener);
     if (id === undefined) return;
-    this.forget(id, listener);
+    this.removeWatch(id, listener);
     this.call?.write(requestSerialize({ cancel: id }));
   }
 
@@ -103,7 +108,7 @@ export class Stream {
   }
 
   /** Closes the stream without invoking `onEnded`. */
-  leave(): void {
+  close(): void {
     if (this.isOver) return;
     this.isOver = true;
     this.endpoint.platform.clear(this.timer);
@@ -112,50 +117,50 @@ export class Stream {
 
   private receive(bytes: Buffer): void {
     if (this.isOver) return;
-    this.silentBeats = 0;
-    this.timer ??= this.endpoint.platform.setInterval(() => this.beat(), heartbeatMs).unref();
-    this.endpoint.heardAt = this.endpoint.platform.now();
+    this.missedHeartbeats = 0;
+    this.timer ??= this.endpoint.platform.setInterval(() => this.checkHeartbeat(), heartbeatMs).unref();
+    this.endpoint.lastMessageAt = this.endpoint.platform.now();
     const { header, watches, draining } = responseDeserialize(bytes);
     const { epoch, clusterId } = this.header ?? {};
     this.header = headerOf(header);
     if (this.hasBegun && (this.header?.epoch !== epoch || this.header?.clusterId !== clusterId))
-      this.events.moved(this);
+      this.events.onHeaderChanged(this);
     if (this.isOver) return;
     for (const { id, events, error } of watches) {
       const listener = this.listeners.get(id);
       // The watch was cancelled.
       if (listener === undefined) continue;
-      if (events.length > 0) listener.take(events.map(toldOf));
+      if (events.length > 0) listener.receive(events.map(decodeEvent));
       if (error !== null) {
-        this.forget(id, listener);
-        this.events.refused(this, listener, { kind: "error", ...error });
+        this.removeWatch(id, listener);
+        this.events.onWatchRejected(this, listener, { kind: "error", ...error });
         continue;
       }
-      const room = listener.room();
-      if (room === undefined) continue;
+      const hasSpace = listener.waitForSpace();
+      if (hasSpace === undefined) continue;
       this.cancel(listener);
-      this.events.full(listener, room);
+      this.events.onBufferFull(listener, hasSpace);
     }
     if (draining) this.end("draining");
   }
 
   /** Counts timer ticks instead of elapsed time, so that a blocked event loop counts as only one missed heartbeat. */
-  private beat(): void {
-    if (++this.silentBeats > silentBeatsMax) this.end("broken");
+  private checkHeartbeat(): void {
+    if (++this.missedHeartbeats > missedHeartbeatsMax) this.end("broken");
   }
 
   private end(why: "draining" | "broken"): void {
     if (this.isOver) return;
-    this.leave();
-    this.events.ended(this, why);
+    this.close();
+    this.events.onEnded(this, why);
   }
 
-  private forget(id: number, listener: Listener): void {
+  private removeWatch(id: number, listener: Listener): void {
     this.listeners.delete(id);
     this.ids.delete(listener);
   }
 }
 
-function toldOf({ version, ...event }: WatchEventReceived): Told {
-  return { ...event, version: integer(version) };
+function decodeEvent({ version, ...event }: WatchEventReceived): Told {
+  return { ...event, version: parseUint64(version) };
 }

@@ -1,6 +1,6 @@
 import type { AnyMachine } from "@quorate/machine";
 import { significant } from "../input/options.ts";
-import { invalid, requireOnly, requireOptionsOf, requireText, typeName } from "../input/validate.ts";
+import { invalidArgument, requireOnly, requireOptionsOf, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import type { Target } from "./source.ts";
 
@@ -31,39 +31,44 @@ export interface WatchOptions extends CallOptions {
 export type Watchable = string | WatchedKeys | WatchedMachines | AnyMachine;
 
 /** Validates the arguments of `watch` and converts them to a target. Throws a QuorateError if they are invalid. */
-export function targetOf(what: Watchable, options: WatchOptions): Target {
+export function parseWatchTarget(what: Watchable, options: WatchOptions): Target {
   requireOptionsOf(significant.selection, options, "id", "prefix");
   const { id, prefix } = options;
   if (typeof what === "string") {
-    return id === undefined && prefix === undefined ? { key: requireText("key", what) } : machine(what, id, prefix);
+    return id === undefined && prefix === undefined
+      ? { key: requireText("key", what) }
+      : machineTarget(what, id, prefix);
   }
   if (typeof what !== "object" || what === null)
-    throw invalid(`watch target must be a key, { prefix } or a state machine, got ${typeName(what)}`);
-  if ("transitions" in what) return machine(what.name, id, prefix);
+    throw invalidArgument(`watch target must be a key, { prefix } or a state machine, got ${typeName(what)}`);
+  if ("transitions" in what) return machineTarget(what.name, id, prefix);
   const unknown = Object.keys(what).find((name) => !["key", "prefix", "machine", "id"].includes(name));
   if (unknown !== undefined)
-    throw invalid(`unknown property ${unknown} in the watch target; valid properties are key, prefix, machine and id`);
+    throw invalidArgument(
+      `unknown property ${unknown} in the watch target; valid properties are key, prefix, machine and id`,
+    );
   if ("machine" in what) {
     requireOnly(what, ["machine", "id", "prefix"]);
-    const twice = (["id", "prefix"] as const).find(
+    const duplicate = (["id", "prefix"] as const).find(
       (name) => what[name] !== undefined && (options[name] ?? what[name]) !== what[name],
     );
-    if (twice !== undefined)
-      throw invalid(`\`${twice}\` must be given only once, in the watch target or in the options`);
-    return machine(what.machine, what.id ?? id, what.prefix ?? prefix);
+    if (duplicate !== undefined)
+      throw invalidArgument(`\`${duplicate}\` must be given only once, in the watch target or in the options`);
+    return machineTarget(what.machine, what.id ?? id, what.prefix ?? prefix);
   }
   // A key has no instances, but a prefix with an ID would select more than was meant.
   requireOnly(what, ["key", "prefix"], what.key === undefined ? significant.all : []);
   if (id !== undefined || prefix !== undefined)
-    throw invalid("the `id` and `prefix` options apply only to state machine watches");
+    throw invalidArgument("the `id` and `prefix` options apply only to state machine watches");
   if ((what.key === undefined) === (what.prefix === undefined))
-    throw invalid("watch target must have exactly one of `key` and `prefix`");
+    throw invalidArgument("watch target must have exactly one of `key` and `prefix`");
   if (what.key !== undefined) return { key: requireText("key", what.key) };
   return { prefix: requirePrefix(what.prefix) };
 }
 
-function machine(name: string, id: string | undefined, prefix: string | undefined): Target {
-  if (id !== undefined && prefix !== undefined) throw invalid("`id` and `prefix` cannot be combined in a watch");
+function machineTarget(name: string, id: string | undefined, prefix: string | undefined): Target {
+  if (id !== undefined && prefix !== undefined)
+    throw invalidArgument("`id` and `prefix` cannot be combined in a watch");
   return {
     machine: {
       name: requireText("machine name", name),

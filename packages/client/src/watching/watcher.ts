@@ -2,8 +2,8 @@ import { offAbort, onAbort } from "../abort.ts";
 import { type QuorateError, cancelledError, deadlineError } from "../error.ts";
 import { queuedBytesMax } from "../limits.ts";
 import type { Platform, Timer } from "../platform.ts";
-import { Memory, type News } from "./deduplication.ts";
-import { Queue } from "./queue.ts";
+import { EventDeduplicator, type DeliverableEvent } from "./deduplication.ts";
+import { WatchEventQueue } from "./queue.ts";
 import type { AwaitedMark, Listener, Source, Target, Told } from "./source.ts";
 
 /**
@@ -24,14 +24,14 @@ export interface WatcherOptions<Event> {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly platform: Platform;
-  readonly eventOf: (news: News) => Event;
+  readonly eventOf: (event: DeliverableEvent) => Event;
   /** Called when the watch has ended. */
   readonly onEnd: () => void;
 }
 
-type Taken<Event> = IteratorResult<Event, undefined>;
+type NextResult<Event> = IteratorResult<Event, undefined>;
 
-const over = { done: true, value: undefined } as const;
+const iterationDone = { done: true, value: undefined } as const;
 /** Delays the watcher's own timeout, so that the source can report its more specific error first. */
 const graceMs = 250;
 
@@ -39,8 +39,8 @@ const graceMs = 250;
 export class Watcher<Event> implements Watching<Event>, Listener {
   readonly target: Target;
   readonly deadline: number;
-  hasBegun = false;
-  trouble: QuorateError | undefined;
+  hasStarted = false;
+  lastError: QuorateError | undefined;
   awaitedMark: AwaitedMark | undefined;
   /** The consumer has handled every write that was acknowledged before this time. */
   currentAt: Date | undefined;
@@ -48,15 +48,15 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private receivedAt: Date | undefined;
   private readonly source: Source;
   private readonly options: WatcherOptions<Event>;
-  private readonly memory = new Memory();
-  private readonly queue = new Queue();
-  private readonly takers: ((taken: Taken<Event> | Promise<Taken<Event>>) => void)[] = [];
+  private readonly deduplicator = new EventDeduplicator();
+  private readonly queue = new WatchEventQueue();
+  private readonly pendingReads: ((dequeue: NextResult<Event> | Promise<NextResult<Event>>) => void)[] = [];
   /** Called when the buffer has space again. */
-  private waiting: (() => void)[] = [];
+  private spaceWaiters: (() => void)[] = [];
   private isOver = false;
   /** The error that ended the watch, until the consumer has received it. */
   private error: QuorateError | undefined;
-  private readonly patience: Timer;
+  private readonly startTimer: Timer;
 
   constructor(source: Source, options: WatcherOptions<Event>) {
     const { target, timeoutMs, signal } = options;
@@ -65,8 +65,8 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.target = target;
     this.deadline = options.platform.now() + timeoutMs;
     // A fallback: the source normally reports a more specific error before this fires.
-    this.patience = options.platform.setTimeout(
-      () => this.end(this.trouble ?? lateError(timeoutMs)),
+    this.startTimer = options.platform.setTimeout(
+      () => this.end(this.lastError ?? startTimeoutError(timeoutMs)),
       timeoutMs + graceMs,
     );
     if (signal?.aborted === true) this.abort();
@@ -77,22 +77,22 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   }
 
   get position(): string {
-    return this.memory.position;
+    return this.deduplicator.position;
   }
 
-  take(told: readonly Told[]): void {
+  receive(events: readonly Told[]): void {
     if (this.isOver) return;
-    this.hasBegun = true;
-    this.trouble = undefined;
-    this.options.platform.clear(this.patience);
+    this.hasStarted = true;
+    this.lastError = undefined;
+    this.options.platform.clear(this.startTimer);
     // Copy the value: a view would keep the whole received message in memory.
-    for (const one of this.memory.take(told)) this.queue.push({ ...one, value: new Uint8Array(one.value) });
-    while (this.takers.length > 0 && this.queue.length > 0) this.takers.shift()?.(this.taken());
+    for (const one of this.deduplicator.process(events)) this.queue.push({ ...one, value: new Uint8Array(one.value) });
+    while (this.pendingReads.length > 0 && this.queue.length > 0) this.pendingReads.shift()?.(this.dequeue());
     const mark = this.awaitedMark;
-    if (mark === undefined || !told.some(({ kind }) => kind === mark.kind)) return;
+    if (mark === undefined || !events.some(({ kind }) => kind === mark.kind)) return;
     this.awaitedMark = undefined;
     this.receivedAt = mark.requestedAt;
-    if (this.takers.length > 0) this.currentAt = this.receivedAt;
+    if (this.pendingReads.length > 0) this.currentAt = this.receivedAt;
   }
 
   /** Keeps {@link currentAt} advancing while no key changes. */
@@ -100,28 +100,28 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     if (!this.isOver) this.source.trackProgress(this);
   }
 
-  room(): Promise<void> | undefined {
+  waitForSpace(): Promise<void> | undefined {
     if (this.queue.bytes < queuedBytesMax) return undefined;
-    return new Promise((resolve) => this.waiting.push(resolve));
+    return new Promise((resolve) => this.spaceWaiters.push(resolve));
   }
 
   end(error: QuorateError | undefined): void {
     if (this.isOver) return;
     this.isOver = true;
     this.error = error;
-    this.options.platform.clear(this.patience);
+    this.options.platform.clear(this.startTimer);
     if (this.options.signal !== undefined) offAbort(this.options.signal, this.abort);
     this.source.remove(this);
     this.options.onEnd();
-    this.goOn();
-    for (const resolve of this.takers.splice(0)) resolve(this.last());
+    this.notifySpaceWaiters();
+    for (const resolve of this.pendingReads.splice(0)) resolve(this.finishIteration());
   }
 
-  async next(): Promise<Taken<Event>> {
-    if (this.queue.length > 0) return this.taken();
-    if (this.isOver) return await this.last();
+  async next(): Promise<NextResult<Event>> {
+    if (this.queue.length > 0) return this.dequeue();
+    if (this.isOver) return await this.finishIteration();
     this.currentAt = this.receivedAt;
-    return await new Promise((resolve) => this.takers.push(resolve));
+    return await new Promise((resolve) => this.pendingReads.push(resolve));
   }
 
   close(): void {
@@ -129,32 +129,32 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.end(undefined);
   }
 
-  async return(): Promise<Taken<Event>> {
+  async return(): Promise<NextResult<Event>> {
     this.close();
-    return over;
+    return iterationDone;
   }
 
   [Symbol.asyncIterator](): Watching<Event> {
     return this;
   }
 
-  private taken(): Taken<Event> {
-    const news = this.queue.shift();
-    if (news === undefined) return over;
-    if (this.queue.bytes < queuedBytesMax / 2) this.goOn();
-    return { done: false, value: this.options.eventOf(news) };
+  private dequeue(): NextResult<Event> {
+    const event = this.queue.shift();
+    if (event === undefined) return iterationDone;
+    if (this.queue.bytes < queuedBytesMax / 2) this.notifySpaceWaiters();
+    return { done: false, value: this.options.eventOf(event) };
   }
 
   /** Throws the error once. Later calls report the end of the iteration. */
-  private async last(): Promise<typeof over> {
+  private async finishIteration(): Promise<typeof iterationDone> {
     const { error } = this;
     this.error = undefined;
     if (error !== undefined) throw error;
-    return over;
+    return iterationDone;
   }
 
-  private goOn(): void {
-    for (const resolve of this.waiting.splice(0)) resolve();
+  private notifySpaceWaiters(): void {
+    for (const resolve of this.spaceWaiters.splice(0)) resolve();
   }
 
   private readonly abort = (): void => {
@@ -164,26 +164,26 @@ export class Watcher<Event> implements Watching<Event>, Listener {
 }
 
 /** Returns a watch that failed to start: its first `next()` rejects with the error. */
-export function refused(error: unknown): Watching<never> {
-  let isTold = false;
+export function createFailedWatch(error: unknown): Watching<never> {
+  let isErrorDelivered = false;
   const watching: Watching<never> = {
     next: async () => {
-      if (isTold) return over;
-      isTold = true;
+      if (isErrorDelivered) return iterationDone;
+      isErrorDelivered = true;
       throw error;
     },
     return: async () => {
-      isTold = true;
-      return over;
+      isErrorDelivered = true;
+      return iterationDone;
     },
     close: () => {
-      isTold = true;
+      isErrorDelivered = true;
     },
     [Symbol.asyncIterator]: () => watching,
   };
   return watching;
 }
 
-function lateError(timeoutMs: number): QuorateError {
+function startTimeoutError(timeoutMs: number): QuorateError {
   return deadlineError(`the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`);
 }

@@ -1,9 +1,15 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { type KeyEvent, type StateEvent, keyEventOf, stateEventOf } from "./events.ts";
+import { type KeyEvent, type StateEvent, toKeyEvent, toStateEvent } from "./events.ts";
 import type { Source } from "./source.ts";
-import { Watcher, type Watching, refused } from "./watcher.ts";
-import { type WatchOptions, type Watchable, type WatchedKeys, type WatchedMachines, targetOf } from "./target.ts";
+import { Watcher, type Watching, createFailedWatch } from "./watcher.ts";
+import {
+  type WatchOptions,
+  type Watchable,
+  type WatchedKeys,
+  type WatchedMachines,
+  parseWatchTarget,
+} from "./target.ts";
 
 /**
  * The signatures of `client.watch`. It watches a key, a key prefix, or state machine instances, which are typed if the
@@ -20,13 +26,13 @@ export interface Watch {
  * Creates `client.watch`. A watch starts immediately. Errors, including invalid arguments, are thrown by its first
  * `next()`.
  */
-export function watchOf(runner: Runner, source: Source): Watch {
+export function createWatch(runner: Runner, source: Source): Watch {
   const watch = (what: Watchable, options: WatchOptions = {}): Watching<KeyEvent | StateEvent<Json>> => {
     try {
-      const target = targetOf(what, options);
-      const { timeoutMs, signal } = runner.asked("watch", options);
+      const target = parseWatchTarget(what, options);
+      const { timeoutMs, signal } = runner.resolveOptions("watch", options);
       const onEnd = runner.untilClosed("watch", (error) => watcher.end(error));
-      const eventOf = "machine" in target ? stateEventOf : keyEventOf;
+      const eventOf = "machine" in target ? toStateEvent : toKeyEvent;
       const watcher = new Watcher<KeyEvent | StateEvent<Json>>(source, {
         target,
         timeoutMs,
@@ -37,7 +43,7 @@ export function watchOf(runner: Runner, source: Source): Watch {
       });
       return watcher;
     } catch (error) {
-      return refused(error);
+      return createFailedWatch(error);
     }
   };
   return watch as Watch;

@@ -1,9 +1,9 @@
 import type { Autopilot, AutopilotAttempt, AutopilotStatus } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
-import { countArgument, durationArgument } from "../arguments.ts";
-import { READ, type Session, WRITE, defineCommand, run } from "../command.ts";
-import { cellOf, drawTable, writeReport } from "../output.ts";
+import { parseCountArgument, parseDurationArgument } from "../arguments.ts";
+import { READ, type Session, WRITE, defineCommand, runWithClient } from "../command.ts";
+import { escapeControlCharacters, drawTable, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 
 interface SetFlags {
@@ -33,15 +33,15 @@ function setCommand(shell: Shell): Command {
     .option(
       "--voters <count>",
       "the target number of voters: an odd number from 1 to 9, or 2 for use with a witness; a lower number than the cluster has removes voters (initial default: the current number)",
-      countArgument,
+      parseCountArgument,
     )
     .option(
       "--replace-after <duration>",
       "how long a voter must be unreachable before it is replaced, from 1s to 24h; choose more than a reboot takes (initial default: 5m)",
-      durationArgument,
+      parseDurationArgument,
     )
     .action(async ({ voters, replaceAfter: replaceAfterMs }: SetFlags) => {
-      await run(command, shell, WRITE, "the autopilot settings", async (session) => {
+      await runWithClient(command, shell, WRITE, "the autopilot settings", async (session) => {
         writeSummary(session, await session.client.autopilot.set({ voters, replaceAfterMs }));
       });
     });
@@ -50,7 +50,7 @@ function setCommand(shell: Shell): Command {
 function switchCommand(shell: Shell, name: Exclude<keyof Autopilot, "set" | "status">, description: string): Command {
   const command = defineCommand(name, description, [`autopilot ${name}`]);
   return command.action(async () => {
-    await run(command, shell, WRITE, "the autopilot settings", async (session) => {
+    await runWithClient(command, shell, WRITE, "the autopilot settings", async (session) => {
       writeSummary(session, await session.client.autopilot[name]());
     });
   });
@@ -62,7 +62,7 @@ function statusCommand(shell: Shell): Command {
     "autopilot status -w json",
   ]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       const status = await client.autopilot.status();
       writeReport(shell.stdout, writeOut, status, describeStatus(status));
     });
@@ -88,7 +88,7 @@ function describeStatus(status: AutopilotStatus): string {
   });
   return [
     `${describeSettings(status)}\n`,
-    `${explanation.startsWith(`${state};`) ? "" : heading}${cellOf(explanation)}\n`,
+    `${explanation.startsWith(`${state};`) ? "" : heading}${escapeControlCharacters(explanation)}\n`,
     drawTable({ columns: ["NAME", "ROLE", "ZONE", "HEALTH", "NOTE"], rows }),
     ...history.map(describeAttempt),
   ].join("");
@@ -96,6 +96,6 @@ function describeStatus(status: AutopilotStatus): string {
 
 function describeAttempt({ action: { cause, add, remove }, outcome, startedMs, error }: AutopilotAttempt): string {
   const change = [remove && `remove ${remove}`, add && `add ${add}`].filter(Boolean).join(", ");
-  const result = error === undefined ? outcome : `${outcome}: ${cellOf(error)}`;
+  const result = error === undefined ? outcome : `${outcome}: ${escapeControlCharacters(error)}`;
   return `${new Date(startedMs).toISOString()} ${cause} (${change}): ${result}\n`;
 }

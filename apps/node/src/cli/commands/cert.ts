@@ -3,8 +3,8 @@ import { Command, InvalidArgumentError } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
 import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { type WriteOut, writeOutArgument } from "../arguments.ts";
-import { usageError } from "../command.ts";
+import { type WriteOut, parseWriteOutArgument } from "../arguments.ts";
+import { failWithUsageError } from "../command.ts";
 
 const epilogue = `
 Specify each node as NAME=HOST[,HOST], with the host names and IP addresses at which it is reached. Every certificate is also
@@ -31,26 +31,30 @@ export function certCommand(shell: Shell): Command {
     .argument(
       "[nodes...]",
       "the nodes, each as NAME or NAME=HOST[,HOST]",
-      (text, before: readonly NodeWanted[] | undefined) => [...(before ?? []), nodeArgument(text)],
+      (text, before: readonly NodeSpec[] | undefined) => [...(before ?? []), parseNodeArgument(text)],
     )
     .option(
       "--client <name>",
       'create a client certificate with this name; repeatable (default: "client" if nodes are given)',
-      (name, before: string[] | undefined) => [...(before ?? []), nameArgument(name)],
+      (name, before: string[] | undefined) => [...(before ?? []), parseNameArgument(name)],
     )
     .option("--out <folder>", "the output directory; an existing CA there is reused", "certs")
-    .option("--days <number>", "the validity period of the certificates, in days", daysArgument, 365)
-    .option("-w, --write-out <format>", "output format: simple or json (default simple)", writeOutArgument)
+    .option("--days <number>", "the validity period of the certificates, in days", parseDaysArgument, 365)
+    .option("-w, --write-out <format>", "output format: simple or json (default simple)", parseWriteOutArgument)
     .addHelpText("after", epilogue);
-  return command.action(async (nodes: readonly NodeWanted[], { out, client, days, ...own }: Options) => {
+  return command.action(async (nodes: readonly NodeSpec[], { out, client, days, ...own }: Options) => {
     const writeOut = own.writeOut ?? command.optsWithGlobals<Options>().writeOut;
     const clients = client ?? (nodes.length > 0 ? ["client"] : []);
     if (clients.length === 0) {
-      usageError(command, "at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`");
+      failWithUsageError(
+        command,
+        "at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`",
+      );
     }
     const names = [...nodes.map(({ name }) => name), ...clients];
-    const twice = names.find((name, index) => names.indexOf(name) !== index);
-    if (twice !== undefined) usageError(command, `certificate names must be unique, got "${twice}" twice`);
+    const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+    if (duplicate !== undefined)
+      failWithUsageError(command, `certificate names must be unique, got "${duplicate}" twice`);
     // Imported lazily to keep the startup of other commands fast.
     const { writeCertificates } = await import("../../net/tls/issuing.ts");
     try {
@@ -64,19 +68,23 @@ export function certCommand(shell: Shell): Command {
 }
 
 /** A node with the host names and IP addresses for its certificate. */
-interface NodeWanted {
+interface NodeSpec {
   readonly name: string;
   readonly hosts: readonly string[];
 }
 
-interface Written {
+interface WrittenCertificate {
   readonly name: string;
   readonly cert: string;
   readonly key: string;
   readonly until: string;
 }
 
-function describeResult(authority: string, certificates: readonly Written[], first: NodeWanted | undefined): string {
+function describeResult(
+  authority: string,
+  certificates: readonly WrittenCertificate[],
+  first: NodeSpec | undefined,
+): string {
   const lines = certificates.map(
     ({ name, cert, key, until }) => `${name}: ${cert}, ${key}, until ${until.slice(0, 10)}`,
   );
@@ -96,27 +104,27 @@ function describeResult(authority: string, certificates: readonly Written[], fir
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$/;
 const hostPattern = /^(\*\.)?[A-Za-z0-9._-]{1,253}$/;
 
-function nameArgument(text: string): string {
+function parseNameArgument(text: string): string {
   if (namePattern.test(text) && text !== "ca") return text;
   throw new InvalidArgumentError(
     `A certificate name must be 1 to 64 letters, digits or ._@- characters, start with a letter or digit, and not be "ca", got "${text}".`,
   );
 }
 
-function nodeArgument(text: string): NodeWanted {
+function parseNodeArgument(text: string): NodeSpec {
   const [name = "", list = ""] = text.split(/=(.*)/s);
   const hosts = list
     .split(",")
     .map((host) => host.trim().replace(/^\[(.*)\]$/, "$1"))
     .filter((host) => host !== "");
   const wrong = hosts.find((host) => isIP(host) === 0 && !hostPattern.test(host));
-  if (wrong === undefined) return { name: nameArgument(name), hosts };
+  if (wrong === undefined) return { name: parseNameArgument(name), hosts };
   throw new InvalidArgumentError(
     `A host must be a host name or an IP address, without a scheme or port, got "${wrong}".`,
   );
 }
 
-function daysArgument(text: string): number {
+function parseDaysArgument(text: string): number {
   const days = /^\d{1,5}$/.test(text) ? Number(text) : 0;
   if (days < 1) throw new InvalidArgumentError(`It must be a positive number of days, got "${text}".`);
   return days;

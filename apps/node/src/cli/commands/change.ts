@@ -2,13 +2,13 @@ import type { ChangeOptions, Progress } from "@quorate/client";
 import type { Command } from "commander";
 import type { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { epochArgument } from "../arguments.ts";
+import { parseEpochArgument } from "../arguments.ts";
 import { exitCodeOfSignal } from "../execute.ts";
 import { CommandError } from "../failure.ts";
 import { writeRows } from "../output.ts";
-import { type PhaseDescriptions, progressLine } from "../progress.ts";
+import { type PhaseDescriptions, createProgressLine } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { CHANGE, run, type Session } from "../command.ts";
+import { CHANGE, runWithClient, type Session } from "../command.ts";
 
 /** The flags of every membership change. */
 export interface ChangeFlags {
@@ -18,8 +18,8 @@ export interface ChangeFlags {
 }
 
 /** Adds the flags of a membership change to a command. */
-export function withChangeFlags(command: Command): Command {
-  return withCommonFlags(
+export function addChangeFlags(command: Command): Command {
+  return addCommonChangeFlags(
     command.option(
       "--allow-degraded",
       "proceed even if a new member fails before it has all data, or if the resulting cluster could not tolerate another failure",
@@ -28,13 +28,13 @@ export function withChangeFlags(command: Command): Command {
 }
 
 /** Adds the flags that membership changes share with `upgrade`. */
-export function withCommonFlags(command: Command): Command {
+export function addCommonChangeFlags(command: Command): Command {
   return command
     .option("--dry-run", "probe the members and validate the change without applying it")
     .option(
       "--expected-epoch <epoch>",
       "proceed only if the current configuration has this epoch; otherwise exit with code 4",
-      epochArgument,
+      parseEpochArgument,
     );
 }
 
@@ -52,10 +52,10 @@ export async function runChange(
   shell: Shell,
   flags: ChangeFlags,
   change: ChangeMessages,
-  act: (session: Session, options: ChangeOptions) => Promise<Progress>,
+  action: (session: Session, options: ChangeOptions) => Promise<Progress>,
 ): Promise<void> {
-  await run(command, shell, CHANGE, change.subject, async (session) => {
-    const line = progressLine(shell.stderr, shell.now, change.phases);
+  await runWithClient(command, shell, CHANGE, change.subject, async (session) => {
+    const line = createProgressLine(shell.stderr, shell.now, change.phases);
     const phases = new Set<string>();
     const signal = shell.interruption();
     const options: ChangeOptions = {
@@ -69,10 +69,10 @@ export async function runChange(
       ...(flags.dryRun === undefined ? {} : { dryRun: true }),
       ...(flags.allowDegraded === undefined ? {} : { allowDegraded: true }),
     };
-    const last = await act(session, options)
+    const last = await action(session, options)
       .catch((error: unknown) => {
         throw signal.aborted && isQuorateError(error)
-          ? interrupted(signal, flags.dryRun ? "not-applied" : error.outcome)
+          ? interruptedError(signal, flags.dryRun ? "not-applied" : error.outcome)
           : error;
       })
       .finally(() => line.finish());
@@ -84,7 +84,7 @@ export async function runChange(
 /**
  * Builds the error for an interrupted command. Cancelling the request stops only the progress reports, not the change.
  */
-function interrupted(signal: AbortSignal, outcome: string): CommandError {
+function interruptedError(signal: AbortSignal, outcome: string): CommandError {
   const [message, next] =
     outcome === "not-applied"
       ? ["interrupted; nothing was changed", "run it again"]

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { failure, quorate } from "../fake-cluster.test-support.ts";
+import { clientError, runCli } from "../fake-cluster.test-support.ts";
 
 const VALUE = { value: Buffer.from([0xff, 0x0a]), revision: "5.a.0", version: 3 };
 const WRITTEN = { revision: "7.b.0", version: 4, created: false };
@@ -18,11 +18,11 @@ const MEMBERS = {
   ],
 };
 
-const behind = (storeId: string, missing: number) => ({ name: "n1", storeId, state: "catching up", missing });
+const laggingMember = (storeId: string, missing: number) => ({ name: "n1", storeId, state: "catching up", missing });
 
 describe("get", () => {
   it("prints the key, then the value's raw bytes", async () => {
-    const { code, bytes, stderr, closed } = await quorate(["get", "k"], { answers: { get: VALUE } });
+    const { code, bytes, stderr, closed } = await runCli(["get", "k"], { answers: { get: VALUE } });
     expect([code, stderr, closed]).toEqual([0, "", 1]);
     expect(bytes).toEqual(Buffer.concat([Buffer.from("k\n"), VALUE.value, Buffer.from("\n")]));
   });
@@ -30,35 +30,35 @@ describe("get", () => {
   it("prints only the value with --print-value-only, and ends the line only on a terminal", async () => {
     const argv = ["get", "k", "--print-value-only"];
     const open = { ...VALUE, value: Buffer.from("v") };
-    expect((await quorate(argv, { answers: { get: VALUE } })).bytes).toEqual(VALUE.value);
-    expect((await quorate(argv, { answers: { get: open } })).stdout).toBe("v");
-    expect((await quorate(argv, { answers: { get: open }, isTTY: true })).stdout).toBe("v\n");
-    expect((await quorate(argv, { answers: { get: VALUE }, isTTY: true })).bytes).toEqual(VALUE.value);
+    expect((await runCli(argv, { answers: { get: VALUE } })).bytes).toEqual(VALUE.value);
+    expect((await runCli(argv, { answers: { get: open } })).stdout).toBe("v");
+    expect((await runCli(argv, { answers: { get: open }, isTTY: true })).stdout).toBe("v\n");
+    expect((await runCli(argv, { answers: { get: VALUE }, isTTY: true })).bytes).toEqual(VALUE.value);
   });
 
   it("prints nothing for a missing key and exits 4, in every format", async () => {
     for (const format of ["simple", "json", "table"]) {
-      const { code, stdout, stderr } = await quorate(["get", "k", "-w", format]);
+      const { code, stdout, stderr } = await runCli(["get", "k", "-w", format]);
       expect([code, stdout, stderr]).toEqual([4, "", ""]);
     }
   });
 
   it("includes the encoding of the value in JSON output", async () => {
-    const { stdout } = await quorate(["get", "k", "-w", "json"], { answers: { get: VALUE } });
+    const { stdout } = await runCli(["get", "k", "-w", "json"], { answers: { get: VALUE } });
     expect(JSON.parse(stdout)).toEqual({ key: "k", value: "/wo=", encoding: "base64", revision: "5.a.0", version: 3 });
   });
 });
 
 describe("put, del and cas", () => {
   it("put prints OK and the revision on one line", async () => {
-    const { code, stdout, calls } = await quorate(["put", "k", "v"], { answers: { put: WRITTEN } });
+    const { code, stdout, calls } = await runCli(["put", "k", "v"], { answers: { put: WRITTEN } });
     expect([code, stdout]).toEqual([0, "OK 7.b.0\n"]);
     expect(calls).toEqual([{ method: "put", args: ["k", new TextEncoder().encode("v")] }]);
   });
 
   it("put reads the value - from standard input byte for byte", async () => {
     const stdin = [new Uint8Array([0xff, 0x00]), new Uint8Array([0x0a])];
-    const { calls } = await quorate(["put", "k", "-"], { stdin, answers: { put: WRITTEN } });
+    const { calls } = await runCli(["put", "k", "-"], { stdin, answers: { put: WRITTEN } });
     expect(Buffer.from(calls[0]?.args[1] as Uint8Array)).toEqual(Buffer.from([0xff, 0x00, 0x0a]));
   });
 
@@ -68,7 +68,7 @@ describe("put, del and cas", () => {
     const stdin = (function* () {
       for (; read < 2_000; read++) yield chunk;
     })();
-    const { code, stderr, calls } = await quorate(["put", "k", "-"], { stdin });
+    const { code, stderr, calls } = await runCli(["put", "k", "-"], { stdin });
     expect([code, calls]).toEqual([3, []]);
     expect(stderr).toContain("VALUE_TOO_LARGE");
     expect(read).toBeLessThan(4);
@@ -80,14 +80,14 @@ describe("put, del and cas", () => {
       ["get", "men\ufffd"],
       ["put", "k", "men\ufffd"],
     ]) {
-      const { code, stderr, calls } = await quorate(argv);
+      const { code, stderr, calls } = await runCli(argv);
       expect([code, calls]).toEqual([3, []]);
       expect(stderr).toContain("UTF-8");
     }
   });
 
   it("put accepts a value that starts with a dash after --", async () => {
-    const { code, calls } = await quorate(["put", "k", "--", "--flag"], { answers: { put: WRITTEN } });
+    const { code, calls } = await runCli(["put", "k", "--", "--flag"], { answers: { put: WRITTEN } });
     expect([code, Buffer.from(calls[0]?.args[1] as Uint8Array).toString()]).toEqual([0, "--flag"]);
   });
 
@@ -96,16 +96,16 @@ describe("put, del and cas", () => {
     [["put", "k", "v", "--if-absent"], { absent: true }],
     [["cas", "k", "5.a.0", "v"], { revision: "5.a.0" }],
   ])("%j sends a compare-and-set with the precondition %j", async (argv, expected) => {
-    const { code, stdout, calls } = await quorate(argv, { answers: { compareAndSet: WRITTEN } });
+    const { code, stdout, calls } = await runCli(argv, { answers: { compareAndSet: WRITTEN } });
     expect([code, stdout, calls[0]?.args[1]]).toEqual([0, "OK 7.b.0\n", expected]);
   });
 
   it("del prints the number of deleted keys, and succeeds if it is 0", async () => {
-    const { code, stdout, calls } = await quorate(["del", "k", "--if-revision", "r"], {
+    const { code, stdout, calls } = await runCli(["del", "k", "--if-revision", "r"], {
       answers: { delete: { deleted: 1 } },
     });
     expect([code, stdout, calls[0]?.args]).toEqual([0, "1\n", ["k", { ifRevision: "r" }]]);
-    const none = await quorate(["del", "k"], { answers: { delete: { deleted: 0 } } });
+    const none = await runCli(["del", "k"], { answers: { delete: { deleted: 0 } } });
     expect([none.code, none.stdout]).toEqual([0, "0\n"]);
   });
 });
@@ -113,20 +113,20 @@ describe("put, del and cas", () => {
 describe("execute", () => {
   it("prints the output as JSON", async () => {
     const answers = { execute: { output: { launched: true }, revision: "r", version: 2 } };
-    const { code, stdout, calls } = await quorate(["execute", "icbm", "l1", "sign", '{"general":"Lee"}'], { answers });
+    const { code, stdout, calls } = await runCli(["execute", "icbm", "l1", "sign", '{"general":"Lee"}'], { answers });
     expect([code, stdout]).toEqual([0, '{"launched":true}\n']);
     expect(calls[0]?.args).toEqual(["icbm", "l1", "sign", { general: "Lee" }]);
   });
 
   it("rejects an input that is not JSON with exit code 3 and sends no request", async () => {
-    const { code, stderr, calls } = await quorate(["execute", "icbm", "l1", "sign", "{general"]);
+    const { code, stderr, calls } = await runCli(["execute", "icbm", "l1", "sign", "{general"]);
     expect([code, calls]).toEqual([3, []]);
     expect(stderr).toContain("the input is not valid JSON");
   });
 
   it("suggests the quorate state command when the state machine rejects the transition", async () => {
-    const answers = { execute: failure("REJECTED_BY_TRANSITION", "not-applied", 9) };
-    const { code, stderr } = await quorate(["execute", "icbm", "Lee's", "sign"], { answers });
+    const answers = { execute: clientError("REJECTED_BY_TRANSITION", "not-applied", 9) };
+    const { code, stderr } = await runCli(["execute", "icbm", "Lee's", "sign"], { answers });
     expect(code).toBe(4);
     expect(stderr).toContain("`quorate state icbm 'Lee'\\''s'` shows its state");
   });
@@ -136,26 +136,26 @@ describe("state", () => {
   const state = { state: { launched: true }, revision: "r", version: 2 };
 
   it("prints the state as JSON, and adds its revision and version with -w json", async () => {
-    const { code, stdout, calls } = await quorate(["state", "icbm", "l1"], { answers: { state } });
+    const { code, stdout, calls } = await runCli(["state", "icbm", "l1"], { answers: { state } });
     expect([code, stdout, calls[0]?.args]).toEqual([0, '{"launched":true}\n', ["icbm", "l1"]]);
     const initial = { state: { launched: false }, revision: undefined, version: 0 };
-    const json = await quorate(["state", "icbm", "l1", "-w", "json"], { answers: { state: initial } });
+    const json = await runCli(["state", "icbm", "l1", "-w", "json"], { answers: { state: initial } });
     expect(JSON.parse(json.stdout)).toEqual({ ...initial, revision: null });
   });
 
   it("deletes the state with --delete, optionally at a given revision, and prints the count", async () => {
     const argv = ["state", "icbm", "l1", "--delete", "--if-revision", "r"];
-    const { code, stdout, calls } = await quorate(argv, { answers: { deleteState: { deleted: 1 } } });
+    const { code, stdout, calls } = await runCli(argv, { answers: { deleteState: { deleted: 1 } } });
     expect([code, stdout]).toEqual([0, "1\n"]);
     expect(calls).toEqual([{ method: "deleteState", args: ["icbm", "l1", { ifRevision: "r" }] }]);
-    const forgotten = await quorate(["state", "icbm", "l1", "--if-revision", "r"]);
+    const forgotten = await runCli(["state", "icbm", "l1", "--if-revision", "r"]);
     expect([forgotten.code, forgotten.calls]).toEqual([64, []]);
   });
 });
 
 describe("member and reconfig commands", () => {
   it("member list shows leaving and joining members during a membership change", async () => {
-    const { stdout } = await quorate(["member", "list"], { answers: { members: MEMBERS } });
+    const { stdout } = await runCli(["member", "list"], { answers: { members: MEMBERS } });
     expect(stdout).toBe(
       "n1, member, http://a:1, s1, 2\nn2, leaving, http://b:2, s2, 2\nn2, joining, http://b:2, s3, 2\n",
     );
@@ -163,18 +163,18 @@ describe("member and reconfig commands", () => {
 
   it("member list marks a member that is catching up, in a separate field in JSON", async () => {
     const stable = { ...MEMBERS, joint: false, joining: [] };
-    const answers = { members: stable, status: { standings: [behind("s1", 7)] } };
-    expect((await quorate(["member", "list"], { answers })).stdout).toBe(
+    const answers = { members: stable, status: { standings: [laggingMember("s1", 7)] } };
+    expect((await runCli(["member", "list"], { answers })).stdout).toBe(
       "n1, catching up, http://a:1, s1, 2\nn2, member, http://b:2, s2, 2\n",
     );
-    expect(JSON.parse((await quorate(["member", "list", "-w", "json"], { answers })).stdout).members).toMatchObject([
+    expect(JSON.parse((await runCli(["member", "list", "-w", "json"], { answers })).stdout).members).toMatchObject([
       { name: "n1", status: "member", data: "catching up" },
       { name: "n2", status: "member", data: "unheard" },
     ]);
   });
 
   it("member list prints a table by default on a terminal", async () => {
-    const { stdout } = await quorate(["member", "list"], { answers: { members: MEMBERS }, isTTY: true });
+    const { stdout } = await runCli(["member", "list"], { answers: { members: MEMBERS }, isTTY: true });
     expect(stdout).toContain("| NAME | STATUS  |");
     expect(stdout).toMatch(/ EPOCH \|\n/);
   });
@@ -207,19 +207,16 @@ describe("member and reconfig commands", () => {
         onProgress({ ...DONE, phase: "CATCH_UP", keysDone: 4 });
         return DONE;
       };
-      const { code, stdout, stderr, calls, connected } = await quorate(
-        [...argv, "--dry-run", "--expected-epoch", "2"],
-        {
-          answers: { [method]: report },
-        },
-      );
+      const { code, stdout, stderr, calls, connected } = await runCli([...argv, "--dry-run", "--expected-epoch", "2"], {
+        answers: { [method]: report },
+      });
       expect([code, calls[0]?.args.slice(0, -1), connected[0]?.timeoutMs]).toEqual([0, args, 5_000]);
       expect(calls[0]?.args.at(-1)).toMatchObject({ dryRun: true, expectedEpoch: 2, timeoutMs: 60_000 });
       expect(stdout).toContain("dry run: nothing changed");
       expect(stderr).toContain("CATCH_UP");
-      const real = await quorate(argv, { answers: { [method]: DONE } });
+      const real = await runCli(argv, { answers: { [method]: DONE } });
       expect(real.stdout).toBe(result);
-      const json = await quorate([...argv, "-w", "json"], { answers: { [method]: DONE } });
+      const json = await runCli([...argv, "-w", "json"], { answers: { [method]: DONE } });
       expect(JSON.parse(json.stdout)).toEqual({ ...DONE, silent: [], dryRun: false });
     },
   );
@@ -227,20 +224,20 @@ describe("member and reconfig commands", () => {
   it("member add passes --allow-degraded and names the members that have not responded", async () => {
     const answers = { addMember: { ...DONE, silent: ["n4"] } };
     const argv = ["member", "add", "n4", "--peer-urls", "http://d:4", "--allow-degraded"];
-    const { stdout, calls } = await quorate(argv, { answers });
+    const { stdout, calls } = await runCli(argv, { answers });
     expect(calls[0]?.args.at(-1)).toMatchObject({ allowDegraded: true });
     expect(stdout).toBe("member n4 added, epoch 3; no answer yet from n4\n");
   });
 
   it("reconfig status reports the last result when idle, and reconfig abort lists the members", async () => {
-    const idle = await quorate(["reconfig", "status"], { answers: { reconfigurationStatus: { inProgress: false } } });
+    const idle = await runCli(["reconfig", "status"], { answers: { reconfigurationStatus: { inProgress: false } } });
     expect(idle).toMatchObject({ code: 0, stdout: "no change is running\n", stderr: "" });
     const lastEnd = "aborted: n4 did not answer";
-    const after = await quorate(["reconfig", "status"], {
+    const after = await runCli(["reconfig", "status"], {
       answers: { reconfigurationStatus: { inProgress: false, lastEnd } },
     });
     expect(after).toMatchObject({ stdout: idle.stdout, stderr: expect.stringContaining(lastEnd) });
-    const aborted = await quorate(["reconfig", "abort"], {
+    const aborted = await runCli(["reconfig", "abort"], {
       answers: { abortReconfiguration: { members: MEMBERS.members, epoch: 5 } },
     });
     expect(aborted.stdout).toContain("n2, member, http://b:2, s2, 5\n");
@@ -249,20 +246,20 @@ describe("member and reconfig commands", () => {
 
 describe("endpoint health", () => {
   it("exits with 5 for a member that is catching up", async () => {
-    const answers = { health: "serving", status: { storeId: "s1", standings: [behind("s1", 7)] } };
-    const { code, stdout } = await quorate(["endpoint", "health"], { answers });
+    const answers = { health: "serving", status: { storeId: "s1", standings: [laggingMember("s1", 7)] } };
+    const { code, stdout } = await runCli(["endpoint", "health"], { answers });
     expect(code).toBe(5);
     expect(stdout).toContain("7 keys remaining [CATCHING_UP]");
   });
 
   it("reports each endpoint and exits with 5 if any is unhealthy", async () => {
     const health = (endpoint: string) => {
-      if (endpoint === "http://c:3") throw failure("NO_QUORUM", "not-applied", 14);
+      if (endpoint === "http://c:3") throw clientError("NO_QUORUM", "not-applied", 14);
       return endpoint === "http://b:2" ? "not-serving" : "serving";
     };
     const status = { stage: "member", members: 3, standings: [] };
     const argv = ["endpoint", "health", "--endpoints", "http://a:1,http://b:2,http://c:3"];
-    const { code, stdout } = await quorate(argv, { answers: { health, status } });
+    const { code, stdout } = await runCli(argv, { answers: { health, status } });
     expect(code).toBe(5);
     expect(stdout.split("\n").map((line) => line.split(":", 2).join(":"))).toMatchObject([
       expect.stringContaining("http://a"),
@@ -272,8 +269,8 @@ describe("endpoint health", () => {
     ]);
     expect(stdout).toContain("http://a:1 is healthy");
     expect(stdout).toContain("http://c:3 is unhealthy: it went NO_QUORUM [NO_QUORUM]");
-    const whole = { health: "serving", status: { storeId: "s1", standings: [behind("s2", 7)] } };
-    expect((await quorate(["endpoint", "health"], { answers: whole })).code).toBe(0);
+    const whole = { health: "serving", status: { storeId: "s1", standings: [laggingMember("s2", 7)] } };
+    expect((await runCli(["endpoint", "health"], { answers: whole })).code).toBe(0);
   });
 
   it.each([
@@ -283,7 +280,7 @@ describe("endpoint health", () => {
     ["retired", "was removed"],
   ])("reports that a responding but non-serving node in stage %s %s", async (stage, words) => {
     const answers = { health: "not-serving", status: { stage, members: 3 } };
-    const { code, stdout } = await quorate(["endpoint", "health"], { answers });
+    const { code, stdout } = await runCli(["endpoint", "health"], { answers });
     expect(code).toBe(5);
     expect(stdout).toContain(`is unhealthy: the node ${words}`);
   });

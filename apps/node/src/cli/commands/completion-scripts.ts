@@ -1,15 +1,15 @@
 /** The value that a flag takes: none, anything, a path, or one of a fixed set. */
-export type Values = "none" | "any" | "files" | "folders" | readonly string[];
+export type FlagValues = "none" | "any" | "files" | "folders" | readonly string[];
 
 export interface Flag {
   /** The flag's names, including their dashes. */
   readonly names: readonly string[];
   readonly about: string;
-  readonly values: Values;
+  readonly values: FlagValues;
 }
 
 /** The completions that are available after one command path. */
-export interface Place {
+export interface CommandCompletions {
   /** The command names that lead here, each preceded by a space. Empty for the top level. */
   readonly path: string;
   readonly words: readonly { readonly word: string; readonly about: string }[];
@@ -21,19 +21,19 @@ export interface Place {
 // after -- as the user's own command.
 
 /** A script for bash 3.2 and later. */
-export function bashScript(places: readonly Place[]): string {
-  const { valued, subcommands } = patternsOf(places);
-  const values = distinctFlags(places).map(({ names, values }) => {
+export function generateBashScript(commands: readonly CommandCompletions[]): string {
+  const { valued, subcommands } = buildCasePatterns(commands);
+  const values = distinctFlags(commands).map(({ names, values }) => {
     if (values === "none" || values === "any") return [];
     const found =
       values === "files"
         ? "_quorate_files"
-        : `COMPREPLY=($(compgen ${values === "folders" ? "-d" : `-W ${quoted(values.join(" "))}`} -- "$current"))`;
+        : `COMPREPLY=($(compgen ${values === "folders" ? "-d" : `-W ${shellQuote(values.join(" "))}`} -- "$current"))`;
     return [`    ${names.join("|")}) ${found}; return ;;`];
   });
-  const cases = places.map(({ path, words, flags, takesFiles }) => {
+  const cases = commands.map(({ path, words, flags, takesFiles }) => {
     const [subcommands, options] = [words.map(({ word }) => word), flags.flatMap(({ names }) => names)];
-    return `    ${quoted(path)}) words=${quoted(subcommands.join(" "))} flags=${quoted(options.join(" "))} files=${takesFiles ? 1 : ""} ;;`;
+    return `    ${shellQuote(path)}) words=${shellQuote(subcommands.join(" "))} flags=${shellQuote(options.join(" "))} files=${takesFiles ? 1 : ""} ;;`;
   });
   return `# bash completion for quorate
 _quorate_files() {
@@ -71,19 +71,23 @@ complete -F _quorate quorate
 }
 
 /** A script for zsh, to be sourced or placed in a directory in `fpath`. */
-export function zshScript(places: readonly Place[]): string {
-  const { valued, subcommands } = patternsOf(places);
-  const values = distinctFlags(places).flatMap(({ names, values }) => {
+export function generateZshScript(commands: readonly CommandCompletions[]): string {
+  const { valued, subcommands } = buildCasePatterns(commands);
+  const values = distinctFlags(commands).flatMap(({ names, values }) => {
     if (values === "none" || values === "any") return [];
     const found =
-      values === "files" ? "_files" : values === "folders" ? "_files -/" : `compadd -- ${values.map(quoted).join(" ")}`;
+      values === "files"
+        ? "_files"
+        : values === "folders"
+          ? "_files -/"
+          : `compadd -- ${values.map(shellQuote).join(" ")}`;
     return [`    (${names.join("|")}) ${found}; return ;;`];
   });
-  const entry = (word: string, about: string): string => quoted(`${word}:${about.replaceAll(":", "\\:")}`);
-  const cases = places.map(({ path, words, flags, takesFiles }) => {
-    const found = words.map(({ word, about }) => entry(word, about)).join(" ");
-    const options = flags.flatMap(({ names, about }) => names.map((name) => entry(name, about))).join(" ");
-    return `    (${quoted(path)}) subcommands=(${found}); flags=(${options}); files=${takesFiles ? 1 : "''"} ;;`;
+  const formatEntry = (word: string, about: string): string => shellQuote(`${word}:${about.replaceAll(":", "\\:")}`);
+  const cases = commands.map(({ path, words, flags, takesFiles }) => {
+    const found = words.map(({ word, about }) => formatEntry(word, about)).join(" ");
+    const options = flags.flatMap(({ names, about }) => names.map((name) => formatEntry(name, about))).join(" ");
+    return `    (${shellQuote(path)}) subcommands=(${found}); flags=(${options}); files=${takesFiles ? 1 : "''"} ;;`;
   });
   return `#compdef quorate
 _quorate() {
@@ -117,15 +121,15 @@ if [[ $funcstack[1] == _quorate ]]; then _quorate "$@"; else compdef _quorate qu
 }
 
 /** A script for fish. */
-export function fishScript(places: readonly Place[]): string {
-  const flags = distinctFlags(places).filter(({ values }) => values !== "none");
-  const lines = places.flatMap(({ path, words, flags, takesFiles }) => {
-    const here = `complete -c quorate -n ${quoted(`__quorate_at "${path}"`)}`;
+export function generateFishScript(commands: readonly CommandCompletions[]): string {
+  const flags = distinctFlags(commands).filter(({ values }) => values !== "none");
+  const lines = commands.flatMap(({ path, words, flags, takesFiles }) => {
+    const here = `complete -c quorate -n ${shellQuote(`__quorate_at "${path}"`)}`;
     return [
-      ...words.map(({ word, about }) => `${here} -a ${quoted(word)} -d ${quoted(about)}`),
+      ...words.map(({ word, about }) => `${here} -a ${shellQuote(word)} -d ${shellQuote(about)}`),
       ...flags.map(({ names, about, values }) => {
         const named = names.map((name) => (name.startsWith("--") ? `-l ${name.slice(2)}` : `-s ${name.slice(1)}`));
-        return `${here} ${named.join(" ")}${fishValues(values)} -d ${quoted(about)}`;
+        return `${here} ${named.join(" ")}${formatFishValues(values)} -d ${shellQuote(about)}`;
       }),
       ...(takesFiles ? [`${here} -F`] : []),
     ];
@@ -142,7 +146,7 @@ function __quorate_at
       return 1
     else if contains -- "$word" ${flags.flatMap(({ names }) => names).join(" ")}
       set flag "$word"
-    else if contains -- "$at $word" ${commandPaths(places).map(quoted).join(" ")}
+    else if contains -- "$at $word" ${commandPaths(commands).map(shellQuote).join(" ")}
       set at "$at $word"
     end
   end
@@ -153,30 +157,33 @@ ${lines.join("\n")}
 `;
 }
 
-function fishValues(values: Values): string {
+function formatFishValues(values: FlagValues): string {
   if (values === "none") return "";
   if (values === "any") return " -x";
   if (values === "files") return " -r -F";
-  return values === "folders" ? " -x -a '(__fish_complete_directories)'" : ` -x -a ${quoted(values.join(" "))}`;
+  return values === "folders" ? " -x -a '(__fish_complete_directories)'" : ` -x -a ${shellQuote(values.join(" "))}`;
 }
 
 /** Builds `case` patterns for the flags that take a value, and for the command paths. */
-function patternsOf(places: readonly Place[]): { readonly valued: string; readonly subcommands: string } {
-  const valued = distinctFlags(places).filter(({ values }) => values !== "none");
+function buildCasePatterns(commands: readonly CommandCompletions[]): {
+  readonly valued: string;
+  readonly subcommands: string;
+} {
+  const valued = distinctFlags(commands).filter(({ values }) => values !== "none");
   return {
     valued: valued.flatMap(({ names }) => names).join("|"),
-    subcommands: commandPaths(places).map(quoted).join("|"),
+    subcommands: commandPaths(commands).map(shellQuote).join("|"),
   };
 }
 
-function commandPaths(places: readonly Place[]): readonly string[] {
-  return places.map(({ path }) => path).filter((path) => path !== "");
+function commandPaths(commands: readonly CommandCompletions[]): readonly string[] {
+  return commands.map(({ path }) => path).filter((path) => path !== "");
 }
 
 /** Merges flags by name. A flag that takes a file in one command and a directory in another completes both. */
-function distinctFlags(places: readonly Place[]): readonly Flag[] {
+function distinctFlags(commands: readonly CommandCompletions[]): readonly Flag[] {
   const found = new Map<string, Flag>();
-  for (const flag of places.flatMap(({ flags }) => flags)) {
+  for (const flag of commands.flatMap(({ flags }) => flags)) {
     const name = flag.names.at(-1) ?? "";
     const isEither = found.get(name)?.values === "files" && flag.values === "folders";
     found.set(name, isEither ? { ...flag, values: "files" } : flag);
@@ -185,6 +192,6 @@ function distinctFlags(places: readonly Place[]): readonly Flag[] {
 }
 
 /** Quotes a word in a way that all three shells accept. */
-function quoted(text: string): string {
+function shellQuote(text: string): string {
   return `'${text.replaceAll("'", "’")}'`;
 }

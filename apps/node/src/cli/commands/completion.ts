@@ -2,13 +2,20 @@ import { type Command, Argument, type Option } from "commander";
 import { logFormats, logLevels } from "../../base/log-options.ts";
 import type { Shell } from "../shell.ts";
 import { defineCommand } from "../command.ts";
-import { type Flag, type Place, type Values, bashScript, fishScript, zshScript } from "./completion-scripts.ts";
+import {
+  type Flag,
+  type CommandCompletions,
+  type FlagValues,
+  generateBashScript,
+  generateFishScript,
+  generateZshScript,
+} from "./completion-scripts.ts";
 
-const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript } as const;
+const scripts = { bash: generateBashScript, zsh: generateZshScript, fish: generateFishScript } as const;
 const shells = Object.keys(scripts) as (keyof typeof scripts)[];
 
 /** The values of flags that accept a fixed set. */
-const words: Readonly<Record<string, readonly string[]>> = {
+const flagChoices: Readonly<Record<string, readonly string[]>> = {
   "--write-out": ["simple", "json", "table"],
   "--order": ["ascend", "descend"],
   "--log-level": logLevels,
@@ -25,35 +32,35 @@ export function completionCommand(shell: Shell, program: Command): Command {
   return command
     .addArgument(new Argument("<shell>", "the shell to generate the script for").choices(shells))
     .action((name: keyof typeof scripts) => {
-      shell.stdout.write(scripts[name](placesIn(program)));
+      shell.stdout.write(scripts[name](collectCompletions(program)));
     });
 }
 
 /** Collects the subcommands and flags of a command and of all its descendants. */
-function placesIn(command: Command, path = ""): readonly Place[] {
+function collectCompletions(command: Command, path = ""): readonly CommandCompletions[] {
   const help = command.createHelp();
   const subcommands = help.visibleCommands(command);
   const [first] = command.registeredArguments;
-  const place = {
+  const completions = {
     path,
     words: [
       ...subcommands.map((each) => ({ word: each.name(), about: each.description() })),
       ...(first?.argChoices ?? []).map((word) => ({ word, about: first?.description ?? "" })),
     ],
-    flags: help.visibleOptions(command).map(flagOf),
+    flags: help.visibleOptions(command).map(toCompletionFlag),
     takesFiles: command.registeredArguments.some((argument) => isFile(argument.name()) || isFolder(argument.name())),
   };
-  return [place, ...command.commands.flatMap((each) => placesIn(each, `${path} ${each.name()}`))];
+  return [completions, ...command.commands.flatMap((each) => collectCompletions(each, `${path} ${each.name()}`))];
 }
 
-function flagOf(option: Option): Flag {
+function toCompletionFlag(option: Option): Flag {
   const names = [option.short, option.long].filter((name) => typeof name === "string");
-  return { names, about: option.description, values: valuesOf(option) };
+  return { names, about: option.description, values: flagValuesOf(option) };
 }
 
-function valuesOf({ long, flags, required, optional }: Option): Values {
+function flagValuesOf({ long, flags, required, optional }: Option): FlagValues {
   if (!required && !optional) return "none";
-  const chosen = words[long ?? ""];
+  const chosen = flagChoices[long ?? ""];
   if (chosen !== undefined) return chosen;
   const [, name = ""] = /[<[](.*)[>\]]/.exec(flags) ?? [];
   return isFolder(name) ? "folders" : isFile(name) ? "files" : "any";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { type FlagName, flags } from "../../start/settings/flags.ts";
-import { usageError } from "../command.ts";
-import { byFlag, optionOf } from "./start.ts";
+import { failWithUsageError } from "../command.ts";
+import { optionsByFlagName, toCommanderOption } from "./start.ts";
 
 /** The flags of `quorate start` that `quorate dev` accepts with the same meaning. */
 const serverFlags: ReadonlySet<FlagName> = new Set(["listen-url", "listen-http-url", "cors"]);
@@ -21,7 +21,7 @@ export function devCommand(): Command {
     .description("run one node for development, and reload its state machines when their files change")
     .argument("<file...>", "TypeScript or JavaScript files that export state machines")
     .option("--data-dir <directory>", "keep the data in this directory (default: a temporary one, deleted on exit)");
-  for (const flag of flags) if (serverFlags.has(flag.name)) command.addOption(optionOf(flag));
+  for (const flag of flags) if (serverFlags.has(flag.name)) command.addOption(toCommanderOption(flag));
   command.option("--log-level <level>", "log level, as for `quorate start` (default: warn)");
   return command.addHelpText("after", epilogue).action(async (files: string[], parsed: Record<string, unknown>) => {
     // Otherwise each copy of grpc-js would write its own lines to stderr.
@@ -29,10 +29,10 @@ export function devCommand(): Command {
     // Imported lazily, so that client commands do not load the server.
     const { dev, UsageError } = await import("../run-dev.ts");
     try {
-      await dev(files, byFlag(command, parsed));
+      await dev(files, optionsByFlagName(command, parsed));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      usageError(command, error.message);
+      failWithUsageError(command, error.message);
     }
   });
 }

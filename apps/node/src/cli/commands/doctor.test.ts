@@ -6,19 +6,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
-import { type Given, failure, failureThat, quorate } from "../fake-cluster.test-support.ts";
+import { type CliRunOptions, clientError, clientErrorWithMessage, runCli } from "../fake-cluster.test-support.ts";
 
 /** DNS lookups of this host never complete. */
 const silentHost = "silent.example";
 vi.mock("node:dns/promises", async (original) => {
   const dns = await original<typeof promises>();
-  const lookup = (...asked: Parameters<typeof dns.lookup>): Promise<unknown> =>
-    asked[0] === silentHost ? new Promise(() => undefined) : dns.lookup(...asked);
+  const lookup = (...args: Parameters<typeof dns.lookup>): Promise<unknown> =>
+    args[0] === silentHost ? new Promise(() => undefined) : dns.lookup(...args);
   return { ...dns, lookup };
 });
 
 const members = [{ name: "n1", storeId: "s1", peerUrl: "http://n1:1" }];
-const said = { clusterId: "c", member: "n1", epoch: 1, storeId: "s1", stage: "member", joint: false };
+const identity = { clusterId: "c", member: "n1", epoch: 1, storeId: "s1", stage: "member", joint: false };
 const examine = () => {
   const facts = {
     nodeVersion: "24",
@@ -29,10 +29,10 @@ const examine = () => {
     unreached: [],
     certificates: [],
   };
-  return { ...said, members, joining: [], ...facts };
+  return { ...identity, members, joining: [], ...facts };
 };
-const status = { ...said, members: 1, version: "1", level: 2, storeLevel: 2, standings: [], machines: [] };
-const answers: Given["answers"] = {
+const status = { ...identity, members: 1, version: "1", level: 2, storeLevel: 2, standings: [], machines: [] };
+const answers: CliRunOptions["answers"] = {
   examine,
   status: { ...status, collection: { waiting: 0, blockedBy: [], collected: 0 } },
   health: "serving",
@@ -40,7 +40,7 @@ const answers: Given["answers"] = {
 
 describe("doctor", () => {
   it("exits with 0 and prints a line per check if no action is required", async () => {
-    const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers });
+    const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers });
     expect(code).toBe(0);
     expect(stdout).toMatch(/^note {2}cluster spare: .*\n {6}fix: .*three members/);
     expect(stdout).toMatch(/\nok {4}n1 disk: .*0.8 ms.* 2 ms.*\n/);
@@ -49,7 +49,7 @@ describe("doctor", () => {
 
   it("exits with 5 and reports the finding in JSON if action is required", async () => {
     const sick = { ...answers, health: "not serving" };
-    const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1", "-w", "json"], { answers: sick });
+    const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1", "-w", "json"], { answers: sick });
     expect(code).toBe(5);
     const { healthy, findings } = JSON.parse(stdout);
     expect(healthy).toBe(false);
@@ -57,24 +57,24 @@ describe("doctor", () => {
   });
 
   it("exits with 5 if no member responds", async () => {
-    const silent = { examine: failure("UNREACHABLE", "not-applied", 14) };
-    const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
+    const silent = { examine: clientError("UNREACHABLE", "not-applied", 14) };
+    const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
     expect(code).toBe(5);
     expect(stdout).toMatch(/^must {2}cluster endpoints: no cluster member responded/);
   });
 
   it("suggests quorate cert if a node requires a client certificate", async () => {
     const wants = "https://n1:1 ended the connection in its handshake: it wants a certificate from this end";
-    const shut = { examine: failureThat(wants, "UNREACHABLE", "not-applied", 14) };
-    const { code, stdout } = await quorate(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
+    const shut = { examine: clientErrorWithMessage(wants, "UNREACHABLE", "not-applied", 14) };
+    const { code, stdout } = await runCli(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
     expect(code).toBe(5);
     expect(stdout).toMatch(/it wants a certificate from this end\n {6}fix: .*`quorate cert/);
   });
 });
 
 it("doctor reports PERMISSION_DENIED as a command error instead of a finding", async () => {
-  const refused = { examine: failure("PERMISSION_DENIED", "not-applied", 7) };
-  const { stdout, stderr } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: refused });
+  const rejected = { examine: clientError("PERMISSION_DENIED", "not-applied", 7) };
+  const { stdout, stderr } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: rejected });
   expect([stdout, stderr]).toEqual(["", expect.stringContaining("PERMISSION_DENIED")]);
 });
 
@@ -97,7 +97,7 @@ describe("doctor before the first start", () => {
 
   it("checks the data directory, ports and disk without contacting a node", async () => {
     const fresh = join(directory, "data");
-    const { code, stdout, calls } = await quorate([
+    const { code, stdout, calls } = await runCli([
       ...flags,
       "--data-dir",
       fresh,
@@ -114,7 +114,7 @@ describe("doctor before the first start", () => {
     await once(taken.listen(0, "127.0.0.1"), "listening");
     const { port } = taken.address() as AddressInfo;
     writeFileSync(join(directory, "letter.txt"), "");
-    const { code, stdout } = await quorate([
+    const { code, stdout } = await runCli([
       ...flags,
       "--data-dir",
       directory,
@@ -124,8 +124,8 @@ describe("doctor before the first start", () => {
     expect(code).toBe(5);
     expect(stdout).toMatch(/must {2}n1 port: cannot listen on --listen-url .*\n {6}fix: the port is already in use/);
     expect(stdout).toMatch(/must {2}n1 directory: .*letter\.txt/);
-    const refused = await quorate([...flags, "--listen-url", "http://0.0.0.0:0"]);
-    expect([refused.code, refused.stdout]).toEqual([5, expect.stringMatching(/^must {2}start flags: .*--insecure/)]);
+    const rejected = await runCli([...flags, "--listen-url", "http://0.0.0.0:0"]);
+    expect([rejected.code, rejected.stdout]).toEqual([5, expect.stringMatching(/^must {2}start flags: .*--insecure/)]);
   });
 
   it("checks the bootstrap flags only if the data directory is empty", async () => {
@@ -133,18 +133,18 @@ describe("doctor before the first start", () => {
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
     const wrong = ["--form", "--standby"];
-    expect((await quorate([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* pass one of --form/);
-    expect((await quorate([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(
+    expect((await runCli([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* pass one of --form/);
+    expect((await runCli([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(
       /must {2}n1 flags: .*--form and --standby/,
     );
-    const { code, stdout } = await quorate([...flags, "--data-dir", begun, ...wrong]);
+    const { code, stdout } = await runCli([...flags, "--data-dir", begun, ...wrong]);
     expect([code, stdout]).toEqual([0, expect.not.stringContaining("n1 flags")]);
   });
 
   it("reports clock skew against the nodes given by --join", async () => {
     const late = { ...answers, examine: () => ({ ...examine(), wallMs: Date.now() + 60_000 }) };
     const argv = [...flags, "--data-dir", join(directory, "data"), "--join", "http://n1:1", "--name", "n2"];
-    const { code, stdout } = await quorate(argv, { answers: late });
+    const { code, stdout } = await runCli(argv, { answers: late });
     expect(code).toBe(5);
     expect(stdout).toMatch(/must {2}cluster clocks: the clock of n2 is 60 s behind that of n1/);
   });
@@ -153,15 +153,15 @@ describe("doctor before the first start", () => {
     const [fresh, begun] = [join(directory, "data"), join(directory, "member")];
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
-    const refused = { answers: { examine: failure("UNAUTHENTICATED", "not-applied", 16) } };
-    const joining = await quorate([...flags, "--data-dir", fresh, "--join", "http://127.0.0.1:1"], refused);
+    const rejected = { answers: { examine: clientError("UNAUTHENTICATED", "not-applied", 16) } };
+    const joining = await runCli([...flags, "--data-dir", fresh, "--join", "http://127.0.0.1:1"], rejected);
     expect([joining.code, joining.stderr]).toEqual([5, ""]);
     expect(joining.stdout).toContain(`ok    n1 directory: ${fresh} does not exist yet`);
     expect(joining.stdout).toMatch(/\nmust {2}cluster access: it went UNAUTHENTICATED\n {6}fix: .*--token-file FILE/);
     // An existing member needs no token to restart, so the rejection is only a note.
-    const member = await quorate([...flags, "--data-dir", begun, "--join", "http://127.0.0.1:1"], refused);
+    const member = await runCli([...flags, "--data-dir", begun, "--join", "http://127.0.0.1:1"], rejected);
     expect([member.code, member.stdout]).toEqual([0, expect.stringContaining("note  cluster access: ")]);
-    const both = await quorate([...flags, "--data-dir", fresh, "--endpoints", "http://127.0.0.1:1"], refused);
+    const both = await runCli([...flags, "--data-dir", fresh, "--endpoints", "http://127.0.0.1:1"], rejected);
     expect([both.code, both.stdout]).toEqual([5, expect.stringMatching(/n1 directory: [^]*must {2}cluster access: /)]);
   });
 
@@ -173,7 +173,7 @@ describe("doctor before the first start", () => {
       "--listen-http-url",
       `http://${silentHost}:0`,
     ];
-    const { code, stdout } = await quorate([
+    const { code, stdout } = await runCli([
       ...flags,
       "--data-dir",
       join(directory, "data"),
@@ -192,13 +192,13 @@ describe("doctor before the first start", () => {
     const data = ["--data-dir", join(directory, "data"), "--log-level", "warn", "--cors", "*"];
     const own = { cert: join(directory, "n.pem"), key: join(directory, "n.key"), ca: join(directory, "ca.pem") };
     const tls = ["--cert-file", own.cert, "--key-file", own.key, "--trusted-ca-file", own.ca, "--client-cert-auth"];
-    const asked = await quorate([...flags, ...data, ...tls, "--join", "https://n1:1"], { answers });
-    expect(asked.connected.at(-1)).toMatchObject({ endpoints: ["https://n1:1"], tls: own });
-    expect(asked.closed).toBe(asked.connected.length);
+    const args = await runCli([...flags, ...data, ...tls, "--join", "https://n1:1"], { answers });
+    expect(args.connected.at(-1)).toMatchObject({ endpoints: ["https://n1:1"], tls: own });
+    expect(args.closed).toBe(args.connected.length);
     const other = ["--cacert", "other.pem"];
-    const told = await quorate([...flags, ...data, ...tls, ...other, "--join", "https://n1:1"], { answers });
-    expect(told.connected.at(-1)?.tls).toEqual({ ca: "other.pem" });
-    const { code, stdout } = await quorate([...flags, ...data, "--form"]);
+    const overridden = await runCli([...flags, ...data, ...tls, ...other, "--join", "https://n1:1"], { answers });
+    expect(overridden.connected.at(-1)?.tls).toEqual({ ca: "other.pem" });
+    const { code, stdout } = await runCli([...flags, ...data, "--form"]);
     expect([code, stdout]).toEqual([0, expect.stringContaining("no action required")]);
   });
 });

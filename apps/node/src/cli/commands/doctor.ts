@@ -3,18 +3,18 @@ import type { Command } from "commander";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { survey } from "../../diagnostics/survey.ts";
-import { byFlag, optionOf } from "./start.ts";
+import { optionsByFlagName, toCommanderOption } from "./start.ts";
 import { flags } from "../../start/settings/flags.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
 import { UsageError, gather } from "../../start/settings/sources.ts";
 import { isEmpty } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { explain, connectionHint } from "../failure.ts";
-import { cellOf, writeJson, writeRows } from "../output.ts";
+import { explainError, connectionHint } from "../failure.ts";
+import { escapeControlCharacters, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, type Session, defineCommand } from "../command.ts";
-import { permitted } from "../permitted-urls.ts";
+import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
+import { restrictToPermittedUrls } from "../permitted-urls.ts";
 
 const authFailures: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
@@ -28,17 +28,17 @@ export function doctorCommand(shell: Shell): Command {
       "doctor --data-dir /var/lib/quorate --listen-url http://127.0.0.1:4270   # before the first start",
     ],
   );
-  for (const flag of flags) command.addOption(optionOf(flag));
+  for (const flag of flags) command.addOption(toCommanderOption(flag));
   command.option("--config-file <file>", "the configuration file that `quorate start` will use");
   return command.action(async () => {
-    await run(command, shell, READ, "", async (session) => {
-      const given = byFlag(command, command.opts());
+    await runWithClient(command, shell, READ, "", async (session) => {
+      const given = optionsByFlagName(command, command.opts());
       const isLocal = ["config-file", ...flags.map(({ name }) => name)].some((name) => given[name] !== undefined);
-      const local = isLocal ? await beforeStart(session, given) : [];
+      const local = isLocal ? await checkBeforeStart(session, given) : [];
       const { endpoints } = session;
-      if (!isLocal) print(session, await examineCluster(session, endpoints));
-      else if (given["endpoints"] === undefined) print(session, local);
-      else print(session, [...local, ...(await examineOthers(session, endpoints, "must"))]);
+      if (!isLocal) printFindings(session, await examineCluster(session, endpoints));
+      else if (given["endpoints"] === undefined) printFindings(session, local);
+      else printFindings(session, [...local, ...(await examineClusterAfterLocalChecks(session, endpoints, "must"))]);
     });
   });
 }
@@ -46,20 +46,28 @@ export function doctorCommand(shell: Shell): Command {
 async function examineCluster(
   { client, discovery, shell, timeoutMs }: Session,
   endpoints: readonly string[],
-  here?: string,
+  localName?: string,
 ): Promise<readonly Finding[]> {
   const { clusterFindings } = await import("../../diagnostics/cluster-findings.ts");
   const options = { timeoutMs };
-  const ask = async (endpoint: string): Promise<NodeReport> => {
+  const examineNode = async (endpoint: string): Promise<NodeReport> => {
     const sentAt = shell.now();
     const examined = await client.examine(endpoint, options);
-    const onTheWayMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
-    const aheadMs = examined.wallMs + onTheWayMs / 2 - Date.now();
+    const roundTripMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
+    const aheadMs = examined.wallMs + roundTripMs / 2 - Date.now();
     const [status, health] = await Promise.all([client.status(endpoint, options), client.health(endpoint, options)]);
-    return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: onTheWayMs / 2 };
+    return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: roundTripMs / 2 };
   };
   try {
-    return clusterFindings(await reportOf(client, endpoints, permitted(endpoints, discovery, ask), options), here);
+    return clusterFindings(
+      await collectClusterReport(
+        client,
+        endpoints,
+        restrictToPermittedUrls(endpoints, discovery, examineNode),
+        options,
+      ),
+      localName,
+    );
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;
@@ -72,26 +80,26 @@ async function examineCluster(
 const rolesLevel = 4;
 
 /** Queries the members and then, if the cluster has a quorum, its standbys and autopilot. */
-async function reportOf(
+async function collectClusterReport(
   client: Client,
   endpoints: readonly string[],
-  ask: (endpoint: string) => Promise<NodeReport>,
+  examineNode: (endpoint: string) => Promise<NodeReport>,
   options: CallOptions,
 ): Promise<ClusterReport> {
-  const asked = new Map<string, Promise<NodeReport>>();
-  const askOnce = (endpoint: string): Promise<NodeReport> => {
-    const answer = asked.get(endpoint) ?? ask(endpoint);
-    asked.set(endpoint, answer);
+  const reports = new Map<string, Promise<NodeReport>>();
+  const examineOnce = (endpoint: string): Promise<NodeReport> => {
+    const answer = reports.get(endpoint) ?? examineNode(endpoint);
+    reports.set(endpoint, answer);
     return answer;
   };
-  const found = await survey(endpoints, askOnce);
+  const found = await survey(endpoints, examineOnce);
   if (!found.answers.some(({ answer }) => answer.isServing && answer.status.level >= rolesLevel)) return found;
   try {
     const [{ standbys = [] }, autopilot] = await Promise.all([
       client.members(options),
       client.autopilot.status(options),
     ]);
-    const all = await survey([...endpoints, ...standbys.map(({ peerUrl }) => peerUrl)], askOnce);
+    const all = await survey([...endpoints, ...standbys.map(({ peerUrl }) => peerUrl)], examineOnce);
     return { ...all, standbys, autopilot };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
@@ -103,25 +111,38 @@ async function reportOf(
  * Examines the cluster after local checks. A rejected request becomes a finding, so that it does not hide the local
  * ones.
  */
-async function examineOthers(
+async function examineClusterAfterLocalChecks(
   session: Session,
   endpoints: readonly string[],
   urgency: Finding["urgency"],
-  here?: string,
+  localName?: string,
 ): Promise<readonly Finding[]> {
   try {
-    return await examineCluster(session, endpoints, here);
+    return await examineCluster(session, endpoints, localName);
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     const { timeoutMs } = session;
-    const { message, next } = explain(error, { command: "doctor", subject: "", effect: "read", endpoints, timeoutMs });
+    const { message, next } = explainError(error, {
+      command: "doctor",
+      subject: "",
+      effect: "read",
+      endpoints,
+      timeoutMs,
+    });
     return [{ urgency, about: "cluster", check: "access", found: message, todo: next }];
   }
 }
 
 /** Checks this host, and the nodes that the new node must contact. */
-async function beforeStart(session: Session, given: Readonly<Record<string, unknown>>): Promise<readonly Finding[]> {
-  const { findingsBeforeStart, neighboursOf, tlsOfNode } = await import("../preflight.ts");
+async function checkBeforeStart(
+  session: Session,
+  given: Readonly<Record<string, unknown>>,
+): Promise<readonly Finding[]> {
+  const {
+    findingsBeforeStart: runPreflightChecks,
+    neighboursOf: initialPeerUrlsOf,
+    tlsOfNode,
+  } = await import("../preflight.ts");
   const { readOptions } = await import("../../start/settings/options.ts");
   try {
     const options = readOptions(gather(given, session.shell.env));
@@ -149,7 +170,7 @@ async function examineNeighbours(
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
     // Only a node that has yet to join needs credentials.
     const urgency = bootstrapMode.kind === "join" && isEmpty(dataDirectory) ? "must" : "note";
-    return await examineOthers({ ...session, client }, endpoints, urgency, name);
+    return await examineClusterAfterLocalChecks({ ...session, client }, endpoints, urgency, name);
   } catch (error) {
     // Unusable TLS files have already been reported as findings.
     if (client !== undefined || !(error instanceof TypeError)) throw error;
@@ -167,7 +188,7 @@ function allowNotStarted(finding: Finding): Finding {
   return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the other nodes too" } : finding;
 }
 
-function print({ shell, writeOut }: Session, findings: readonly Finding[]): void {
+function printFindings({ shell, writeOut }: Session, findings: readonly Finding[]): void {
   const toDo = findings.filter(({ urgency }) => urgency === "must").length;
   if (toDo > 0) shell.exitCode = ExitCode.notHealthy;
   if (writeOut === "json") return writeJson(shell.stdout, { healthy: toDo === 0, findings });
@@ -176,8 +197,8 @@ function print({ shell, writeOut }: Session, findings: readonly Finding[]): void
     return writeRows(shell.stdout, writeOut, { columns: ["", "ABOUT", "CHECK", "FOUND", "DO"], rows });
   }
   for (const { urgency, about, check, found, todo } of findings) {
-    const advice = todo === undefined ? "" : `      fix: ${cellOf(todo)}\n`;
-    shell.stdout.write(`${urgency.padEnd(4)}  ${about} ${check}: ${cellOf(found)}\n${advice}`);
+    const advice = todo === undefined ? "" : `      fix: ${escapeControlCharacters(todo)}\n`;
+    shell.stdout.write(`${urgency.padEnd(4)}  ${about} ${check}: ${escapeControlCharacters(found)}\n${advice}`);
   }
   const summary =
     toDo === 0 ? "no action required" : toDo === 1 ? "1 problem requires action" : `${toDo} problems require action`;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { quorate } from "../fake-cluster.test-support.ts";
+import { runCli } from "../fake-cluster.test-support.ts";
 
 const status = {
   member: "n1",
@@ -23,12 +23,12 @@ const status = {
 
 describe("endpoint status", () => {
   it("shows the role, zone and failures tolerated in a table", async () => {
-    const { stdout } = await quorate(["endpoint", "status", "-w", "table"], { answers: { status } });
+    const { stdout } = await runCli(["endpoint", "status", "-w", "table"], { answers: { status } });
     expect(stdout).toMatch(/\| ROLE +\| ZONE \| FAILURES TOLERATED \|\n.*\n.*\| witness \| east \| 0 +\|\n/);
   });
 
   it("omits the role, zone and failures tolerated from the simple format", async () => {
-    const { stdout } = await quorate(["endpoint", "status"], { answers: { status } });
+    const { stdout } = await runCli(["endpoint", "status"], { answers: { status } });
     expect(stdout).toMatch(/, s1, -, 4\n$/);
   });
 });
@@ -36,7 +36,7 @@ describe("endpoint status", () => {
 describe("endpoint health", () => {
   it("fails while a voter is suspended", async () => {
     const answers = { health: "serving", status: { ...status, role: "voter", degraded: true } };
-    expect(await quorate(["endpoint", "health"], { answers })).toMatchObject({
+    expect(await runCli(["endpoint", "health"], { answers })).toMatchObject({
       code: 5,
       stdout: expect.stringContaining("[DEGRADED]"),
     });
@@ -45,7 +45,7 @@ describe("endpoint health", () => {
   it("fails while a full disk leaves no fault tolerance", async () => {
     const codeOf = async (failuresTolerated: number, members: object) => {
       const answers = { health: "serving", status: { ...status, standings: [], failuresTolerated }, members };
-      return (await quorate(["endpoint", "health"], { answers })).code;
+      return (await runCli(["endpoint", "health"], { answers })).code;
     };
     const full = { diskFull: ["s3"] };
     expect([await codeOf(0, full), await codeOf(1, full), await codeOf(0, {})]).toEqual([5, 0, 0]);
@@ -53,6 +53,6 @@ describe("endpoint health", () => {
 
   it("reports NO_QUORUM, not NOT_READY, for a standby that reaches no voter", async () => {
     const answers = { health: "not serving", status: { ...status, stage: "blank", role: "standby" } };
-    expect((await quorate(["endpoint", "health"], { answers })).stdout).toMatch(/is not a voter .*\[NO_QUORUM\]/);
+    expect((await runCli(["endpoint", "health"], { answers })).stdout).toMatch(/is not a voter .*\[NO_QUORUM\]/);
   });
 });

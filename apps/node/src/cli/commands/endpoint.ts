@@ -6,7 +6,7 @@ import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { reportFailure } from "../failure.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, type Session, defineCommand } from "../command.ts";
+import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
 
 interface Health {
   readonly endpoint: string;
@@ -62,8 +62,8 @@ function healthCommand(shell: Shell): Command {
     ["endpoint health", "endpoint health --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w json"],
   );
   return command.action(async () => {
-    await run(command, shell, READ, "", async (session) => {
-      const all = await Promise.all(session.endpoints.map((endpoint) => healthOf(session, endpoint)));
+    await runWithClient(command, shell, READ, "", async (session) => {
+      const all = await Promise.all(session.endpoints.map((endpoint) => checkEndpointHealth(session, endpoint)));
       if (all.some(({ healthy }) => !healthy)) shell.exitCode = ExitCode.notHealthy;
       if (session.writeOut === undefined || session.writeOut === "simple") {
         return void shell.stdout.write(all.map(formatHealth).join(""));
@@ -85,9 +85,9 @@ function statusCommand(shell: Shell): Command {
     "endpoint status --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w table",
   ]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async (session) => {
-      const answers = await Promise.all(session.endpoints.map((endpoint) => statusOf(session, endpoint)));
-      const found = answers.flatMap((answer) => (answer === undefined ? [] : [answer]));
+    await runWithClient(command, shell, READ, "", async (session) => {
+      const responses = await Promise.all(session.endpoints.map((endpoint) => fetchEndpointStatus(session, endpoint)));
+      const found = responses.flatMap((response) => (response === undefined ? [] : [response]));
       const isTable = session.writeOut === undefined ? shell.stdout.isTTY === true : session.writeOut === "table";
       const rows = found.map(({ endpoint, status }) => [
         endpoint,
@@ -123,7 +123,7 @@ function formatLevel({ level, storeLevel }: NodeStatus): string {
   return storeLevel > level ? `${level} (store ${storeLevel})` : String(level);
 }
 
-async function healthOf({ client, shell }: Session, endpoint: string): Promise<Health> {
+async function checkEndpointHealth({ client, shell }: Session, endpoint: string): Promise<Health> {
   const startedAt = shell.now();
   const health = (error: string): Health => ({
     endpoint,
@@ -134,11 +134,12 @@ async function healthOf({ client, shell }: Session, endpoint: string): Promise<H
   try {
     const isServing = (await client.health(endpoint)) === "serving";
     const { stage, members, storeId, standings, role, degraded, failuresTolerated } = await client.status(endpoint);
-    if (!isServing) return health(role === undefined || role === "voter" ? whyNotServing(stage, members) : NO_VOTER);
+    if (!isServing)
+      return health(role === undefined || role === "voter" ? describeNotServing(stage, members) : NO_VOTER);
     if (degraded === true) return health(DEGRADED);
     if (failuresTolerated === 0 && (await client.members()).diskFull !== undefined) return health(DISK_FULL);
     const own = standings.find((standing) => standing.storeId === storeId);
-    return health(own !== undefined && isBehind(own) ? whyBehind(own) : "");
+    return health(own !== undefined && isBehind(own) ? describeLag(own) : "");
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return health(`${error.message} [${error.reason}]`);
@@ -146,7 +147,7 @@ async function healthOf({ client, shell }: Session, endpoint: string): Promise<H
 }
 
 /** Explains why a responding node does not serve: it must be a member and reach a quorum. */
-function whyNotServing(stage: string, members: number): string {
+function describeNotServing(stage: string, members: number): string {
   switch (stage) {
     case "member":
       return `the node cannot reach a quorum of the ${members} members, or is shutting down [NO_QUORUM]`;
@@ -162,12 +163,12 @@ function isBehind({ state }: MemberStanding): boolean {
 }
 
 /** A lagging node serves clients normally, but the data that it lacks has one replica fewer (R29). */
-function whyBehind({ missing }: MemberStanding): string {
+function describeLag({ missing }: MemberStanding): string {
   const known = missing === 0 ? "" : `, ${missing} ${missing === 1 ? "key" : "keys"} remaining`;
   return `the node is serving, but is still catching up with the other members${known} [CATCHING_UP]`;
 }
 
-async function statusOf(session: Session, endpoint: string) {
+async function fetchEndpointStatus(session: Session, endpoint: string) {
   try {
     return { endpoint, status: await session.client.status(endpoint) };
   } catch (error) {

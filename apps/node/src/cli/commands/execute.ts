@@ -3,7 +3,7 @@ import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../ide
 import { readInput } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { run, defineCommand, WRITE } from "../command.ts";
+import { runWithClient, defineCommand, WRITE } from "../command.ts";
 
 interface ExecuteFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
@@ -28,8 +28,8 @@ export function executeCommand(shell: Shell): Command {
     .addOption(idempotencyOption())
     .action(async (machine: string, id: string, transition: string, json: string | undefined, flags: ExecuteFlags) => {
       const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
-      const stateCommand = `state ${quoted(machine)} ${quoted(id)}`;
-      await run(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
+      const stateCommand = `state ${shellQuote(machine)} ${shellQuote(id)}`;
+      await runWithClient(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
         const input = json === undefined ? undefined : readInput(json);
         const options = optionsArgument({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });
         const { output, revision, version } = await client.machine(machine, id).execute(transition, input, ...options);
@@ -42,6 +42,6 @@ export function executeCommand(shell: Shell): Command {
 }
 
 /** Quotes a word for a POSIX shell. */
-function quoted(word: string): string {
+function shellQuote(word: string): string {
   return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { failure, quorate } from "../fake-cluster.test-support.ts";
+import { clientError, runCli } from "../fake-cluster.test-support.ts";
 
 const names = ["n1", "n2", "n3"];
 const members = names.map((name) => ({ name, storeId: `s-${name}`, peerUrl: `http://${name}:1` }));
@@ -23,11 +23,11 @@ const register = {
 /** A fake `client.inspect` for a cluster in which n3 is down. */
 function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: boolean }): object {
   const name = names.find((each) => endpoint === `http://${each}:1`);
-  if (name === undefined || name === "n3") throw failure("UNREACHABLE", "not-applied", 14);
+  if (name === undefined || name === "n3") throw clientError("UNREACHABLE", "not-applied", 14);
   const value = withValue ? Buffer.from(name === "n1" ? "grüße\n" : [0xff]) : undefined;
-  const said = { clusterId: "c", member: name, epoch: 3, storeId: `s-${name}`, stage: "member" };
+  const identity = { clusterId: "c", member: name, epoch: 3, storeId: `s-${name}`, stage: "member" };
   return {
-    ...said,
+    ...identity,
     process: name.replace("n", "p"),
     joint: false,
     members,
@@ -38,7 +38,7 @@ function inspect(endpoint: string, _what: unknown, { withValue }: { withValue: b
 
 describe("explain", () => {
   it("queries every member in the configuration and reports those that do not respond", async () => {
-    const { code, stdout, calls } = await quorate([...argv, "k"], { answers: { inspect } });
+    const { code, stdout, calls } = await runCli([...argv, "k"], { answers: { inspect } });
     expect(code).toBe(0);
     expect(calls.map(({ args: [endpoint] }) => endpoint)).toEqual(["http://n1:1", "http://n2:1", "http://n3:1"]);
     expect(stdout.split("\n")).toEqual([
@@ -55,9 +55,9 @@ describe("explain", () => {
   });
 
   it("shows values only with --show-values, and losslessly in JSON", async () => {
-    const silent = await quorate([...argv, "k", "-w", "json"], { answers: { inspect } });
+    const silent = await runCli([...argv, "k", "-w", "json"], { answers: { inspect } });
     expect(silent.stdout).not.toMatch(/"value(Base64)?":/);
-    const { stdout } = await quorate([...argv, "k", "-w", "json", "--show-values"], { answers: { inspect } });
+    const { stdout } = await runCli([...argv, "k", "-w", "json", "--show-values"], { answers: { inspect } });
     const document = JSON.parse(stdout);
     expect(document).toMatchObject({ key: "k", epoch: 3, chosen: { ballot: "3.7.p1", members: ["n1", "n2"] } });
     expect(document.members).toMatchObject([
@@ -68,7 +68,7 @@ describe("explain", () => {
   });
 
   it("escapes control characters in keys and values so that table rows stay aligned", async () => {
-    const { stdout } = await quorate([...argv, "a\nb\u001b[1m", "--show-values", "-w", "table"], {
+    const { stdout } = await runCli([...argv, "a\nb\u001b[1m", "--show-values", "-w", "table"], {
       answers: { inspect },
     });
     expect(stdout).toContain('key "a\\nb\\u001b[1m": 3 members');
@@ -81,13 +81,13 @@ describe("explain", () => {
   });
 
   it("treats two arguments as a state machine name and an instance ID", async () => {
-    const { stdout, calls } = await quorate([...argv, "icbm", "launch-1"], { answers: { inspect } });
+    const { stdout, calls } = await runCli([...argv, "icbm", "launch-1"], { answers: { inspect } });
     expect(calls[0]?.args[1]).toEqual({ machine: "icbm", id: "launch-1" });
     expect(stdout).toMatch(/^machine "icbm", id "launch-1": 3 members/);
   });
 
   it("exits with 2 and UNREACHABLE if no node responds", async () => {
-    const { code, stdout, stderr } = await quorate(["--endpoints", "http://n9:1", "explain", "k"], {
+    const { code, stdout, stderr } = await runCli(["--endpoints", "http://n9:1", "explain", "k"], {
       answers: { inspect },
     });
     expect([code, stdout]).toEqual([2, ""]);

@@ -3,18 +3,18 @@ import type { Command } from "commander";
 import type { Standing, MemberResponse } from "../../diagnostics/explanation.ts";
 import { type Survey, survey } from "../../diagnostics/survey.ts";
 import { valueInJson } from "../../base/json-value.ts";
-import { type Rows, cellOf, writeJson, writeRows } from "../output.ts";
+import { type Rows, escapeControlCharacters, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, type Session, defineCommand } from "../command.ts";
-import { permitted } from "../permitted-urls.ts";
-import { type MemberStatus, memberRows } from "./members.ts";
+import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
+import { restrictToPermittedUrls } from "../permitted-urls.ts";
+import { type MemberStatus, buildMemberRows } from "./members.ts";
 
 interface ExplainOptions {
   readonly showValues?: true;
 }
 
 /** The maximum number of characters of a value in a table. */
-const shownMax = 40;
+const valueCharsMax = 40;
 
 /**
  * `quorate explain KEY` or `MACHINE ID`: prints each member's Paxos state for a register, and predicts the next
@@ -37,11 +37,13 @@ export function explainCommand(shell: Shell): Command {
     .action(async (name: string, id: string | undefined, { showValues }: ExplainOptions) => {
       const what = id === undefined ? { key: name } : { machine: name, id };
       const subject = id === undefined ? `key ${JSON.stringify(name)}` : `machine "${name}", id ${JSON.stringify(id)}`;
-      await run(command, shell, READ, subject, (session) => explainAll(session, what, subject, showValues === true));
+      await runWithClient(command, shell, READ, subject, (session) =>
+        printExplanation(session, what, subject, showValues === true),
+      );
     });
 }
 
-async function explainAll(
+async function printExplanation(
   { client, discovery, endpoints, shell, timeoutMs, writeOut }: Session,
   what: Inspectable,
   subject: string,
@@ -49,46 +51,53 @@ async function explainAll(
 ): Promise<void> {
   const { answers, silent, newest } = await survey(
     endpoints,
-    permitted(endpoints, discovery, (endpoint) => client.inspect(endpoint, what, { withValue, timeoutMs })),
+    restrictToPermittedUrls(endpoints, discovery, (endpoint) =>
+      client.inspect(endpoint, what, { withValue, timeoutMs }),
+    ),
   );
   // Imported lazily, because no other command needs the Paxos code.
   const { explainRegister, registerName } = await import("../../diagnostics/explanation.ts");
   const { epoch, joint, members, joining } = newest;
-  const responses = memberRows(members, joining, joint).map(({ status, ...member }): Seen => {
+  const responses = buildMemberRows(members, joining, joint).map(({ status, ...member }): MemberObservation => {
     const answer = answers.find(({ answer: { storeId } }) => storeId === member.storeId)?.answer;
-    const error = answer === undefined ? whySilent(member, answers, silent) : undefined;
+    const error = answer === undefined ? describeMissingResponse(member, answers, silent) : undefined;
     return { member, status, answer, error };
   });
   const explained = explainRegister(newest, responses);
-  const seen = responses.map((response, index) => ({ ...response, standing: explained.standings[index] ?? "silent" }));
+  const observations = responses.map((response, index) => ({
+    ...response,
+    standing: explained.standings[index] ?? "silent",
+  }));
   if (writeOut === "json") {
-    const shown = seen.map(asJson);
+    const shown = observations.map(observationToJson);
     const { chosen = null, next } = explained;
     return writeJson(shell.stdout, { ...what, epoch, joint, members: shown, chosen, next });
   }
-  const count = `${seen.length} ${seen.length === 1 ? "member" : "members"}`;
-  shell.stdout.write(`${cellOf(subject)}: ${count}, epoch ${epoch}${joint ? ", membership change in progress" : ""}\n`);
-  const ballot = ballotsWith(answers);
-  writeRows(shell.stdout, writeOut, rowsOf(seen, ballot, withValue));
+  const count = `${observations.length} ${observations.length === 1 ? "member" : "members"}`;
+  shell.stdout.write(
+    `${escapeControlCharacters(subject)}: ${count}, epoch ${epoch}${joint ? ", membership change in progress" : ""}\n`,
+  );
+  const ballot = createBallotFormatter(answers);
+  writeRows(shell.stdout, writeOut, buildMemberTable(observations, ballot, withValue));
   const { chosen, newest: register, next } = explained;
   const lines = [
-    ...silences(seen),
+    ...describeUnresponsiveMembers(observations),
     ...(chosen === undefined
       ? []
       : [`accepted by a quorum: ${ballot(chosen.ballot)}, by ${chosen.members.join(", ")}`]),
-    ...carried(register, registerName),
+    ...describeRegisterMetadata(register, registerName),
     `next: ${next}`,
   ];
-  shell.stdout.write(lines.map((line) => `${cellOf(line)}\n`).join(""));
+  shell.stdout.write(lines.map((line) => `${escapeControlCharacters(line)}\n`).join(""));
 }
 
-interface Seen extends MemberResponse {
+interface MemberObservation extends MemberResponse {
   readonly status: MemberStatus;
 }
 
-type Judged = Seen & { readonly standing: Standing };
+type ClassifiedObservation = MemberObservation & { readonly standing: Standing };
 
-function whySilent(
+function describeMissingResponse(
   { name, storeId, peerUrl }: Member,
   answers: Survey<Inspected>["answers"],
   silent: Survey<Inspected>["silent"],
@@ -100,16 +109,17 @@ function whySilent(
   return error === undefined ? `${peerUrl} was not contacted` : `${error.message} [${error.reason}]`;
 }
 
-function asJson({ member, status, answer, error, standing }: Judged): object {
+function observationToJson({ member, status, answer, error, standing }: ClassifiedObservation): object {
   const { register } = answer ?? {};
   const { value, ...stored } = register ?? { value: undefined };
   const shown = value === undefined ? {} : valueInJson(value);
-  const said = answer === undefined ? { error } : { register: register === undefined ? null : { ...stored, ...shown } };
-  return { ...member, status, standing, ...said };
+  const details =
+    answer === undefined ? { error } : { register: register === undefined ? null : { ...stored, ...shown } };
+  return { ...member, status, standing, ...details };
 }
 
 /** Formats ballots with the proposer's node name in place of its opaque process ID. */
-function ballotsWith(answers: Survey<Inspected>["answers"]): (ballot?: string) => string {
+function createBallotFormatter(answers: Survey<Inspected>["answers"]): (ballot?: string) => string {
   const names = new Map(answers.map(({ answer: { process, member } }) => [process, member]));
   return (ballot = "") => {
     const [epoch, counter, process = ""] = ballot.split(".");
@@ -117,31 +127,40 @@ function ballotsWith(answers: Survey<Inspected>["answers"]): (ballot?: string) =
   };
 }
 
-function rowsOf(seen: readonly Judged[], ballot: (ballot?: string) => string, withValue: boolean): Rows {
-  const rows = seen.map(({ member: { name }, answer, standing }) => {
+function buildMemberTable(
+  observations: readonly ClassifiedObservation[],
+  ballot: (ballot?: string) => string,
+  withValue: boolean,
+): Rows {
+  const rows = observations.map(({ member: { name }, answer, standing }) => {
     const { kind = "nothing", promised, accepted, version, value } = answer?.register ?? {};
     const cells =
       answer === undefined ? ["?", "?", "?", "?"] : [ballot(promised), ballot(accepted), kind, `${version ?? "-"}`];
-    return [name, ...cells, standing, ...(withValue ? [value === undefined ? "-" : valueInCell(value)] : [])];
+    return [name, ...cells, standing, ...(withValue ? [value === undefined ? "-" : formatValueCell(value)] : [])];
   });
   const columns = ["MEMBER", "PROMISED", "ACCEPTED", "HOLDS", "VERSION", "STATE", ...(withValue ? ["VALUE"] : [])];
   return { columns, rows };
 }
 
-function valueInCell(value: Uint8Array): string {
+function formatValueCell(value: Uint8Array): string {
   const shown = valueInJson(value);
   const text = "value" in shown ? JSON.stringify(shown.value) : `base64 ${shown.valueBase64}`;
-  return text.length <= shownMax ? text : `${text.slice(0, shownMax).toWellFormed()}… (${value.length} bytes)`;
+  return text.length <= valueCharsMax
+    ? text
+    : `${text.slice(0, valueCharsMax).toWellFormed()}… (${value.length} bytes)`;
 }
 
-function silences(seen: readonly Judged[]): readonly string[] {
-  return seen.flatMap(({ member: { name }, error }) =>
+function describeUnresponsiveMembers(observations: readonly ClassifiedObservation[]): readonly string[] {
+  return observations.flatMap(({ member: { name }, error }) =>
     error === undefined ? [] : [`${name} did not respond: ${error}`],
   );
 }
 
 /** Describes a register's metadata: lease, transaction state, alarms and garbage collection. */
-function carried(register: StoredRegister | undefined, nameOf: (register: string) => string): readonly string[] {
+function describeRegisterMetadata(
+  register: StoredRegister | undefined,
+  nameOf: (register: string) => string,
+): readonly string[] {
   if (register === undefined) return [];
   const { lease, hold, note, alarms, pending, collection } = register;
   return [

@@ -2,10 +2,10 @@ import type { Failure, ListFailuresOptions } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { countArgument } from "../arguments.ts";
-import { READ, type Session, WRITE, defineCommand, run, usageError } from "../command.ts";
+import { parseCountArgument } from "../arguments.ts";
+import { READ, type Session, WRITE, defineCommand, runWithClient, failWithUsageError } from "../command.ts";
 import { CommandError } from "../failure.ts";
-import { cellOf, writeReport, writeRows } from "../output.ts";
+import { escapeControlCharacters, writeReport, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 
 interface Filter extends Pick<ListFailuresOptions, "id" | "kind" | "limit"> {
@@ -29,12 +29,12 @@ export function failuresCommand(shell: Shell): Command {
     "failures discard --all --machine order",
   ]);
   return command
-    .addCommand(list(shell))
-    .addCommand(resolve(shell, "retry", "make failed work pending again, with your permissions"))
-    .addCommand(resolve(shell, "discard", "remove failures without running their work"));
+    .addCommand(listCommand(shell))
+    .addCommand(resolveCommand(shell, "retry", "make failed work pending again, with your permissions"))
+    .addCommand(resolveCommand(shell, "discard", "remove failures without running their work"));
 }
 
-function withFilter(command: Command): Command {
+function addFilterOptions(command: Command): Command {
   return command
     .option("--machine <name>", "only the failures of this state machine")
     .option("--id <id>", "only the failures of this instance; requires --machine")
@@ -42,32 +42,33 @@ function withFilter(command: Command): Command {
     .addOption(new Option("--json", "the same as -w json").implies({ writeOut: "json" }));
 }
 
-function filterOf(command: Command, { machine, id, kind, limit, json }: Filter): ListFailuresOptions {
+function parseFilter(command: Command, { machine, id, kind, limit, json }: Filter): ListFailuresOptions {
   const writeOut = String(command.getOptionValue("writeOut"));
-  if (json === true && writeOut !== "json") usageError(command, `--json cannot be used with --write-out ${writeOut}`);
-  if (id !== undefined && machine === undefined) usageError(command, "--id requires --machine");
+  if (json === true && writeOut !== "json")
+    failWithUsageError(command, `--json cannot be used with --write-out ${writeOut}`);
+  if (id !== undefined && machine === undefined) failWithUsageError(command, "--id requires --machine");
   return { machine, id, kind, limit };
 }
 
-function list(shell: Shell): Command {
+function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the failures of the instances that you may read", [
     "failures list",
     "failures list --machine order --kind message --json",
   ]);
-  return withFilter(command)
-    .option("--limit <count>", "the maximum number of failures", countArgument)
+  return addFilterOptions(command)
+    .option("--limit <count>", "the maximum number of failures", parseCountArgument)
     .action(async (options: Filter) => {
-      const filter = filterOf(command, options);
-      await run(command, shell, READ, "", async ({ client, writeOut }) => {
+      const filter = parseFilter(command, options);
+      await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
         const failures: Failure[] = [];
         for await (const failure of client.failures.list(filter)) failures.push(failure);
         const columns = ["ID", "WORK", "FAILED AT", "COUNT", "REASON", "MESSAGE"];
-        writeRows(shell.stdout, writeOut, { columns, rows: failures.map(rowOf) }, { failures });
+        writeRows(shell.stdout, writeOut, { columns, rows: failures.map(failureToRow) }, { failures });
       });
     });
 }
 
-function rowOf({
+function failureToRow({
   failureId,
   kind,
   name,
@@ -83,26 +84,26 @@ function rowOf({
   const subject = to === undefined ? name : `to ${to.machine} ${to.id}`;
   const work = `${kind} ${subject}: ${transition ?? type}`;
   const cause = code === undefined ? reason : `${reason} (${code})`;
-  return [failureId, work, failedAt.toISOString(), String(count), cause, message].map(cellOf);
+  return [failureId, work, failedAt.toISOString(), String(count), cause, message].map(escapeControlCharacters);
 }
 
-function resolve(shell: Shell, action: Action, description: string): Command {
+function resolveCommand(shell: Shell, action: Action, description: string): Command {
   const command = defineCommand(action, description, [
     `failures ${action} FAILURE_ID`,
     `failures ${action} --all --machine order --kind effect`,
   ]);
-  return withFilter(command)
+  return addFilterOptions(command)
     .argument("[failure-id...]", "IDs from `quorate failures list`")
     .option("--all", "all failures, or all that match --machine, --id and --kind")
     .action(async (ids: readonly string[], options: Filter & { readonly all?: true }) => {
-      const filter = filterOf(command, options);
-      if ((options.all === true) === ids.length > 0) usageError(command, "specify either failure IDs or --all");
+      const filter = parseFilter(command, options);
+      if ((options.all === true) === ids.length > 0) failWithUsageError(command, "specify either failure IDs or --all");
       if (ids.length > 0 && Object.values(filter).some((given) => given !== undefined)) {
-        usageError(command, "--machine, --id and --kind require --all");
+        failWithUsageError(command, "--machine, --id and --kind require --all");
       }
-      await run(command, shell, WRITE, "", async (session) => {
-        const groups = ids.length > 0 ? [ids] : await idsByInstance(session, filter);
-        report(session, action, await resolveAll(session, action, groups), ids.length > 0);
+      await runWithClient(command, shell, WRITE, "", async (session) => {
+        const groups = ids.length > 0 ? [ids] : await listFailureIdsByInstance(session, filter);
+        reportResults(session, action, await resolveFailures(session, action, groups), ids.length > 0);
       });
     });
 }
@@ -110,7 +111,7 @@ function resolve(shell: Shell, action: Action, description: string): Command {
 /**
  * Lists all failures before any is retried. Otherwise work that fails again would be listed and retried indefinitely.
  */
-async function idsByInstance(
+async function listFailureIdsByInstance(
   { client }: Session,
   filter: ListFailuresOptions,
 ): Promise<readonly (readonly string[])[]> {
@@ -132,10 +133,14 @@ interface Tally {
 }
 
 /** Each group is handled in order, so that retried messages keep their order. */
-async function resolveAll({ client }: Session, action: Action, groups: readonly (readonly string[])[]): Promise<Tally> {
+async function resolveFailures(
+  { client }: Session,
+  action: Action,
+  groups: readonly (readonly string[])[],
+): Promise<Tally> {
   const tally: Tally = { done: 0, missing: [], errors: [] };
   const queue = groups.values();
-  const work = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     for (const group of queue) {
       let full: { readonly reason: string; readonly message: string } | undefined;
       for (const failureId of group) {
@@ -154,12 +159,12 @@ async function resolveAll({ client }: Session, action: Action, groups: readonly 
       }
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, work));
+  await Promise.all(Array.from({ length: concurrency }, runWorker));
   return tally;
 }
 
 /** With --all, a failure that has vanished since the listing is not an error. */
-function report(
+function reportResults(
   { shell, writeOut }: Session,
   action: Action,
   { done, missing, errors, fatal }: Tally,
@@ -171,7 +176,7 @@ function report(
   writeReport(shell.stdout, writeOut, { [verb]: done, skipped }, `${verb} ${done}\n`);
   if (writeOut !== "json") {
     for (const { failureId, reason, message } of skipped)
-      shell.stderr.write(`${cellOf(`${failureId}: ${message} [${reason}]`)}\n`);
+      shell.stderr.write(`${escapeControlCharacters(`${failureId}: ${message} [${reason}]`)}\n`);
   }
   if (fatal !== undefined) throw fatal;
   const [first] = skipped;

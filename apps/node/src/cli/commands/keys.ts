@@ -2,13 +2,21 @@ import type { Written } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { countArgument, durationArgument, orderArgument } from "../arguments.ts";
+import { parseCountArgument, parseDurationArgument, parseOrderArgument } from "../arguments.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
 import { valueAsJson, writeJson, writeRows, writeReport } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
-import { type Shown, deleteAll, printAll, printTogether, writeTable } from "./lists.ts";
-import { READ, checkPrefix, run, type Session, defineCommand, WRITE, usageError } from "../command.ts";
+import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
+import {
+  READ,
+  checkPrefix,
+  runWithClient,
+  type Session,
+  defineCommand,
+  WRITE,
+  failWithUsageError,
+} from "../command.ts";
 
 /** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
@@ -41,22 +49,28 @@ export function getCommand(shell: Shell): Command {
         "printValueOnly",
       ]),
     )
-    .option("--limit <count>", "with --prefix: the maximum number of keys", countArgument)
-    .option("--order <order>", "with --prefix: sort by key, ascend (default) or descend", orderArgument)
+    .option("--limit <count>", "with --prefix: the maximum number of keys", parseCountArgument)
+    .option("--order <order>", "with --prefix: sort by key, ascend (default) or descend", parseOrderArgument)
     .option("--snapshot", "with --prefix: read one consistent snapshot, which is buffered in memory")
-    .action(async (keys: readonly string[], { prefix, ...shown }: Shown & { readonly prefix?: string }) => {
+    .action(async (keys: readonly string[], { prefix, ...flags }: ListFlags & { readonly prefix?: string }) => {
       const [key, ...others] = keys;
       checkPrefix(command, shell, prefix);
-      checkChoice(command, key, prefix, shown);
-      if (shown.snapshot === true && shown.limit !== undefined) {
-        usageError(command, "--snapshot cannot be used with --limit");
+      checkKeyOrPrefix(command, key, prefix, flags);
+      if (flags.snapshot === true && flags.limit !== undefined) {
+        failWithUsageError(command, "--snapshot cannot be used with --limit");
       }
       if (key === undefined) {
-        await run(command, shell, READ, `keys "${prefix}…"`, (session) => printAll(session, prefix ?? "", shown));
+        await runWithClient(command, shell, READ, `keys "${prefix}…"`, (session) =>
+          printKeysWithPrefix(session, prefix ?? "", flags),
+        );
       } else if (others.length > 0) {
-        await run(command, shell, READ, `${keys.length} keys`, (session) => printTogether(session, keys, shown));
+        await runWithClient(command, shell, READ, `${keys.length} keys`, (session) =>
+          printKeysAtomically(session, keys, flags),
+        );
       } else {
-        await run(command, shell, READ, `key "${key}"`, (session) => get(session, key, shown.printValueOnly === true));
+        await runWithClient(command, shell, READ, `key "${key}"`, (session) =>
+          printKey(session, key, flags.printValueOnly === true),
+        );
       }
     });
 }
@@ -90,9 +104,9 @@ export function putCommand(shell: Shell): Command {
     .addOption(leaseOption())
     .addOption(idempotencyOption())
     .action(async (key: string, value: string, { ifRevision, ifAbsent, ttl, lease, idempotencyKey }: PutFlags) => {
-      await run(command, shell, WRITE, `key "${key}"`, async (session) => {
+      await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
         const { client } = session;
-        const bytes = await valueArgument(shell, value);
+        const bytes = await readValueArgument(shell, value);
         const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
         if (ifRevision === undefined && ifAbsent === undefined)
           return writeOk(session, await client.put(key, bytes, ...options));
@@ -121,16 +135,16 @@ export function delCommand(shell: Shell): Command {
     .addOption(idempotencyOption().conflicts("prefix"))
     .action(async (key: string | undefined, { ifRevision, prefix, yes, idempotencyKey }: DeleteFlags) => {
       checkPrefix(command, shell, prefix);
-      checkChoice(command, key, prefix, { ifRevision });
+      checkKeyOrPrefix(command, key, prefix, { ifRevision });
       if (prefix === "" && yes !== true) {
-        usageError(command, "an empty prefix matches every key; add --yes to delete them all");
+        failWithUsageError(command, "an empty prefix matches every key; add --yes to delete them all");
       }
       const subject = key === undefined ? `keys "${prefix}…"` : `key "${key}"`;
-      await run(command, shell, WRITE, subject, async (session) => {
+      await runWithClient(command, shell, WRITE, subject, async (session) => {
         const { client, writeOut } = session;
         const deleted =
           key === undefined
-            ? await deleteAll(session, prefix ?? "")
+            ? await deleteKeysWithPrefix(session, prefix ?? "")
             : (await client.delete(key, { ifRevision, idempotencyKey })).deleted;
         const rows = { columns: ["DELETED"], rows: [[String(deleted)]] };
         writeRows(shell.stdout, writeOut ?? "simple", rows, { deleted });
@@ -156,8 +170,8 @@ export function casCommand(shell: Shell): Command {
     .addOption(leaseOption())
     .addOption(idempotencyOption())
     .action(async (key: string, revision: string, value: string, { ttl, lease, idempotencyKey }: PutFlags) => {
-      await run(command, shell, WRITE, `key "${key}"`, async (session) => {
-        const bytes = await valueArgument(shell, value);
+      await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
+        const bytes = await readValueArgument(shell, value);
         const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
         writeOk(session, await session.client.compareAndSet(key, { revision }, bytes, ...options));
       });
@@ -166,7 +180,7 @@ export function casCommand(shell: Shell): Command {
 
 function ttlOption(): Option {
   return new Option("--ttl <duration>", "delete the key after this TTL, between 1s and 24h, unless it is written again")
-    .argParser(durationArgument)
+    .argParser(parseDurationArgument)
     .conflicts("lease");
 }
 
@@ -190,7 +204,7 @@ interface DeleteFlags extends IdempotencyFlag {
   readonly yes?: true;
 }
 
-const flagsOfLists: Readonly<Record<string, string>> = {
+const prefixOnlyFlags: Readonly<Record<string, string>> = {
   keysOnly: "--keys-only",
   countOnly: "--count-only",
   limit: "--limit",
@@ -199,17 +213,19 @@ const flagsOfLists: Readonly<Record<string, string>> = {
 };
 
 /** Requires either a key or a prefix, and rejects flags that apply only to the other. */
-function checkChoice(command: Command, key: string | undefined, prefix: string | undefined, flags: object): void {
-  if (key === undefined && prefix === undefined) usageError(command, "missing required argument 'key', or --prefix");
-  if (key !== undefined && prefix !== undefined) usageError(command, "a key and --prefix cannot be used together");
+function checkKeyOrPrefix(command: Command, key: string | undefined, prefix: string | undefined, flags: object): void {
+  if (key === undefined && prefix === undefined)
+    failWithUsageError(command, "missing required argument 'key', or --prefix");
+  if (key !== undefined && prefix !== undefined)
+    failWithUsageError(command, "a key and --prefix cannot be used together");
   const names = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
-  const forLists = Object.entries(flagsOfLists).find(([name]) => names.includes(name));
-  if (key !== undefined && forLists !== undefined) usageError(command, `${forLists[1]} requires --prefix`);
+  const forLists = Object.entries(prefixOnlyFlags).find(([name]) => names.includes(name));
+  if (key !== undefined && forLists !== undefined) failWithUsageError(command, `${forLists[1]} requires --prefix`);
   if (key === undefined && names.includes("ifRevision"))
-    usageError(command, "--if-revision cannot be used with --prefix");
+    failWithUsageError(command, "--if-revision cannot be used with --prefix");
 }
 
-async function get({ client, shell, writeOut }: Session, key: string, valueOnly: boolean): Promise<void> {
+async function printKey({ client, shell, writeOut }: Session, key: string, valueOnly: boolean): Promise<void> {
   const found = await client.get(key);
   if (found === undefined) {
     shell.exitCode = ExitCode.preconditionFailed;
@@ -227,12 +243,12 @@ function writeOk({ shell, writeOut }: Session, { revision, version }: Written): 
   writeReport(shell.stdout, writeOut, { revision, version }, revision === "" ? "OK\n" : `OK ${revision}\n`);
 }
 
-async function valueArgument(shell: Shell, value: string): Promise<Uint8Array> {
+async function readValueArgument(shell: Shell, value: string): Promise<Uint8Array> {
   if (value !== "-") return new TextEncoder().encode(value);
-  return (await readAll(shell.stdin, valueBytesMax)) ?? (await refuseTooLarge());
+  return (await readAll(shell.stdin, valueBytesMax)) ?? (await throwValueTooLarge());
 }
 
-async function refuseTooLarge(): Promise<never> {
+async function throwValueTooLarge(): Promise<never> {
   const { QuorateError } = await import("@quorate/client");
   throw new QuorateError(`the value must be at most ${valueBytesMax} bytes, but standard input has more`, {
     reason: "VALUE_TOO_LARGE",

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import { formatDurationMs } from "@quorate/services/values";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { durationArgument } from "../arguments.ts";
+import { parseDurationArgument } from "../arguments.ts";
 import { writeRows, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, WRITE, run, defineCommand } from "../command.ts";
+import { READ, WRITE, runWithClient, defineCommand } from "../command.ts";
 
 /** `quorate lease grant|keep-alive|revoke|timetolive|list`. */
 export function leaseCommand(shell: Shell): Command {
@@ -14,26 +14,26 @@ export function leaseCommand(shell: Shell): Command {
     ["lease grant 30s", "put session/7 here --lease ID", "lease keep-alive ID"],
   );
   return command
-    .addCommand(grant(shell))
-    .addCommand(keepAlive(shell))
-    .addCommand(revoke(shell))
-    .addCommand(timeToLive(shell))
-    .addCommand(list(shell));
+    .addCommand(grantCommand(shell))
+    .addCommand(keepAliveCommand(shell))
+    .addCommand(revokeCommand(shell))
+    .addCommand(timeToLiveCommand(shell))
+    .addCommand(listCommand(shell));
 }
 
-function grant(shell: Shell): Command {
+function grantCommand(shell: Shell): Command {
   const command = defineCommand("grant", "create a lease and print its ID", ["lease grant 30s"]);
   return command
-    .argument("<ttl>", "the TTL, between 1s and 24h; each renewal restarts it", durationArgument)
+    .argument("<ttl>", "the TTL, between 1s and 24h; each renewal restarts it", parseDurationArgument)
     .action(async (ttlMs: number) => {
-      await run(command, shell, WRITE, "a new lease", async ({ client, writeOut }) => {
+      await runWithClient(command, shell, WRITE, "a new lease", async ({ client, writeOut }) => {
         const { id, ttlMs: granted } = await client.leases.grant(ttlMs);
         writeReport(shell.stdout, writeOut, { id, ttlMs: granted }, `${id}\n`);
       });
     });
 }
 
-function keepAlive(shell: Shell): Command {
+function keepAliveCommand(shell: Shell): Command {
   const command = defineCommand("keep-alive", "renew a lease periodically until Ctrl-C", [
     "lease keep-alive ID",
     "lease keep-alive ID --once",
@@ -42,29 +42,29 @@ function keepAlive(shell: Shell): Command {
     .argument("<id>", "the lease ID")
     .option("--once", "renew once and exit")
     .action(async (id: string, { once }: { readonly once?: true }) => {
-      await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
-        for (let livesUntil = 0; ; ) {
+      await runWithClient(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
+        for (let expiresAt = 0; ; ) {
           const ttlMs = await client.leases.keepAlive(id).catch((error: unknown) => {
-            if (performance.now() < livesUntil && isQuorateError(error) && error.retryable) return undefined;
+            if (performance.now() < expiresAt && isQuorateError(error) && error.retryable) return undefined;
             throw error;
           });
           // The lease has not expired yet, so retry.
           if (ttlMs === undefined) continue;
-          livesUntil = performance.now() + ttlMs;
+          expiresAt = performance.now() + ttlMs;
           writeReport(shell.stdout, writeOut, { id, ttlMs }, `lease ${id} renewed, TTL ${formatDurationMs(ttlMs)}\n`);
-          if (once === true || shell.unread?.aborted === true) return;
+          if (once === true || shell.stdoutClosed?.aborted === true) return;
           await shell.pause(ttlMs / 3);
         }
       });
     });
 }
 
-function revoke(shell: Shell): Command {
+function revokeCommand(shell: Shell): Command {
   const command = defineCommand("revoke", "revoke a lease, deleting its keys and releasing its locks", [
     "lease revoke ID",
   ]);
   return command.argument("<id>", "the lease ID").action(async (id: string) => {
-    await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
+    await runWithClient(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
       const revoked = await client.leases.revoke(id);
       writeReport(
         shell.stdout,
@@ -76,12 +76,12 @@ function revoke(shell: Shell): Command {
   });
 }
 
-function timeToLive(shell: Shell): Command {
+function timeToLiveCommand(shell: Shell): Command {
   const command = defineCommand("timetolive", "show a lease's TTL, remaining time and attached keys", [
     "lease timetolive ID",
   ]);
   return command.argument("<id>", "the lease ID").action(async (id: string) => {
-    await run(command, shell, READ, `lease ${id}`, async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, `lease ${id}`, async ({ client, writeOut }) => {
       const { ttlMs, remainingMs, keys } = await client.leases.status(id);
       const columns = ["ID", "TTL", "REMAINING", "KEYS"];
       const row = [id, formatDurationMs(ttlMs), formatDurationMs(remainingMs), keys.join(",")];
@@ -90,10 +90,10 @@ function timeToLive(shell: Shell): Command {
   });
 }
 
-function list(shell: Shell): Command {
+function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the IDs of all leases", ["lease list"]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       const ids: string[] = [];
       for await (const id of client.leases.list()) ids.push(id);
       writeRows(shell.stdout, writeOut ?? "simple", { columns: ["ID"], rows: ids.map((id) => [id]) }, { leases: ids });

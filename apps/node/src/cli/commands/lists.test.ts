@@ -1,6 +1,6 @@
 import { QuorateError } from "@quorate/client";
 import { describe, expect, it } from "vitest";
-import { quorate } from "../fake-cluster.test-support.ts";
+import { runCli } from "../fake-cluster.test-support.ts";
 
 const register = { revision: "r1", version: 1 };
 const entries = [
@@ -11,42 +11,42 @@ const answers = { list: entries, listKeys: entries.map(({ key }) => key) };
 
 describe("get --prefix", () => {
   it("prints keys with values, only keys with --keys-only, or the count with --count-only", async () => {
-    const all = await quorate(["get", "--prefix", "a/"], { answers });
+    const all = await runCli(["get", "--prefix", "a/"], { answers });
     expect(all.bytes).toEqual(Buffer.concat([Buffer.from("a/1\none\na/2\n"), Buffer.from([0xff, 0x0a])]));
     expect(all.calls[0]?.args).toMatchObject([{ prefix: "a/" }]);
-    await expect(quorate(["get", "--prefix", "a/", "--keys-only"], { answers })).resolves.toMatchObject({
+    await expect(runCli(["get", "--prefix", "a/", "--keys-only"], { answers })).resolves.toMatchObject({
       stdout: "a/1\na/2\n",
     });
-    await expect(quorate(["get", "--prefix", "", "--count-only"], { answers })).resolves.toMatchObject({
+    await expect(runCli(["get", "--prefix", "", "--count-only"], { answers })).resolves.toMatchObject({
       stdout: "2\n",
     });
   });
 
   it("prints one JSON document, with an empty array if no key matches", async () => {
-    const { stdout } = await quorate(["get", "--prefix", "a/", "-w", "json"], { answers });
+    const { stdout } = await runCli(["get", "--prefix", "a/", "-w", "json"], { answers });
     expect(JSON.parse(stdout)).toEqual({
       entries: [
         { key: "a/1", value: "one", ...register },
         { key: "a/2", valueBase64: "/w==", ...register },
       ],
     });
-    const none = await quorate(["get", "--prefix", "a/", "--keys-only", "-w", "json"], { answers: { listKeys: [] } });
+    const none = await runCli(["get", "--prefix", "a/", "--keys-only", "-w", "json"], { answers: { listKeys: [] } });
     expect(JSON.parse(none.stdout)).toEqual({ entries: [] });
   });
 
   it("prints one value per line with --print-value-only, also for several named keys", async () => {
-    const listed = await quorate(["get", "--prefix", "a/", "--print-value-only"], { answers });
+    const listed = await runCli(["get", "--prefix", "a/", "--print-value-only"], { answers });
     expect(listed.bytes).toEqual(Buffer.from([...Buffer.from("one\n"), 0xff, 0x0a]));
     const snapshot = [
       { value: Buffer.from("one"), ...register },
       { value: Buffer.from("two\n"), ...register },
     ];
-    const some = await quorate(["get", "a", "b", "--print-value-only"], { answers: { snapshot } });
+    const some = await runCli(["get", "a", "b", "--print-value-only"], { answers: { snapshot } });
     expect(some.stdout).toBe("one\ntwo\n\n");
   });
 
   it("passes --order descend and --snapshot to the client", async () => {
-    const { calls } = await quorate(["get", "--prefix", "a/", "--order", "DESCEND", "--snapshot"], { answers });
+    const { calls } = await runCli(["get", "--prefix", "a/", "--order", "DESCEND", "--snapshot"], { answers });
     expect(calls[0]?.args).toMatchObject([{ prefix: "a/", reverse: true, snapshot: true }]);
   });
 
@@ -68,7 +68,7 @@ describe("get --prefix", () => {
     [["del", "--prefix", ""], "--yes"],
     [["del", "--prefix", "a", "--if-revision", "r"], "--if-revision"],
   ])("rejects %o as a usage error without sending a request", async (argv, why) => {
-    const { code, stderr, calls } = await quorate(argv, { answers });
+    const { code, stderr, calls } = await runCli(argv, { answers });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
     expect(stderr).toContain(why);
   });
@@ -76,7 +76,7 @@ describe("get --prefix", () => {
 
 describe("a prefix that looks like a flag", () => {
   it.each([["--prefix=--keys-only"], ["--prefix", "-a"]])("is accepted when written as %s %s", async (...words) => {
-    const { code, calls } = await quorate(["get", ...words], { answers });
+    const { code, calls } = await runCli(["get", ...words], { answers });
     expect([code, calls[0]?.args]).toMatchObject([0, [{ prefix: expect.stringMatching(/^-/) }]]);
   });
 });
@@ -85,16 +85,16 @@ describe("get of several keys", () => {
   const snapshot = [{ value: Buffer.from("one"), ...register }, undefined];
 
   it("prints the existing keys from one snapshot, and exits with 4 if any is missing", async () => {
-    const { stdout, code, calls } = await quorate(["get", "a/1", "a/2"], { answers: { snapshot } });
+    const { stdout, code, calls } = await runCli(["get", "a/1", "a/2"], { answers: { snapshot } });
     expect([stdout, code, calls[0]?.args[0]]).toEqual(["a/1\none\n", 4, ["a/1", "a/2"]]);
-    const json = await quorate(["get", "a/1", "a/2", "-w", "json"], { answers: { snapshot } });
+    const json = await runCli(["get", "a/1", "a/2", "-w", "json"], { answers: { snapshot } });
     expect(JSON.parse(json.stdout)).toEqual({ entries: [{ key: "a/1", value: "one", ...register }] });
   });
 
   it("suggests requesting fewer keys if the response is too large", async () => {
     const facts = { reason: "VALUE_TOO_LARGE", outcome: "not-applied", retryable: false, code: 3 } as const;
     const snapshot = new QuorateError("these keys hold more than is answered at once", facts);
-    const { code, stderr } = await quorate(["get", "a/1", "a/2"], { answers: { snapshot } });
+    const { code, stderr } = await runCli(["get", "a/1", "a/2"], { answers: { snapshot } });
     expect([code, stderr]).toEqual([3, expect.stringContaining("fewer keys")]);
   });
 });
@@ -102,7 +102,7 @@ describe("get of several keys", () => {
 describe("del --prefix", () => {
   it("prints the number of deleted keys, excluding keys that were deleted concurrently", async () => {
     const gone = (key: string) => ({ deleted: key === "a/1" ? 0 : 1 });
-    const { stdout, calls } = await quorate(["del", "--prefix", "a/"], { answers: { ...answers, delete: gone } });
+    const { stdout, calls } = await runCli(["del", "--prefix", "a/"], { answers: { ...answers, delete: gone } });
     expect(stdout).toBe("1\n");
     expect(calls.map(({ method }) => method)).toEqual(["listKeys", "delete", "delete"]);
   });
@@ -114,7 +114,7 @@ describe("del --prefix", () => {
       return { deleted: 1 };
     };
     const argv = ["del", "--prefix", "a/", "-w", "json"];
-    const { code, stderr, stdout } = await quorate(argv, { answers: { ...answers, delete: failing } });
+    const { code, stderr, stdout } = await runCli(argv, { answers: { ...answers, delete: failing } });
     const { error } = JSON.parse(stderr) as { readonly error: object };
     expect([code, stdout]).toEqual([6, ""]);
     expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "unknown", metadata: { deleted: "1" } });
@@ -128,14 +128,14 @@ describe("state without an id", () => {
   ];
 
   it("lists all instances as text, JSON or a table, or counts them with --count-only", async () => {
-    const all = await quorate(["state", "tally", "--prefix", "x"], { answers: { list: states } });
+    const all = await runCli(["state", "tally", "--prefix", "x"], { answers: { list: states } });
     expect(all.stdout).toBe('a\n{"count":1}\nb\n[2]\n');
     expect(all.calls[0]?.args).toMatchObject(["tally", { prefix: "x" }]);
-    const document = await quorate(["state", "tally", "-w", "json"], { answers: { list: states } });
+    const document = await runCli(["state", "tally", "-w", "json"], { answers: { list: states } });
     expect(JSON.parse(document.stdout)).toEqual({ machines: states });
-    const table = await quorate(["state", "tally", "-w", "table"], { answers: { list: states } });
+    const table = await runCli(["state", "tally", "-w", "table"], { answers: { list: states } });
     expect(table.stdout).toContain("| b  | [2]         | r1       | 1       |");
-    const count = await quorate(["state", "tally", "--count-only"], { answers: { list: states } });
+    const count = await runCli(["state", "tally", "--count-only"], { answers: { list: states } });
     expect(count.stdout).toBe("2\n");
   });
 
@@ -146,7 +146,7 @@ describe("state without an id", () => {
     [["state", "tally", "--snapshot", "--limit", "1"], "--limit"],
     [["state"], "machine"],
   ])("rejects %o as a usage error without sending a request", async (argv, why) => {
-    const { code, stderr, calls } = await quorate(argv, { answers: { list: states } });
+    const { code, stderr, calls } = await runCli(argv, { answers: { list: states } });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
     expect(stderr).toContain(why);
   });

@@ -8,7 +8,7 @@ import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
 
 /** The flags that select what `get --prefix` prints. */
-export interface Shown {
+export interface ListFlags {
   readonly keysOnly?: true;
   readonly countOnly?: true;
   readonly printValueOnly?: true;
@@ -23,37 +23,37 @@ const entryColumns = ["KEY", "VALUE", "REVISION", "VERSION"];
 const deletesMax = 256;
 
 /** Streams all keys with a prefix, because they may not fit in memory. */
-export async function printAll(session: Session, prefix: string, shown: Shown): Promise<void> {
+export async function printKeysWithPrefix(session: Session, prefix: string, flags: ListFlags): Promise<void> {
   const { client, shell, writeOut } = session;
-  const { limit, order, snapshot } = shown;
+  const { limit, order, snapshot } = flags;
   const options: ListOptions = { prefix, limit, reverse: order === "descend", snapshot };
-  if (shown.countOnly === true) return await printCount(session, client.listKeys(options));
-  if (writeOut === "table") return await printTable(session, options, shown.keysOnly === true);
-  if (shown.keysOnly === true) {
+  if (flags.countOnly === true) return await printCount(session, client.listKeys(options));
+  if (writeOut === "table") return await printTable(session, options, flags.keysOnly === true);
+  if (flags.keysOnly === true) {
     const line = (key: string): string => (writeOut === "json" ? JSON.stringify({ key }) : `${key}\n`);
     return await printEach(session, client.listKeys(options), line);
   }
   if (writeOut !== "json") {
-    for await (const entry of client.list(options)) writeListed(shell.stdout, entry, shown);
+    for await (const entry of client.list(options)) writeListedEntry(shell.stdout, entry, flags);
     return;
   }
-  await printEach(session, client.list(options), (entry) => JSON.stringify(entryInJson(entry)));
+  await printEach(session, client.list(options), (entry) => JSON.stringify(entryToJson(entry)));
 }
 
-function entryInJson({ key, value, revision, version }: ListedEntry): object {
+function entryToJson({ key, value, revision, version }: ListedEntry): object {
   return { key, ...valueInJson(value), revision, version };
 }
 
 /** Prints the ID and the JSON state of each instance that has a stored state. */
-export async function printStates(session: Session, machine: string, prefix: string, shown: Shown): Promise<void> {
+export async function printStates(session: Session, machine: string, prefix: string, flags: ListFlags): Promise<void> {
   const { client, shell, writeOut } = session;
-  const { limit, order, snapshot } = shown;
+  const { limit, order, snapshot } = flags;
   const states = client.list(machine, { prefix, limit, reverse: order === "descend", snapshot });
-  if (shown.countOnly === true) return await printCount(session, states);
+  if (flags.countOnly === true) return await printCount(session, states);
   if (writeOut !== "table") {
-    const textOf = (one: ListedState<unknown>): string =>
+    const format = (one: ListedState<unknown>): string =>
       writeOut === "json" ? JSON.stringify(one) : `${one.id}\n${JSON.stringify(one.state)}\n`;
-    return await printEach(session, states, textOf, "machines");
+    return await printEach(session, states, format, "machines");
   }
   const rows: string[][] = [];
   for await (const { id, state, revision, version } of states)
@@ -62,7 +62,7 @@ export async function printStates(session: Session, machine: string, prefix: str
 }
 
 /** Reads several keys atomically and prints them. Exits with code 4 if any is missing. */
-export async function printTogether(session: Session, keys: readonly string[], shown: Shown): Promise<void> {
+export async function printKeysAtomically(session: Session, keys: readonly string[], flags: ListFlags): Promise<void> {
   const { client, shell, writeOut } = session;
   const found = await client.snapshot(keys);
   if (found.includes(undefined)) shell.exitCode = ExitCode.preconditionFailed;
@@ -71,12 +71,12 @@ export async function printTogether(session: Session, keys: readonly string[], s
     return entry === undefined ? [] : [{ key, ...entry }];
   });
   if (writeOut === "table") return writeTable(shell, entries);
-  if (writeOut === "json") return writeJson(shell.stdout, { entries: entries.map(entryInJson) });
-  for (const entry of entries) writeListed(shell.stdout, entry, shown);
+  if (writeOut === "json") return writeJson(shell.stdout, { entries: entries.map(entryToJson) });
+  for (const entry of entries) writeListedEntry(shell.stdout, entry, flags);
 }
 
 /** In a list, even a bare value needs a newline to separate it from the next. */
-function writeListed(sink: Sink, { key, value }: ListedEntry, { printValueOnly }: Shown): void {
+function writeListedEntry(sink: Sink, { key, value }: ListedEntry, { printValueOnly }: ListFlags): void {
   if (printValueOnly !== true) return writeEntry(sink, key, value, false);
   sink.write(value);
   sink.write("\n");
@@ -94,20 +94,20 @@ export function writeTable(shell: Shell, entries: readonly ListedEntry[]): void 
  * Deletes each key that a listing of the prefix returns, and resolves with their number. If it fails after deleting
  * some keys, the error includes that number.
  */
-export async function deleteAll({ client }: Session, prefix: string): Promise<number> {
+export async function deleteKeysWithPrefix({ client }: Session, prefix: string): Promise<number> {
   let deleted = 0;
-  let some: string[] = [];
+  let batch: string[] = [];
   const flush = async (): Promise<void> => {
     const failures: unknown[] = [];
-    const count = (answer: { readonly deleted: number }): void => void (deleted += answer.deleted);
+    const count = (response: { readonly deleted: number }): void => void (deleted += response.deleted);
     // Wait for all deletes in flight, so that the count includes them even if one fails.
-    await Promise.all(some.map((key) => client.delete(key).then(count, (error: unknown) => failures.push(error))));
-    if (failures.length > 0) throw failures.find(isUnknown) ?? failures[0];
-    some = [];
+    await Promise.all(batch.map((key) => client.delete(key).then(count, (error: unknown) => failures.push(error))));
+    if (failures.length > 0) throw failures.find(hasUnknownOutcome) ?? failures[0];
+    batch = [];
   };
   try {
     for await (const key of client.listKeys({ prefix })) {
-      if (some.push(key) === deletesMax) await flush();
+      if (batch.push(key) === deletesMax) await flush();
     }
     await flush();
     return deleted;
@@ -127,7 +127,7 @@ export async function deleteAll({ client }: Session, prefix: string): Promise<nu
   }
 }
 
-function isUnknown(error: unknown): boolean {
+function hasUnknownOutcome(error: unknown): boolean {
   return isQuorateError(error) && error.outcome === "unknown";
 }
 
@@ -152,13 +152,13 @@ async function printTable({ client, shell }: Session, options: ListOptions, keys
 async function printEach<Listed>(
   { shell, writeOut }: Session,
   listed: AsyncIterable<Listed>,
-  textOf: (one: Listed) => string,
+  format: (one: Listed) => string,
   field = "entries",
 ): Promise<void> {
   const isJson = writeOut === "json";
   let before = isJson ? `{"${field}":[` : "";
   for await (const one of listed) {
-    shell.stdout.write(`${before}${textOf(one)}`);
+    shell.stdout.write(`${before}${format(one)}`);
     before = isJson ? "," : "";
   }
   if (isJson) shell.stdout.write(`${before === "," ? "" : before}]}\n`);

@@ -1,9 +1,9 @@
 import type { Client } from "@quorate/client";
 import { describe, expect, it } from "vitest";
-import { failure, quorate } from "../fake-cluster.test-support.ts";
+import { clientError, runCli } from "../fake-cluster.test-support.ts";
 
 /** A fake client lock that counts how often it is released. */
-function lockOf(isLost = false) {
+function createFakeLock(isLost = false) {
   const loss = new AbortController();
   if (isLost) loss.abort();
   const lock = { name: "job", fence: 17, signal: loss.signal, released: 0, release: async () => void lock.released++ };
@@ -12,9 +12,9 @@ function lockOf(isLost = false) {
 
 describe("lock", () => {
   it("runs a command with the fencing token and exits with the command's exit code", async () => {
-    const lock = lockOf();
+    const lock = createFakeLock();
     const words = ["lock", "job", "--ttl", "3s", "--", "report", "--fast"];
-    const { code, calls } = await quorate(words, { answers: { lock }, ends: () => "3" });
+    const { code, calls } = await runCli(words, { answers: { lock }, ends: () => "3" });
     expect(calls).toMatchObject([
       { method: "lock", args: ["job", { ttlMs: 3_000 }] },
       { method: "report --fast", args: [{ QUORATE_FENCE: "17", QUORATE_LOCK: "job" }] },
@@ -23,8 +23,8 @@ describe("lock", () => {
   });
 
   it("prints the fencing token and holds the lock until Ctrl-C if no command is given", async () => {
-    const lock = lockOf();
-    const ended = quorate(["lock", "job"], { answers: { lock }, interruption: AbortSignal.timeout(50) });
+    const lock = createFakeLock();
+    const ended = runCli(["lock", "job"], { answers: { lock }, interruption: AbortSignal.timeout(50) });
     expect(await ended).toMatchObject({ code: 0, stdout: "17\n" });
     expect(lock.released).toBe(1);
   });
@@ -33,24 +33,25 @@ describe("lock", () => {
     const stop = new AbortController();
     const lock = async () => {
       stop.abort("SIGINT");
-      throw failure("CANCELLED", "not-applied", 1);
+      throw clientError("CANCELLED", "not-applied", 1);
     };
-    const ended = await quorate(["lock", "job"], { answers: { lock }, interruption: stop.signal });
+    const ended = await runCli(["lock", "job"], { answers: { lock }, interruption: stop.signal });
     expect(ended).toMatchObject({ code: 130, stdout: "", stderr: "" });
   });
 
   it("waits without a limit, or not at all with --try", async () => {
     const optionsOf = async (...flags: string[]) =>
-      (await quorate(["lock", "job", ...flags, "--", "report"], { answers: { lock: lockOf() } })).calls[0]?.args[1];
+      (await runCli(["lock", "job", ...flags, "--", "report"], { answers: { lock: createFakeLock() } })).calls[0]
+        ?.args[1];
     expect(await optionsOf()).toMatchObject({ timeoutMs: Number.POSITIVE_INFINITY });
     expect(await optionsOf("--try")).toMatchObject({ timeoutMs: 0 });
-    expect((await quorate(["lock", "job", "--try", "--timeout", "1s"])).code).toBe(64);
-    expect((await quorate(["lock", "job", "--foreground"])).code).toBe(64);
+    expect((await runCli(["lock", "job", "--try", "--timeout", "1s"])).code).toBe(64);
+    expect((await runCli(["lock", "job", "--foreground"])).code).toBe(64);
   });
 
   it.each([["me"], ["--ttl", "5s"]])("elect --listen ignores %s with a warning", async (...words) => {
     const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as Client;
-    expect(await quorate(["elect", "job", "--listen", ...words], { connect })).toMatchObject({
+    expect(await runCli(["elect", "job", "--listen", ...words], { connect })).toMatchObject({
       code: 0,
       stderr: "warning: a proposal and --ttl have no effect with --listen\n",
     });
@@ -62,14 +63,14 @@ describe("lock", () => {
       ["lock", "job", "--", "report"],
       ["elect", "job", "me"],
     ]) {
-      const { code, stderr } = await quorate(words, { answers: { lock: lockOf(true) } });
+      const { code, stderr } = await runCli(words, { answers: { lock: createFakeLock(true) } });
       expect([code, stderr]).toEqual([6, expect.stringContaining("lock job was lost")]);
     }
   });
 
   it("exits with 4 if the lock is still held when --timeout expires", async () => {
-    const { code, stderr } = await quorate(["lock", "job", "--timeout", "1s"], {
-      answers: { lock: failure("LOCKED", "not-applied", 10) },
+    const { code, stderr } = await runCli(["lock", "job", "--timeout", "1s"], {
+      answers: { lock: clientError("LOCKED", "not-applied", 10) },
     });
     expect([code, stderr]).toEqual([4, expect.stringContaining("--timeout")]);
   });
@@ -96,17 +97,17 @@ describe("lease", () => {
     [["list", "-w", "json"], '{"leases":["abc"]}\n'],
     [["grant", "30s", "-w", "json"], '{"id":"abc","ttlMs":30000}\n'],
   ])("%j prints %j", async (words, printed) => {
-    const { code, stdout, stderr } = await quorate(["lease", ...words], { leases });
+    const { code, stdout, stderr } = await runCli(["lease", ...words], { leases });
     expect([code, stdout, stderr]).toEqual([0, printed, ""]);
   });
 });
 
 it("put passes --ttl or --lease to the client, and rejects both together", async () => {
   const answers = { put: { revision: "r1", version: 1, created: true } };
-  const args = async (...words: string[]) => (await quorate(["put", "a", "b", ...words], { answers })).calls[0]?.args;
+  const args = async (...words: string[]) => (await runCli(["put", "a", "b", ...words], { answers })).calls[0]?.args;
   const value = new TextEncoder().encode("b");
   expect(await args("--ttl", "30s")).toEqual(["a", value, { ttlMs: 30_000 }]);
   expect(await args("--lease", "abc")).toEqual(["a", value, { lease: "abc" }]);
   expect(await args()).toEqual(["a", value]);
-  expect((await quorate(["put", "a", "b", "--ttl", "1s", "--lease", "l"])).code).toBe(64);
+  expect((await runCli(["put", "a", "b", "--ttl", "1s", "--lease", "l"])).code).toBe(64);
 });

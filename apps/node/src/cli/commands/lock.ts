@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import type { Lock } from "@quorate/client";
 import { type Command, Option } from "commander";
-import { durationArgument } from "../arguments.ts";
+import { parseDurationArgument } from "../arguments.ts";
 import { exitCodeOfSignal } from "../execute.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, type Session, type CommandKind, run, defineCommand, usageError } from "../command.ts";
+import { READ, type Session, type CommandKind, runWithClient, defineCommand, failWithUsageError } from "../command.ts";
 
 const ttlMsDefault = 10_000;
 
@@ -48,15 +48,15 @@ export function lockCommand(shell: Shell): Command {
     )
     .action(async (name: string, program: readonly string[], flags: LockFlags) => {
       const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
-      if (isForeground && program.length === 0) usageError(command, "--foreground requires a command");
-      await run(command, shell, WAIT, `lock ${name}`, async (session) => {
+      if (isForeground && program.length === 0) failWithUsageError(command, "--foreground requires a command");
+      await runWithClient(command, shell, WAIT, `lock ${name}`, async (session) => {
         const { client, writeOut } = session;
         const timeoutMs = flags.try === true ? 0 : session.timeoutMs;
         const stop = shell.interruption();
         await withLock(shell, stop, client.lock(name, { ttlMs, timeoutMs, signal: stop }), async (lock) => {
-          if (program.length > 0) return await runWith(session, lock, program, stop, isForeground);
+          if (program.length > 0) return await runProgramWithLock(session, lock, program, stop, isForeground);
           writeReport(shell.stdout, writeOut, { name, fence: lock.fence }, `${lock.fence}\n`);
-          await held(shell, lock, stop);
+          await holdUntilStoppedOrLost(shell, lock, stop);
         });
       });
     });
@@ -79,14 +79,14 @@ export function electCommand(shell: Shell): Command {
       if (listen === true && (proposal !== "" || flags.ttl !== undefined)) {
         shell.stderr.write("warning: a proposal and --ttl have no effect with --listen\n");
       }
-      await run(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
+      await runWithClient(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
         const { client, timeoutMs } = session;
         const stop = shell.interruption();
-        if (listen === true) return await follow(session, name, stop);
-        const asked = client.lock(name, { ttlMs, timeoutMs, value: proposal, signal: stop });
-        await withLock(shell, stop, asked, async (lock) => {
+        if (listen === true) return await observeElection(session, name, stop);
+        const acquisition = client.lock(name, { ttlMs, timeoutMs, value: proposal, signal: stop });
+        await withLock(shell, stop, acquisition, async (lock) => {
           writeLeader(session, { fence: lock.fence, proposal });
-          await held(shell, lock, stop);
+          await holdUntilStoppedOrLost(shell, lock, stop);
         });
       });
     });
@@ -102,10 +102,10 @@ const releaseMs = 5_000;
 async function withLock(
   shell: Shell,
   stop: AbortSignal,
-  asked: Promise<Lock>,
+  acquisition: Promise<Lock>,
   use: (lock: Lock) => Promise<void>,
 ): Promise<void> {
-  const lock = await asked.catch((error: unknown) => {
+  const lock = await acquisition.catch((error: unknown) => {
     if (!stop.aborted) throw error;
     shell.exitCode = exitCodeOfSignal(stop.reason) as ExitCode;
   });
@@ -121,14 +121,14 @@ function ttlOption(): Option {
   return new Option(
     "--ttl <duration>",
     "the lease TTL: how long the lock stays held if this process dies (default 10s)",
-  ).argParser(durationArgument);
+  ).argParser(parseDurationArgument);
 }
 
-async function follow(session: Session, name: string, stop: AbortSignal): Promise<void> {
+async function observeElection(session: Session, name: string, stop: AbortSignal): Promise<void> {
   const { client, shell } = session;
   try {
     for await (const leader of client.election(name).observe({ signal: stop })) {
-      if (shell.unread?.aborted === true) return;
+      if (shell.stdoutClosed?.aborted === true) return;
       if (leader !== undefined) writeLeader(session, leader);
     }
   } catch (error) {
@@ -144,17 +144,17 @@ function writeLeader(
 }
 
 /** Waits until a signal arrives or the lock is lost. */
-async function held(shell: Shell, { signal, name }: Lock, stop: AbortSignal): Promise<void> {
+async function holdUntilStoppedOrLost(shell: Shell, { signal, name }: Lock, stop: AbortSignal): Promise<void> {
   await new Promise<void>((resolve) => {
     for (const either of [signal, stop]) {
       either.addEventListener("abort", () => resolve());
       if (either.aborted) resolve();
     }
   });
-  if (signal.aborted) lost(shell, name);
+  if (signal.aborted) reportLockLost(shell, name);
 }
 
-async function runWith(
+async function runProgramWithLock(
   { shell }: Session,
   lock: Lock,
   program: readonly string[],
@@ -163,16 +163,16 @@ async function runWith(
 ): Promise<void> {
   const variables = { QUORATE_FENCE: String(lock.fence), QUORATE_LOCK: lock.name };
   const [terminate, interrupt] = [new AbortController(), new AbortController()];
-  const relay = (): void => (stop.reason === "SIGINT" ? interrupt : terminate).abort();
-  if (stop.aborted) relay();
-  else stop.addEventListener("abort", relay);
+  const forwardSignal = (): void => (stop.reason === "SIGINT" ? interrupt : terminate).abort();
+  if (stop.aborted) forwardSignal();
+  else stop.addEventListener("abort", forwardSignal);
   const end = AbortSignal.any([lock.signal, terminate.signal]);
   const code = await shell.runTo(program, variables, { end, interrupt: interrupt.signal, isForeground });
-  if (lock.signal.aborted) lost(shell, lock.name);
+  if (lock.signal.aborted) reportLockLost(shell, lock.name);
   else shell.exitCode = code as ExitCode;
 }
 
-function lost(shell: Shell, name: string): void {
+function reportLockLost(shell: Shell, name: string): void {
   shell.stderr.write(`quorate: the lock ${name} was lost; another client may hold it now\n`);
   shell.exitCode = ExitCode.outcomeUnknown;
 }

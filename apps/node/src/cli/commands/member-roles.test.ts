@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { failure, quorate } from "../fake-cluster.test-support.ts";
+import { clientError, runCli } from "../fake-cluster.test-support.ts";
 
 const node = (name: string, role: string, zone?: string) => ({
   name,
@@ -20,7 +20,7 @@ const done = { phase: "DONE", epoch: 5, keysDone: 0, keysTotal: 0, bytesDone: 0 
 describe("member list", () => {
   it("prints five fields and no summary for a cluster without roles or zones", async () => {
     const members = { ...cluster, members: [node("n1", "voter")], failuresTolerated: 0 };
-    expect(await quorate(["member", "list"], { answers: { members, health: "serving" } })).toMatchObject({
+    expect(await runCli(["member", "list"], { answers: { members, health: "serving" } })).toMatchObject({
       stdout: "n1, member, http://n1:1, s-n1, 4\n",
       stderr: "",
     });
@@ -32,12 +32,12 @@ describe("member list", () => {
       members: ["n1", "n2", "n3"].map((name) => node(name, "voter")),
       failuresTolerated: 1,
     };
-    const { stderr } = await quorate(["member", "list"], { answers: { members }, isTTY: true });
+    const { stderr } = await runCli(["member", "list"], { answers: { members }, isTTY: true });
     expect(stderr).toBe("the cluster tolerates 1 more failure\n");
   });
 
   it("appends the role and zone, lists standbys last, and prints the summary on standard error", async () => {
-    const { stdout, stderr } = await quorate(["member", "list"], { answers: { members: degraded, health: "serving" } });
+    const { stdout, stderr } = await runCli(["member", "list"], { answers: { members: degraded, health: "serving" } });
     expect(stdout.split("\n")).toEqual([
       "n1, member, http://n1:1, s-n1, 4, voter, a",
       "n2, member, http://n2:1, s-n2, 4, suspended, b",
@@ -50,16 +50,16 @@ describe("member list", () => {
 
   it("keeps the role and zone after the last standby was promoted", async () => {
     const members = { ...cluster, members: [node("s1", "voter")], usesRoles: true };
-    const { stdout } = await quorate(["member", "list"], { answers: { members, health: "serving" } });
+    const { stdout } = await runCli(["member", "list"], { answers: { members, health: "serving" } });
     expect(stdout).toBe("s1, member, http://s1:1, s-s1, 4, voter, -\n");
   });
 
   it("marks an unreachable or full member, in JSON without changing its status", async () => {
     const answers = { members: { ...degraded, unreachable: ["s-n2"], diskFull: ["s-w1"] }, health: "serving" };
-    const { stdout, stderr } = await quorate(["member", "list"], { answers });
+    const { stdout, stderr } = await runCli(["member", "list"], { answers });
     expect(stdout).toContain("\nn2, unreachable, http://n2:1, s-n2, 4, suspended, b\n");
     expect(stderr).toContain("w1 has a full disk\n");
-    expect(JSON.parse((await quorate(["member", "list", "-w", "json"], { answers })).stdout).members).toMatchObject([
+    expect(JSON.parse((await runCli(["member", "list", "-w", "json"], { answers })).stdout).members).toMatchObject([
       { status: "member" },
       { status: "member", unreachable: true },
       { status: "member", diskFull: true },
@@ -72,15 +72,15 @@ describe("member list", () => {
     ["the only voter serves alone", ["s-n2", "s-w1"], "serving", true],
   ])("reports whether the cluster has a quorum if %s", async (_, unreachable, health, hasQuorum) => {
     const answers = { members: { ...degraded, unreachable }, health };
-    const { code, stderr } = await quorate(["member", "list"], { answers });
+    const { code, stderr } = await runCli(["member", "list"], { answers });
     expect([code, stderr.includes("tolerates"), stderr.includes("no quorum")]).toEqual([0, hasQuorum, !hasQuorum]);
-    const { stdout } = await quorate(["member", "list", "-w", "json"], { answers });
+    const { stdout } = await runCli(["member", "list", "-w", "json"], { answers });
     expect(JSON.parse(stdout)).toMatchObject({ hasQuorum, failuresTolerated: 0 });
   });
 
   it("keeps standbys out of `members` in JSON", async () => {
     const answers = { members: degraded, status: { standings: [{ storeId: "s-n1", state: "whole" }] } };
-    const { stdout, stderr } = await quorate(["member", "list", "-w", "json"], { answers });
+    const { stdout, stderr } = await runCli(["member", "list", "-w", "json"], { answers });
     expect(JSON.parse(stdout)).toMatchObject({
       members: [{ role: "voter", zone: "a", data: "whole" }, { data: "stale" }, { data: "none" }],
       standbys: [{ name: "s1" }],
@@ -93,7 +93,7 @@ describe("member list", () => {
 describe("member promote", () => {
   it("adds the standby at its registered URL", async () => {
     const answers = { members: degraded, addMember: done };
-    const { code, stdout, calls } = await quorate(["member", "promote", "s1", "--expected-epoch", "4"], { answers });
+    const { code, stdout, calls } = await runCli(["member", "promote", "s1", "--expected-epoch", "4"], { answers });
     expect([code, stdout]).toEqual([0, "standby s1 promoted, epoch 5\n"]);
     expect(calls.at(-1)).toMatchObject({ method: "addMember", args: ["s1", "http://s1:1", { expectedEpoch: 4 }] });
   });
@@ -104,7 +104,7 @@ describe("member promote", () => {
     ["s9", /not registered \[MEMBER_NOT_FOUND/],
   ])("rejects promoting %s, which is already a member or not a registered standby", async (name, message) => {
     const members = { ...degraded, standbys: [node("n2", "standby")] };
-    const { code, stderr, calls } = await quorate(["member", "promote", name], { answers: { members } });
+    const { code, stderr, calls } = await runCli(["member", "promote", name], { answers: { members } });
     expect([code, stderr, calls.length]).toEqual([4, expect.stringMatching(message), 1]);
   });
 });
@@ -117,12 +117,12 @@ describe("Ctrl-C during a membership change", () => {
     const interruption = new AbortController();
     const removeMember = (_: string, { signal }: { readonly signal: AbortSignal }) =>
       new Promise((_, reject) => {
-        signal.addEventListener("abort", () => reject(failure("CANCELLED", outcome, 1)));
+        signal.addEventListener("abort", () => reject(clientError("CANCELLED", outcome, 1)));
         interruption.abort("SIGINT");
       });
     const given = { answers: { removeMember }, interruption: interruption.signal };
     const stderr = expect.stringMatching(message);
-    expect(await quorate(["member", "remove", "n2"], given)).toMatchObject({ code: 130, stdout: "", stderr });
+    expect(await runCli(["member", "remove", "n2"], given)).toMatchObject({ code: 130, stdout: "", stderr });
   });
 });
 
@@ -145,7 +145,7 @@ describe("a membership change", () => {
       [[{ name: "n1" }, { name: "w1", role: "witness" }], {}],
     ],
   ])("%j passes the role to the client", async (argv, args) => {
-    expect(await quorate(argv, { answers })).toMatchObject({ code: 0, calls: [{ args }] });
+    expect(await runCli(argv, { answers })).toMatchObject({ code: 0, calls: [{ args }] });
   });
 
   it.each([
@@ -154,6 +154,6 @@ describe("a membership change", () => {
     [["reconfig", "--witness", "w1", "status"], "--witness starts a membership change"],
   ])("%j is a usage error", async (argv, message) => {
     const stderr = expect.stringContaining(message);
-    expect(await quorate(argv, { answers })).toMatchObject({ code: 64, calls: [], stderr });
+    expect(await runCli(argv, { answers })).toMatchObject({ code: 64, calls: [], stderr });
   });
 });

@@ -2,20 +2,20 @@ import type { Member, Members } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
 import { CommandError } from "../failure.ts";
-import { urlArgument } from "../arguments.ts";
-import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
+import { parseUrlArgument } from "../arguments.ts";
+import { type ChangeFlags, runChange, addChangeFlags } from "./change.ts";
 import {
   checkQuorum,
-  dataByStore,
-  dataOf,
+  fetchLagByStore,
+  dataStateOf,
   describeTolerance,
-  hasPlacement,
-  memberRows,
-  memberTable,
+  hasRolesOrZones,
+  buildMemberRows,
+  buildMemberTable,
 } from "./members.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, defineCommand } from "../command.ts";
+import { READ, runWithClient, defineCommand } from "../command.ts";
 
 interface PeerUrlFlags extends ChangeFlags {
   readonly peerUrls: string;
@@ -44,24 +44,24 @@ function listCommand(shell: Shell): Command {
     ["member list", "member list -w json"],
   );
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, endpoints, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, endpoints, writeOut }) => {
       const list = await client.members();
       const { clusterId, epoch, joint, members, joining, standbys = [], failuresTolerated } = list;
       const [data, hasQuorum] = await Promise.all([
-        dataByStore(client, endpoints),
+        fetchLagByStore(client, endpoints),
         checkQuorum(client, endpoints, list),
       ]);
-      const rows = memberRows(members, joining, joint).map((row) => ({
+      const rows = buildMemberRows(members, joining, joint).map((row) => ({
         ...row,
-        data: dataOf(row, data),
+        data: dataStateOf(row, data),
         ...(list.unreachable?.includes(row.storeId) === true && { unreachable: true }),
         ...(list.diskFull?.includes(row.storeId) === true && { diskFull: true }),
       }));
       const all = [...rows, ...standbys.map((standby) => ({ ...standby, status: "standby" as const }))];
       // Keep the ROLE and ZONE columns even after the last standby is promoted or stops.
-      const isWide = list.usesRoles === true || hasPlacement(all);
+      const isWide = list.usesRoles === true || hasRolesOrZones(all);
       const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated, hasQuorum };
-      writeRows(shell.stdout, writeOut, memberTable(all, epoch, isWide), document);
+      writeRows(shell.stdout, writeOut, buildMemberTable(all, epoch, isWide), document);
       const isTable = writeOut === "table" || (writeOut === undefined && shell.stdout.isTTY === true);
       // Scripts parse every line of standard output as a member, so the summary goes to standard error.
       if (writeOut !== "json" && (isTable || isWide || !hasQuorum))
@@ -85,7 +85,7 @@ function addCommand(shell: Shell): Command {
     "<name>",
     "the --name of the new node, which must be running with --standby or --role standby",
   );
-  return withChangeFlags(withNewNode(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
+  return addChangeFlags(addNewNodeOptions(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
     await runChange(command, shell, flags, change, ({ client }, options) =>
       client.addMember(name, flags.peerUrls, { ...options, ...roleOption(flags) }),
@@ -98,18 +98,18 @@ function promoteCommand(shell: Shell): Command {
     "member promote s1",
     "member promote s1 --dry-run",
   ]);
-  return withChangeFlags(command.argument("<name>", "the name of the standby, as `member list` shows it")).action(
+  return addChangeFlags(command.argument("<name>", "the name of the standby, as `member list` shows it")).action(
     async (name: string, flags: ChangeFlags) => {
       const change = { subject: `standby "${name}"`, done: `standby ${name} promoted` };
       await runChange(command, shell, flags, change, async ({ client }, options) => {
-        const { peerUrl } = standbyNamed(name, await client.members({ signal: options.signal }));
+        const { peerUrl } = findStandby(name, await client.members({ signal: options.signal }));
         return await client.addMember(name, peerUrl, options);
       });
     },
   );
 }
 
-function standbyNamed(name: string, { members, standbys = [] }: Members): Member {
+function findStandby(name: string, { members, standbys = [] }: Members): Member {
   const [member, standby] = [members, standbys].map((nodes) => nodes.find((node) => node.name === name));
   const details = { exitCode: ExitCode.preconditionFailed, outcome: "not-applied", metadata: {} };
   if (member !== undefined) {
@@ -132,7 +132,7 @@ function removeCommand(shell: Shell): Command {
     "member remove n2",
     "member remove n2 --expected-epoch 5",
   ]);
-  return withChangeFlags(command.argument("<name>", "the name of the member or standby")).action(
+  return addChangeFlags(command.argument("<name>", "the name of the member or standby")).action(
     async (name: string, flags: ChangeFlags) => {
       // Unregistering a standby is not a membership change, so it reports no other phase.
       const done = (_: unknown, phases: ReadonlySet<string>): string =>
@@ -157,7 +157,7 @@ function replaceCommand(shell: Shell): Command {
   const named = command
     .argument("<old>", "the member to remove; it does not have to be running")
     .argument("<new>", "the --name of the new node, which must be running with --standby or --role standby");
-  return withChangeFlags(withNewNode(named, "the role of the old member")).action(
+  return addChangeFlags(addNewNodeOptions(named, "the role of the old member")).action(
     async (oldName: string, newName: string, flags: PeerUrlFlags) => {
       const change = {
         subject: `member "${oldName}", to be replaced by "${newName}" at ${flags.peerUrls}`,
@@ -170,10 +170,10 @@ function replaceCommand(shell: Shell): Command {
   );
 }
 
-function withNewNode(command: Command, defaultRole: string): Command {
+function addNewNodeOptions(command: Command, defaultRole: string): Command {
   const role = new Option("--role <role>", `the role of the new node (default: ${defaultRole})`);
   return command
-    .requiredOption("--peer-urls <url>", "the URL at which the other members reach the new node", urlArgument)
+    .requiredOption("--peer-urls <url>", "the URL at which the other members reach the new node", parseUrlArgument)
     .addOption(role.choices(["voter", "witness"]));
 }
 

@@ -8,7 +8,7 @@ export type ListedMember = Member;
 export type MemberStatus = "member" | "joining" | "leaving";
 
 /** Merges both member sets of a configuration: the current members first, then those that are joining. */
-export function memberRows(
+export function buildMemberRows(
   members: readonly ListedMember[],
   joining: readonly ListedMember[],
   joint: boolean,
@@ -31,7 +31,7 @@ type MemberRow = ListedMember & {
 };
 
 /** Whether any node has a zone or a role other than voter. */
-export function hasPlacement(nodes: readonly ListedMember[]): boolean {
+export function hasRolesOrZones(nodes: readonly ListedMember[]): boolean {
   return nodes.some(({ role = "voter", zone }) => role !== "voter" || zone !== undefined);
 }
 
@@ -39,24 +39,28 @@ export function hasPlacement(nodes: readonly ListedMember[]): boolean {
  * Builds the member table. Every row repeats the epoch, so that each line can be parsed alone. `isWide` adds the columns
  * ROLE and ZONE, which scripts for a cluster without them do not expect.
  */
-export function memberTable(rows: readonly MemberRow[], epoch: number, isWide: boolean = hasPlacement(rows)): Rows {
+export function buildMemberTable(
+  rows: readonly MemberRow[],
+  epoch: number,
+  isWide: boolean = hasRolesOrZones(rows),
+): Rows {
   return {
     columns: ["NAME", "STATUS", "PEER URL", "STORE ID", "EPOCH", ...(isWide ? ["ROLE", "ZONE"] : [])],
     rows: rows.map((row) => {
       const { name, peerUrl, storeId, role = "voter", zone = "-" } = row;
-      return [name, statusCell(row), peerUrl, storeId, String(epoch), ...(isWide ? [role, zone] : [])];
+      return [name, formatStatusCell(row), peerUrl, storeId, String(epoch), ...(isWide ? [role, zone] : [])];
     }),
   };
 }
 
-function statusCell({ status, data, unreachable }: MemberRow): string {
+function formatStatusCell({ status, data, unreachable }: MemberRow): string {
   if (status !== "member") return status;
   if (unreachable === true) return "unreachable";
   return data === "catching up" ? data : status;
 }
 
 /** The state of a member's data. Replica lag applies only to voters. */
-export function dataOf({ role, storeId }: ListedMember, lagByStore: ReadonlyMap<string, string>): string {
+export function dataStateOf({ role, storeId }: ListedMember, lagByStore: ReadonlyMap<string, string>): string {
   if (role === "witness") return "none";
   return role === "suspended" ? "stale" : (lagByStore.get(storeId) ?? "unheard");
 }
@@ -103,12 +107,12 @@ export async function checkQuorum(
 }
 
 /** Returns the replica lag by store ID, from the first endpoint that responds. Empty if none does. */
-export async function dataByStore(
+export async function fetchLagByStore(
   client: Pick<Client, "status">,
   endpoints: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const told = endpoints.map(async (endpoint) => (await client.status(endpoint)).standings);
-  const standings = await Promise.any(told).catch(() => []);
+  const responses = endpoints.map(async (endpoint) => (await client.status(endpoint)).standings);
+  const standings = await Promise.any(responses).catch(() => []);
   return new Map(standings.map(({ storeId, state }) => [storeId, state]));
 }
 

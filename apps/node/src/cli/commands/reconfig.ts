@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import { membersArgument, type NamedUrl } from "../arguments.ts";
-import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
-import { type ListedMember, memberRows, memberTable } from "./members.ts";
+import { parseMembersArgument, type NamedUrl } from "../arguments.ts";
+import { type ChangeFlags, runChange, addChangeFlags } from "./change.ts";
+import { type ListedMember, buildMemberRows, buildMemberTable } from "./members.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { CHANGE, READ, run, type Session, defineCommand, usageError } from "../command.ts";
+import { CHANGE, READ, runWithClient, type Session, defineCommand, failWithUsageError } from "../command.ts";
 
 interface ReconfigFlags extends ChangeFlags {
   readonly members?: readonly NamedUrl[];
@@ -20,9 +20,13 @@ export function reconfigCommand(shell: Shell): Command {
     "reconfig status",
     "reconfig abort",
   ]);
-  withChangeFlags(
+  addChangeFlags(
     command
-      .option("--members <list>", "the complete new member set, as comma-separated NAME=URL pairs", membersArgument)
+      .option(
+        "--members <list>",
+        "the complete new member set, as comma-separated NAME=URL pairs",
+        parseMembersArgument,
+      )
       .option(
         "--witness <name>",
         "the node in --members that is the witness; by default, members keep their role and new nodes become voters",
@@ -32,7 +36,7 @@ export function reconfigCommand(shell: Shell): Command {
   command.hook("preSubcommand", (_, subcommand) => {
     const flag = ["members", "witness"].find((name) => command.getOptionValue(name) !== undefined);
     if (flag === undefined) return;
-    usageError(
+    failWithUsageError(
       command,
       `--${flag} starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
     );
@@ -40,11 +44,11 @@ export function reconfigCommand(shell: Shell): Command {
   return command.action(async (flags: ReconfigFlags) => {
     const { members, witness } = flags;
     if (members === undefined) {
-      usageError(command, "--members is required, unless you run `reconfig status` or `reconfig abort`");
+      failWithUsageError(command, "--members is required, unless you run `reconfig status` or `reconfig abort`");
     }
     const names = members.map(({ name }) => name).join(", ");
     if (witness !== undefined && !members.some(({ name }) => name === witness)) {
-      usageError(command, `--witness must name one of the --members (${names}), got "${witness}"`);
+      failWithUsageError(command, `--witness must name one of the --members (${names}), got "${witness}"`);
     }
     const target = members.map((member) =>
       member.name === witness ? { ...member, role: "witness" as const } : member,
@@ -60,7 +64,7 @@ function statusCommand(shell: Shell): Command {
     "reconfig status -w json",
   ]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async (session) => {
+    await runWithClient(command, shell, READ, "", async (session) => {
       const status = await session.client.reconfigurationStatus();
       if (session.writeOut === "json") return writeJson(shell.stdout, status);
       if (!status.inProgress) {
@@ -82,7 +86,7 @@ function abortCommand(shell: Shell): Command {
     "reconfig abort",
   ]);
   return command.action(async () => {
-    await run(command, shell, CHANGE, "", async (session) => {
+    await runWithClient(command, shell, CHANGE, "", async (session) => {
       const { members, epoch } = await session.client.abortReconfiguration({ timeoutMs: session.timeoutMs });
       if (session.writeOut === "json") return writeJson(shell.stdout, { members });
       shell.stdout.write("the membership change was aborted; the current members are:\n");
@@ -97,5 +101,5 @@ function writeMembers(
   joining: readonly ListedMember[],
   { epoch, inProgress }: { readonly epoch: number; readonly inProgress: boolean },
 ): void {
-  writeRows(shell.stdout, writeOut, memberTable(memberRows(members, joining, inProgress), epoch));
+  writeRows(shell.stdout, writeOut, buildMemberTable(buildMemberRows(members, joining, inProgress), epoch));
 }

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { environmentName, flags } from "../../start/settings/flags.ts";
 import type { CommandLine, Environment } from "../../start/settings/sources.ts";
-import { usageError } from "../command.ts";
+import { failWithUsageError } from "../command.ts";
 
 const epilogue = `
 Every flag can also be set as an environment variable (--data-dir is ${environmentName("data-dir")}) or as a key of the JSON
@@ -19,14 +19,16 @@ Examples:
 /** `quorate start`: runs a node in the foreground until it is stopped. Usage errors are thrown as CommanderErrors. */
 export function startCommand(): Command {
   const command = new Command("start").description("run a node").allowExcessArguments(false);
-  for (const flag of flags) command.addOption(optionOf(flag));
+  for (const flag of flags) command.addOption(toCommanderOption(flag));
   command.option("--config-file <file>", `read flags from this JSON file (env ${environmentName("config-file")})`);
   command.option(
     "--list-failpoints",
     "for testing: list the fault injection points that QUORATE_FAILPOINT accepts, and exit",
   );
   command.addHelpText("after", epilogue);
-  command.action((parsed: Record<string, unknown>) => runStart(command, byFlag(command, parsed), process.env));
+  command.action((parsed: Record<string, unknown>) =>
+    runStart(command, optionsByFlagName(command, parsed), process.env),
+  );
   return command;
 }
 
@@ -39,12 +41,12 @@ async function runStart(command: Command, commandLine: CommandLine, environment:
     await start(commandLine, environment);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    usageError(command, error.message);
+    failWithUsageError(command, error.message);
   }
 }
 
 /** Converts a server flag to a commander option. */
-export function optionOf(flag: (typeof flags)[number]): Option {
+export function toCommanderOption(flag: (typeof flags)[number]): Option {
   const option = new Option(
     flag.value === undefined ? `--${flag.name}` : `--${flag.name} ${flag.value}`,
     flag.description,
@@ -55,6 +57,6 @@ export function optionOf(flag: (typeof flags)[number]): Option {
 }
 
 /** Returns the parsed options, keyed by flag name. */
-export function byFlag(command: Command, parsed: Record<string, unknown>): CommandLine {
+export function optionsByFlagName(command: Command, parsed: Record<string, unknown>): CommandLine {
   return Object.fromEntries(command.options.map((option) => [option.name(), parsed[option.attributeName()]]));
 }

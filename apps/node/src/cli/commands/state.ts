@@ -1,14 +1,22 @@
 import type { Client, PendingWork } from "@quorate/client";
 import type { Command } from "commander";
-import { countArgument, orderArgument } from "../arguments.ts";
-import { cellOf, writeJson, writeRows } from "../output.ts";
+import { parseCountArgument, parseOrderArgument } from "../arguments.ts";
+import { escapeControlCharacters, writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, run, type Session, defineCommand, WRITE, usageError } from "../command.ts";
-import { type Shown, printStates } from "./lists.ts";
+import {
+  READ,
+  checkPrefix,
+  runWithClient,
+  type Session,
+  defineCommand,
+  WRITE,
+  failWithUsageError,
+} from "../command.ts";
+import { type ListFlags, printStates } from "./lists.ts";
 
-interface StateOptions extends Shown, IdempotencyFlag {
+interface StateOptions extends ListFlags, IdempotencyFlag {
   readonly prefix?: string;
   readonly delete?: true;
   readonly ifRevision?: string;
@@ -32,8 +40,8 @@ export function stateCommand(shell: Shell): Command {
     .argument("[id]", "the instance ID; omit it to list all instances that have a stored state")
     .option("--prefix <prefix>", "list only instances whose ID has this prefix")
     .option("--count-only", "print only the number of instances")
-    .option("--limit <count>", "the maximum number of instances", countArgument)
-    .option("--order <order>", "sort by ID, ascend (default) or descend", orderArgument)
+    .option("--limit <count>", "the maximum number of instances", parseCountArgument)
+    .option("--order <order>", "sort by ID, ascend (default) or descend", parseOrderArgument)
     .option("--snapshot", "list one consistent snapshot, which is buffered in memory; cannot be used with --limit")
     .option("--delete", "delete the instance's state and print the number deleted, 0 or 1")
     .option(
@@ -45,35 +53,36 @@ export function stateCommand(shell: Shell): Command {
       const { prefix, countOnly, limit, order, snapshot } = options;
       checkPrefix(command, shell, prefix);
       if (options.ifRevision !== undefined && options.delete !== true)
-        usageError(command, "--if-revision requires --delete");
+        failWithUsageError(command, "--if-revision requires --delete");
       if (options.idempotencyKey !== undefined && options.delete !== true)
-        usageError(command, "--idempotency-key requires --delete");
+        failWithUsageError(command, "--idempotency-key requires --delete");
       if (id === undefined) {
-        if (options.delete === true) usageError(command, "--delete requires an instance ID");
-        if (snapshot === true && limit !== undefined) usageError(command, "--snapshot cannot be used with --limit");
-        return await run(command, shell, READ, `machine "${machine}"`, (session) =>
+        if (options.delete === true) failWithUsageError(command, "--delete requires an instance ID");
+        if (snapshot === true && limit !== undefined)
+          failWithUsageError(command, "--snapshot cannot be used with --limit");
+        return await runWithClient(command, shell, READ, `machine "${machine}"`, (session) =>
           printStates(session, machine, prefix ?? "", options),
         );
       }
       if ([prefix, countOnly, limit, order, snapshot].some((given) => given !== undefined)) {
-        usageError(
+        failWithUsageError(
           command,
           "--prefix, --count-only, --limit, --order and --snapshot cannot be used with an instance ID",
         );
       }
       const subject = `machine "${machine}", id "${id}"`;
       if (options.delete === true) {
-        await run(command, shell, WRITE, subject, (session) => remove(session, machine, id, options));
+        await runWithClient(command, shell, WRITE, subject, (session) => deleteState(session, machine, id, options));
       } else {
-        await run(command, shell, READ, subject, (session) => show(session, machine, id));
+        await runWithClient(command, shell, READ, subject, (session) => printState(session, machine, id));
       }
     });
 }
 
-async function show({ client, shell, writeOut }: Session, machine: string, id: string): Promise<void> {
+async function printState({ client, shell, writeOut }: Session, machine: string, id: string): Promise<void> {
   const { state, revision, version } = await client.machine(machine, id).get();
   // A deleted instance may still have undelivered messages.
-  const work = await pendingOf(client, machine, id);
+  const work = await fetchPendingWork(client, machine, id);
   if (writeOut === "json") {
     const pending = Object.fromEntries(Object.entries(work).filter(([, all]) => all.length > 0));
     return writeJson(shell.stdout, { state, revision: revision ?? null, version, ...pending });
@@ -81,16 +90,16 @@ async function show({ client, shell, writeOut }: Session, machine: string, id: s
   if (writeOut !== "table") {
     writeJson(shell.stdout, state);
     // Pending work goes to stderr, because scripts parse the state on stdout.
-    for (const line of linesOf(work)) shell.stderr.write(`${cellOf(line)}\n`);
-    const note = await failureNote(client, machine, id).catch(unlessUnimplemented);
-    if (note !== undefined) shell.stderr.write(`${cellOf(note)}\n`);
+    for (const line of formatPendingWork(work)) shell.stderr.write(`${escapeControlCharacters(line)}\n`);
+    const note = await describeFirstFailure(client, machine, id).catch(ignoreUnimplemented);
+    if (note !== undefined) shell.stderr.write(`${escapeControlCharacters(note)}\n`);
     return;
   }
   const row = [JSON.stringify(state), revision ?? "", String(version)];
   writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] });
 }
 
-function linesOf({ alarms, messages, effects }: PendingWork): readonly string[] {
+function formatPendingWork({ alarms, messages, effects }: PendingWork): readonly string[] {
   return [
     ...alarms.map(({ name, at, transition }) => `alarm ${name}: ${transition} at ${at.toISOString()}`),
     ...messages.map(
@@ -105,7 +114,7 @@ function linesOf({ alarms, messages, effects }: PendingWork): readonly string[] 
 }
 
 /** Failed work is no longer pending, so an instance that waits for its result would otherwise look idle. */
-async function failureNote(client: Client, machine: string, id: string): Promise<string | undefined> {
+async function describeFirstFailure(client: Client, machine: string, id: string): Promise<string | undefined> {
   for await (const { kind, message } of client.failures.list({ machine, id, limit: 1 })) {
     return `failed ${kind}: ${message}; see \`quorate failures list\` for all failures`;
   }
@@ -113,18 +122,18 @@ async function failureNote(client: Client, machine: string, id: string): Promise
 }
 
 /** A node of release 0.2.0 has only alarms, and one of 0.1.0 has no pending work at all. */
-async function pendingOf(client: Client, machine: string, id: string): Promise<PendingWork> {
-  const work = await client.pending(machine, id).catch(unlessUnimplemented);
+async function fetchPendingWork(client: Client, machine: string, id: string): Promise<PendingWork> {
+  const work = await client.pending(machine, id).catch(ignoreUnimplemented);
   return (
-    work ?? { alarms: (await client.alarms(machine, id).catch(unlessUnimplemented)) ?? [], messages: [], effects: [] }
+    work ?? { alarms: (await client.alarms(machine, id).catch(ignoreUnimplemented)) ?? [], messages: [], effects: [] }
   );
 }
 
-function unlessUnimplemented(error: unknown): undefined {
+function ignoreUnimplemented(error: unknown): undefined {
   if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
 }
 
-async function remove(
+async function deleteState(
   { client, shell, writeOut }: Session,
   machine: string,
   id: string,

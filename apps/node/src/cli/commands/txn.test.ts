@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TxnResponse } from "@quorate/client";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { failure, quorate } from "../fake-cluster.test-support.ts";
+import { clientError, runCli } from "../fake-cluster.test-support.ts";
 
 const lines = String.raw`value("a") = "1"
 version(b) > "0"
@@ -38,12 +38,12 @@ const other: TxnResponse = {
 };
 
 /** Splits standard input into two chunks, in the middle of a line. */
-const typed = (text: string): Buffer[] => [Buffer.from(text.slice(0, 7)), Buffer.from(text.slice(7))];
+const splitIntoChunks = (text: string): Buffer[] => [Buffer.from(text.slice(0, 7)), Buffer.from(text.slice(7))];
 
 describe("txn", () => {
   it("prompts for each part and prints the results in etcdctl's format", async () => {
-    const { code, stdout, stderr, calls } = await quorate(["txn"], {
-      stdin: typed(`${lines}\nnot for the transaction\n`),
+    const { code, stdout, stderr, calls } = await runCli(["txn"], {
+      stdin: splitIntoChunks(`${lines}\nnot for the transaction\n`),
       answers: { txn: done },
     });
     expect(calls).toMatchObject([{ method: "txn", args: [request] }]);
@@ -52,8 +52,8 @@ describe("txn", () => {
   });
 
   it("reads etcdctl's syntax from standard input, and exits with 0 if a comparison fails", async () => {
-    const { code, bytes, stderr, calls } = await quorate(["txn", "-"], {
-      stdin: typed(lines),
+    const { code, bytes, stderr, calls } = await runCli(["txn", "-"], {
+      stdin: splitIntoChunks(lines),
       answers: { txn: other },
     });
     expect(calls[0]?.args).toEqual([request]);
@@ -66,20 +66,22 @@ describe("txn", () => {
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, "txn.json");
     writeFileSync(file, JSON.stringify(request));
-    const { stdout, calls } = await quorate(["txn", file], { answers: { txn: other } });
+    const { stdout, calls } = await runCli(["txn", file], { answers: { txn: other } });
     expect(calls[0]?.args).toEqual([request]);
     expect(JSON.parse(stdout)).toEqual({
       succeeded: false,
       results: [{ key: "a", valueBase64: "/w==", revision: "r1", version: 2 }],
     });
-    await expect(quorate(["txn", file, "-w", "simple"], { answers: { txn: done } })).resolves.toMatchObject({
+    await expect(runCli(["txn", file, "-w", "simple"], { answers: { txn: done } })).resolves.toMatchObject({
       stdout: expect.stringMatching(/^SUCCESS\n/),
     });
   });
 
   it("exits with 4 if a state machine rejects a transition", async () => {
-    const refused = failure("REJECTED_BY_TRANSITION", "not-applied", 9);
-    await expect(quorate(["txn", "-"], { stdin: typed(lines), answers: { txn: refused } })).resolves.toMatchObject({
+    const refused = clientError("REJECTED_BY_TRANSITION", "not-applied", 9);
+    await expect(
+      runCli(["txn", "-"], { stdin: splitIntoChunks(lines), answers: { txn: refused } }),
+    ).resolves.toMatchObject({
       code: 4,
       stderr: expect.stringContaining("rejected the transition"),
     });
@@ -96,13 +98,13 @@ describe("txn", () => {
     ["a fourth part", "\n\n\n\nput a 1\n", "after the end of the transaction"],
     ["invalid UTF-8", Buffer.from([0x0a, 0xff]), "not valid UTF-8"],
   ])("rejects %s without sending a request", async (_, written, why) => {
-    const { code, stderr, calls } = await quorate(["txn", "-"], { stdin: [Buffer.from(written)] });
+    const { code, stderr, calls } = await runCli(["txn", "-"], { stdin: [Buffer.from(written)] });
     expect({ code, calls }).toEqual({ code: 3, calls: [] });
     expect(stderr).toContain(why);
   });
 
   it("exits with 3 if the file does not exist", async () => {
-    await expect(quorate(["txn", "/there/is/none"])).resolves.toMatchObject({
+    await expect(runCli(["txn", "/there/is/none"])).resolves.toMatchObject({
       code: 3,
       stderr: expect.stringContaining("ENOENT"),
     });

@@ -9,8 +9,8 @@ import { readInput, readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell, Sink } from "../shell.ts";
-import { type Part, TxnText } from "../txn-text.ts";
-import { type Session, WRITE, run, defineCommand, usageError } from "../command.ts";
+import { type Part, TxnTextParser } from "../txn-text.ts";
+import { type Session, WRITE, runWithClient, defineCommand, failWithUsageError } from "../command.ts";
 
 /** Larger than any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
@@ -25,7 +25,7 @@ const prompts: Readonly<Record<Part, string>> = {
 };
 
 /** A parsed transaction, and whether its source was JSON. */
-interface Written {
+interface ParsedTxn {
   readonly request: TxnRequest;
   readonly isJson: boolean;
 }
@@ -53,44 +53,49 @@ export function txnCommand(shell: Shell): Command {
     .addOption(idempotencyOption())
     .action(async (file: string | undefined, { interactive, idempotencyKey }: TxnFlags) => {
       if (file !== undefined && interactive === true) {
-        usageError(command, "a file and --interactive cannot be used together");
+        failWithUsageError(command, "a file and --interactive cannot be used together");
       }
-      await run(command, shell, WRITE, "transaction", async (session) => {
-        const { request, isJson } = file === undefined ? await ask(shell) : await read(shell, file);
-        show(session, request, await session.client.txn(request, ...optionsArgument({ idempotencyKey })), isJson);
+      await runWithClient(command, shell, WRITE, "transaction", async (session) => {
+        const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
+        printResponse(
+          session,
+          request,
+          await session.client.txn(request, ...optionsArgument({ idempotencyKey })),
+          isJson,
+        );
       });
     });
 }
 
 /** Prompts for the three parts, and stops reading after the last. */
-async function ask(shell: Shell): Promise<Written> {
-  const text = new TxnText(readInput);
-  let asked: Part | undefined;
+async function promptForTxn(shell: Shell): Promise<ParsedTxn> {
+  const text = new TxnTextParser(readInput);
+  let promptedPart: Part | undefined;
   const prompt = (): void => {
-    if (text.part !== undefined && text.part !== asked) shell.stderr.write(prompts[text.part]);
-    asked = text.part;
+    if (text.part !== undefined && text.part !== promptedPart) shell.stderr.write(prompts[text.part]);
+    promptedPart = text.part;
   };
   prompt();
-  for await (const line of linesOf(shell.stdin)) {
+  for await (const line of readLines(shell.stdin)) {
     text.add(line);
     prompt();
     if (text.part === undefined) break;
   }
-  return { request: requestIn(text), isJson: false };
+  return { request: nonEmptyRequestOf(text), isJson: false };
 }
 
-async function read(shell: Shell, file: string): Promise<Written> {
-  const written = await textIn(file === "-" ? shell.stdin : createReadStream(file), file);
+async function readTxn(shell: Shell, file: string): Promise<ParsedTxn> {
+  const written = await readText(file === "-" ? shell.stdin : createReadStream(file), file);
   if (written.trimStart().startsWith("{")) {
     const request = readJson("the transaction", written, jsonAdvice) as TxnRequest;
     return { request, isJson: true };
   }
-  const text = new TxnText(readInput);
+  const text = new TxnTextParser(readInput);
   for (const line of written.trimEnd().split("\n")) text.add(line);
-  return { request: requestIn(text), isJson: false };
+  return { request: nonEmptyRequestOf(text), isJson: false };
 }
 
-async function textIn(stream: AsyncIterable<string | Uint8Array>, file: string): Promise<string> {
+async function readText(stream: AsyncIterable<string | Uint8Array>, file: string): Promise<string> {
   const source = file === "-" ? "standard input" : file;
   let bytes: Uint8Array | undefined;
   try {
@@ -111,13 +116,13 @@ async function textIn(stream: AsyncIterable<string | Uint8Array>, file: string):
 }
 
 /** An empty transaction is almost certainly a mistake. */
-function requestIn({ request }: TxnText): TxnRequest {
+function nonEmptyRequestOf({ request }: TxnTextParser): TxnRequest {
   if (Object.values(request).some((part) => part.length > 0)) return request;
   throw new InvalidInput("the transaction is empty", "see `quorate txn --help` for the syntax");
 }
 
 /** Yields lines as they arrive. The last one needs no newline. */
-async function* linesOf(stream: AsyncIterable<string | Uint8Array>): AsyncGenerator<string, void> {
+async function* readLines(stream: AsyncIterable<string | Uint8Array>): AsyncGenerator<string, void> {
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of stream) {
@@ -129,13 +134,21 @@ async function* linesOf(stream: AsyncIterable<string | Uint8Array>): AsyncGenera
   if (rest !== "") yield rest;
 }
 
-function show({ shell, writeOut }: Session, request: TxnRequest, response: TxnResponse, isJson: boolean): void {
+function printResponse(
+  { shell, writeOut }: Session,
+  request: TxnRequest,
+  response: TxnResponse,
+  isJson: boolean,
+): void {
   const { succeeded, results } = response;
   const shown = writeOut ?? (isJson ? "json" : "simple");
   if (shown === "json") return writeJson(shell.stdout, { succeeded, results: results.map(txnResultInJson) });
   const done = (succeeded ? request.then : request.else) ?? [];
   if (shown === "table") {
-    const rows = results.map((result, index) => [nameOf(done[index]), JSON.stringify(txnResultInJson(result))]);
+    const rows = results.map((result, index) => [
+      operationNameOf(done[index]),
+      JSON.stringify(txnResultInJson(result)),
+    ]);
     return writeRows(shell.stdout, shown, { columns: [succeeded ? "SUCCESS" : "FAILURE", "RESULT"], rows });
   }
   shell.stdout.write(succeeded ? "SUCCESS\n" : "FAILURE\n");
@@ -145,7 +158,7 @@ function show({ shell, writeOut }: Session, request: TxnRequest, response: TxnRe
   }
 }
 
-function nameOf(operation: TxnOperation | undefined): string {
+function operationNameOf(operation: TxnOperation | undefined): string {
   return Object.keys(operation ?? {}).join("");
 }
 

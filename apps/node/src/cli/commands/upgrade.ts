@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { Progress } from "@quorate/client";
 import type { Shell } from "../shell.ts";
 import { defineCommand } from "../command.ts";
-import { type ChangeFlags, runChange, withCommonFlags } from "./change.ts";
+import { type ChangeFlags, runChange, addCommonChangeFlags } from "./change.ts";
 
 const phases = {
   PROBING: "checking that every member supports the latest format level, and recording it in each store",
@@ -16,7 +16,7 @@ export function upgradeCommand(shell: Shell): Command {
     "raise the cluster's storage format level once every member runs the new release; older releases cannot be used afterwards",
     ["upgrade --dry-run", "upgrade"],
   );
-  return withCommonFlags(command).action(async (flags: ChangeFlags) => {
+  return addCommonChangeFlags(command).action(async (flags: ChangeFlags) => {
     const change = { subject: "the cluster's format level", done: describeResult, phases };
     await runChange(command, shell, flags, change, ({ client }, options) => client.upgrade(options));
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { quorate } from "../fake-cluster.test-support.ts";
+import { runCli } from "../fake-cluster.test-support.ts";
 import { findMisspelledVariable } from "../misspelled-variables.ts";
 
 const register = { revision: "r1", version: 1 };
@@ -10,7 +10,7 @@ const answers = {
 
 describe("watch", () => {
   it("prints the event type, key and value in etcdctl's format", async () => {
-    const { bytes, calls } = await quorate(["watch", "--prefix", "a/"], { answers });
+    const { bytes, calls } = await runCli(["watch", "--prefix", "a/"], { answers });
     expect(bytes).toEqual(
       Buffer.concat([Buffer.from("PUT\na/1\none\nPUT\na/2\n"), Buffer.from([0xff]), Buffer.from("\nDELETE\na/1\n\n")]),
     );
@@ -18,7 +18,7 @@ describe("watch", () => {
   });
 
   it("prints one JSON event per line with -w json", async () => {
-    const { stdout } = await quorate(["watch", "a/1", "-w", "json"], { answers });
+    const { stdout } = await runCli(["watch", "a/1", "-w", "json"], { answers });
     const lines = stdout.trimEnd().split("\n");
     expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
       { type: "put", key: "a/1", value: "one", ...register },
@@ -29,7 +29,7 @@ describe("watch", () => {
   });
 
   it("prints one row per event with -w table", async () => {
-    const { stdout } = await quorate(["watch", "a/1", "-w", "table"], { answers });
+    const { stdout } = await runCli(["watch", "a/1", "-w", "table"], { answers });
     expect(stdout.split("\n").map((line) => line.split(/ +/))).toEqual([
       ["EVENT", "KEY", "VALUE", "REVISION"],
       ["PUT", "a/1", "one", "r1"],
@@ -41,14 +41,14 @@ describe("watch", () => {
 
   it("prints the states of state machine instances with --machine", async () => {
     const state = { type: "put", id: "o1", state: { count: 1 }, ...register };
-    const { stdout, calls } = await quorate(["watch", "--machine", "orders", "o1"], { answers: { watch: [state] } });
+    const { stdout, calls } = await runCli(["watch", "--machine", "orders", "o1"], { answers: { watch: [state] } });
     expect(stdout).toBe('PUT\no1\n{"count":1}\n');
     expect(calls[0]?.args).toEqual([{ machine: "orders", id: "o1", prefix: undefined }]);
   });
 
   it("runs a command for each event with the event in its environment, and stops at the first failure", async () => {
     const given = { answers, ends: () => undefined };
-    const well = await quorate(["watch", "--prefix", "a/", "--", "./reload", "--now"], given);
+    const well = await runCli(["watch", "--prefix", "a/", "--", "./reload", "--now"], given);
     expect(well).toMatchObject({ code: 0, stdout: "" });
     const runs = well.calls.filter(({ method }) => method === "./reload --now");
     const variables = (type: string, key: string, value: string, revision: string) => ({
@@ -64,7 +64,7 @@ describe("watch", () => {
     ]);
     // The command may be quorate itself.
     expect(findMisspelledVariable(variables("PUT", "a/1", "one", "r1"))).toBeUndefined();
-    const failed = await quorate(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
+    const failed = await runCli(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/false exited with code 1.*a\/1/) });
     expect(failed.calls).toHaveLength(2);
   });
@@ -75,7 +75,7 @@ describe("watch", () => {
     [["watch", "a", "true"], "after --"],
     [["watch", "a", "--prefix", "a"], "cannot be used together"],
   ])("rejects %o as a usage error without sending a request", async (argv, why) => {
-    const { code, stderr, calls } = await quorate(argv, { answers });
+    const { code, stderr, calls } = await runCli(argv, { answers });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
     expect(stderr).toContain(why);
   });

@@ -3,9 +3,9 @@ import type { Command } from "commander";
 import { valueInJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { cellOf, valueAsJson, writeJson } from "../output.ts";
+import { escapeControlCharacters, valueAsJson, writeJson } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, run, type Session, defineCommand, usageError } from "../command.ts";
+import { READ, checkPrefix, runWithClient, type Session, defineCommand, failWithUsageError } from "../command.ts";
 
 interface WatchFlags {
   readonly prefix?: string;
@@ -44,21 +44,33 @@ export function watchCommand(shell: Shell): Command {
       const [name] = names;
       checkPrefix(command, shell, prefix);
       if (names.length > 1)
-        usageError(command, "watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`");
-      if (name !== undefined && prefix !== undefined) usageError(command, "a key and --prefix cannot be used together");
+        failWithUsageError(
+          command,
+          "watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`",
+        );
+      if (name !== undefined && prefix !== undefined)
+        failWithUsageError(command, "a key and --prefix cannot be used together");
       if (name === undefined && prefix === undefined && machine === undefined) {
-        usageError(command, "missing required argument 'key', or --prefix");
+        failWithUsageError(command, "missing required argument 'key', or --prefix");
       }
       const subject = name === undefined ? `keys "${prefix ?? ""}…"` : `key "${name}"`;
-      await run(command, shell, READ, machine === undefined ? subject : `machine ${machine}`, async (session) => {
-        const events = begin(session, name, prefix, machine);
-        shell.unread?.addEventListener("abort", () => events.close());
-        await (program.length === 0 ? printEach(session, events) : runEach(session, events, program));
-      });
+      await runWithClient(
+        command,
+        shell,
+        READ,
+        machine === undefined ? subject : `machine ${machine}`,
+        async (session) => {
+          const events = startWatch(session, name, prefix, machine);
+          shell.stdoutClosed?.addEventListener("abort", () => events.close());
+          await (program.length === 0
+            ? printEvents(session, events)
+            : runProgramForEachEvent(session, events, program));
+        },
+      );
     });
 }
 
-function begin(
+function startWatch(
   { client }: Session,
   name: string | undefined,
   prefix: string | undefined,
@@ -68,16 +80,16 @@ function begin(
   return client.watch(name === undefined ? { prefix: prefix ?? "" } : { key: name });
 }
 
-async function printEach({ shell, writeOut }: Session, events: Watching<AnyEvent>): Promise<void> {
+async function printEvents({ shell, writeOut }: Session, events: Watching<AnyEvent>): Promise<void> {
   const { stdout } = shell;
-  if (writeOut === "table") stdout.write(rowOf(["EVENT", "KEY", "VALUE", "REVISION"]));
+  if (writeOut === "table") stdout.write(formatRow(["EVENT", "KEY", "VALUE", "REVISION"]));
   for await (const event of events) {
-    if (writeOut === "json") writeJson(stdout, inJson(event));
+    if (writeOut === "json") writeJson(stdout, eventToJson(event));
     else if (event.type === "synced") continue;
     else if (writeOut === "table") {
       const revision = event.type === "put" ? event.revision : "";
       const value = valueAsJson(valueOf(event)).value;
-      stdout.write(rowOf([event.type.toUpperCase(), nameOf(event), value, revision]));
+      stdout.write(formatRow([event.type.toUpperCase(), nameOf(event), value, revision]));
     } else {
       stdout.write(`${event.type.toUpperCase()}\n`);
       writeEntry(stdout, nameOf(event), valueOf(event), false);
@@ -85,10 +97,14 @@ async function printEach({ shell, writeOut }: Session, events: Watching<AnyEvent
   }
 }
 
-async function runEach({ shell }: Session, events: Watching<AnyEvent>, program: readonly string[]): Promise<void> {
+async function runProgramForEachEvent(
+  { shell }: Session,
+  events: Watching<AnyEvent>,
+  program: readonly string[],
+): Promise<void> {
   for await (const event of events) {
     if (event.type === "synced") continue;
-    const problem = await shell.execute(program, variablesOf(event), valueOf(event));
+    const problem = await shell.execute(program, environmentOf(event), valueOf(event));
     if (problem === undefined) continue;
     shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem} while handling ${nameOf(event)}\n`);
     shell.exitCode = ExitCode.error;
@@ -97,22 +113,22 @@ async function runEach({ shell }: Session, events: Watching<AnyEvent>, program: 
 }
 
 /** Uses fixed column widths, because the rows of a stream are not known in advance. */
-function rowOf(cells: readonly string[]): string {
+function formatRow(cells: readonly string[]): string {
   const widths = [6, 24, 24];
   return `${cells
-    .map((cell, index) => cellOf(cell).padEnd(widths[index] ?? 0))
+    .map((cell, index) => escapeControlCharacters(cell).padEnd(widths[index] ?? 0))
     .join("  ")
     .trimEnd()}\n`;
 }
 
-function inJson(event: AnyEvent): object {
+function eventToJson(event: AnyEvent): object {
   if (event.type !== "put" || "id" in event) return event;
   const { type, key, value, revision, version, more } = event;
   return { type, key, ...valueInJson(value), revision, version, more };
 }
 
 /** The same variables as etcdctl sets, with the prefix QUORATE. The exact value is also passed on standard input. */
-function variablesOf(event: Change): Readonly<Record<string, string>> {
+function environmentOf(event: Change): Readonly<Record<string, string>> {
   const all = {
     QUORATE_WATCH_EVENT_TYPE: event.type.toUpperCase(),
     QUORATE_WATCH_KEY: nameOf(event),

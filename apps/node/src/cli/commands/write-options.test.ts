@@ -1,14 +1,14 @@
 import { connect } from "@quorate/client";
 import { expect, it, onTestFinished } from "vitest";
 import { testNodes } from "../../embedded/cluster.test-support.ts";
-import { type Result, quorate } from "../fake-cluster.test-support.ts";
+import { type CliRunResult, runCli } from "../fake-cluster.test-support.ts";
 
 it("combines conditions, expiry and idempotency keys in put, cas, del and txn", async () => {
   const { url } = await testNodes().start("n1");
   const client = connect({ endpoints: [url] });
   onTestFinished(() => client.close());
-  const run = (line: string, input = ""): Promise<Result> =>
-    quorate([...line.split(" "), "--endpoints", url], { connect, stdin: [Buffer.from(input)] });
+  const run = (line: string, input = ""): Promise<CliRunResult> =>
+    runCli([...line.split(" "), "--endpoints", url], { connect, stdin: [Buffer.from(input)] });
   const codes = async (...lines: readonly string[]): Promise<readonly number[]> => {
     const results: number[] = [];
     for (const line of lines) results.push((await run(line)).code);

@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, type Session, WRITE, run, defineCommand } from "../../command.ts";
-import { runOffline } from "./offline.ts";
-import { permissionText } from "./role.ts";
+import { READ, type Session, WRITE, runWithClient, defineCommand } from "../../command.ts";
+import { saveRecoveryRequest } from "./offline.ts";
+import { formatPermission } from "./role.ts";
 
 /** `quorate auth enable|disable|status`. */
 export function authCommand(shell: Shell): Command {
@@ -12,17 +12,17 @@ export function authCommand(shell: Shell): Command {
     "auth enable --token-file alice.token",
     "auth status",
   ]);
-  return command.addCommand(enable(shell)).addCommand(disable(shell)).addCommand(status(shell));
+  return command.addCommand(enableCommand(shell)).addCommand(disableCommand(shell)).addCommand(statusCommand(shell));
 }
 
-function enable(shell: Shell): Command {
+function enableCommand(shell: Shell): Command {
   const command = defineCommand("enable", "enable authentication; must be run with an administrator's credentials", [
     "auth enable --token-file alice.token",
   ]);
-  return command.action(() => set(command, shell, true));
+  return command.action(() => setAuthEnabled(command, shell, true));
 }
 
-function disable(shell: Shell): Command {
+function disableCommand(shell: Shell): Command {
   const command = defineCommand("disable", "disable authentication; users and roles are kept", [
     "auth disable",
     "auth disable --data-dir n1",
@@ -33,25 +33,25 @@ function disable(shell: Shell): Command {
       "recover from lost administrator tokens: save the request in a stopped node's data directory; the node disables authentication at its next start",
     )
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
-      if (dataDir === undefined) return await set(command, shell, false);
+      if (dataDir === undefined) return await setAuthEnabled(command, shell, false);
       // Imported lazily, because it loads the storage engine.
       const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
-      return await runOffline(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
+      return await saveRecoveryRequest(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
     });
 }
 
-async function set(command: Command, shell: Shell, enabled: boolean): Promise<void> {
-  await run(command, shell, WRITE, "", async ({ client, writeOut }) => {
+async function setAuthEnabled(command: Command, shell: Shell, enabled: boolean): Promise<void> {
+  await runWithClient(command, shell, WRITE, "", async ({ client, writeOut }) => {
     const { warning } = await client.auth.change({ enabled });
     if (warning !== undefined) shell.stderr.write(`warning: ${warning}\n`);
     writeStatus(shell, writeOut, enabled);
   });
 }
 
-function status(shell: Shell): Command {
+function statusCommand(shell: Shell): Command {
   const command = defineCommand("status", "show whether authentication is enabled", ["auth status"]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       writeStatus(shell, writeOut, await client.auth.isEnabled());
     });
   });
@@ -67,11 +67,11 @@ export function whoAmICommand(shell: Shell): Command {
     "whoami --token-file alice.token",
   ]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       const identity = await client.auth.whoAmI();
       const { enabled, user, roles, permissions } = identity;
       const document = { enabled, user: user ?? null, roles, permissions };
-      const row = [user ?? "(nobody)", roles.join(" "), permissions.map(permissionText).join("; ")];
+      const row = [user ?? "(nobody)", roles.join(" "), permissions.map(formatPermission).join("; ")];
       writeRows(
         shell.stdout,
         writeOut ?? "simple",

@@ -5,9 +5,13 @@ import type { Shell } from "../../shell.ts";
  * Runs `writeRequest`, which writes a pending authentication change to a data directory. This is the recovery path for
  * an operator without a valid token.
  */
-export async function runOffline(shell: Shell, directory: string, leave: () => Promise<void>): Promise<void> {
+export async function saveRecoveryRequest(
+  shell: Shell,
+  directory: string,
+  writeRequest: () => Promise<void>,
+): Promise<void> {
   try {
-    await leave();
+    await writeRequest();
   } catch (error) {
     const why = (error as Error).message;
     shell.stderr.write(

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { InvalidInput } from "../../failure.ts";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, WRITE, run, defineCommand, usageError } from "../../command.ts";
+import { READ, WRITE, runWithClient, defineCommand, failWithUsageError } from "../../command.ts";
 
 /** `quorate role add|list|show|delete|grant|revoke`. */
 export function roleCommand(shell: Shell): Command {
@@ -14,73 +14,79 @@ export function roleCommand(shell: Shell): Command {
     "role list",
   ]);
   return command
-    .addCommand(simple(shell, "add"))
-    .addCommand(simple(shell, "delete"))
-    .addCommand(list(shell))
-    .addCommand(show(shell))
-    .addCommand(permission(shell, "grant"))
-    .addCommand(permission(shell, "revoke"));
+    .addCommand(addOrDeleteCommand(shell, "add"))
+    .addCommand(addOrDeleteCommand(shell, "delete"))
+    .addCommand(listCommand(shell))
+    .addCommand(showCommand(shell))
+    .addCommand(permissionCommand(shell, "grant"))
+    .addCommand(permissionCommand(shell, "revoke"));
 }
 
 /** Applies one change to users or roles, and prints a confirmation. */
-export async function change(
+export async function applyAuthChange(
   command: Command,
   shell: Shell,
   subject: string,
-  wanted: AuthChange,
-  done: string,
+  change: AuthChange,
+  confirmation: string,
 ): Promise<void> {
-  await run(command, shell, WRITE, subject, async ({ client, writeOut }) => {
-    await client.auth.change(wanted);
-    writeReport(shell.stdout, writeOut, wanted, `${done}\n`);
+  await runWithClient(command, shell, WRITE, subject, async ({ client, writeOut }) => {
+    await client.auth.change(change);
+    writeReport(shell.stdout, writeOut, change, `${confirmation}\n`);
   });
 }
 
 /** Collects the values of a repeatable option. */
-export function repeated(text: string, before: readonly string[]): readonly string[] {
+export function collectRepeated(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
 }
 
-function simple(shell: Shell, name: "add" | "delete"): Command {
+function addOrDeleteCommand(shell: Shell, name: "add" | "delete"): Command {
   const what = name === "add" ? "add a role with no permissions" : "delete a role and revoke it from all users";
   const command = defineCommand(name, what, [`role ${name} reader`]);
   return command.argument("<role>", "the role name").action((role: string) => {
-    const wanted = name === "add" ? { addRole: role } : { deleteRole: role };
-    return change(command, shell, `role ${role}`, wanted, `role ${role} ${name === "add" ? "added" : "deleted"}`);
+    const change = name === "add" ? { addRole: role } : { deleteRole: role };
+    return applyAuthChange(
+      command,
+      shell,
+      `role ${role}`,
+      change,
+      `role ${role} ${name === "add" ? "added" : "deleted"}`,
+    );
   });
 }
 
-function list(shell: Shell): Command {
+function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the roles with their permissions", ["role list"]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       const { roles } = await client.auth.list();
-      const rows = roles.map(({ name, permissions }) => [name, permissions.map(permissionText).join("; ")]);
+      const rows = roles.map(({ name, permissions }) => [name, permissions.map(formatPermission).join("; ")]);
       writeRows(shell.stdout, writeOut, { columns: ["ROLE", "PERMISSIONS"], rows }, { roles });
     });
   });
 }
 
-function show(shell: Shell): Command {
+function showCommand(shell: Shell): Command {
   const command = defineCommand("show", "show a role's permissions, one per line", ["role show reader"]).alias("get");
   return command.argument("<role>", "the role name").action(async (name: string) => {
-    await run(command, shell, READ, `role ${name}`, async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, `role ${name}`, async ({ client, writeOut }) => {
       const role = (await client.auth.list()).roles.find((each) => each.name === name.normalize("NFC"));
       if (role === undefined)
         throw new InvalidInput(`role ${name} does not exist`, "run `quorate role list` to see the roles");
-      const rows = role.permissions.map((each) => [each.right, placeText(each)]);
+      const rows = role.permissions.map((each) => [each.right, formatTarget(each)]);
       writeRows(shell.stdout, writeOut, { columns: ["RIGHT", "ON"], rows }, role);
     });
   });
 }
 
-interface Place {
+interface TargetFlags {
   readonly prefix?: string;
   readonly machine?: string;
   readonly everything?: true;
 }
 
-function permission(shell: Shell, name: "grant" | "revoke"): Command {
+function permissionCommand(shell: Shell, name: "grant" | "revoke"): Command {
   const isGranted = name === "grant";
   const command = defineCommand(name, isGranted ? "grant a permission to a role" : "revoke a permission from a role", [
     `role ${name} reader read --prefix config/`,
@@ -94,43 +100,49 @@ function permission(shell: Shell, name: "grant" | "revoke"): Command {
     .option("--prefix <prefix>", "select all keys that start with this prefix (instance IDs if --machine is given)")
     .option("--machine <name>", "apply to instances of this state machine instead of keys")
     .option("--everything", "all keys and all state machines")
-    .action(async (role: string, right: string, key: string | undefined, place: Place) => {
-      const on = placeOf(command, key, place);
+    .action(async (role: string, right: string, key: string | undefined, target: TargetFlags) => {
+      const on = parsePermissionTarget(command, key, target);
       const rights = right.toLowerCase() === "readwrite" ? ["read", "write"] : [right.toLowerCase()];
       if (isGranted && on.prefix && /[\p{L}\p{N}]$/u.test(on.on)) {
-        const wider = `${place.prefix}s`;
+        const wider = `${target.prefix}s`;
         shell.stderr.write(
           `note: this prefix also matches ${wider}; end it with a separator such as / to avoid that\n`,
         );
       }
       for (const each of rights) {
-        const wanted = { role, permission: { right: each, ...on } };
-        const done = `permission ${permissionText(wanted.permission)} ${isGranted ? "granted to" : "revoked from"} role ${role}`;
-        await change(command, shell, `role ${role}`, isGranted ? { grant: wanted } : { revoke: wanted }, done);
+        const change = { role, permission: { right: each, ...on } };
+        const confirmation = `permission ${formatPermission(change.permission)} ${isGranted ? "granted to" : "revoked from"} role ${role}`;
+        await applyAuthChange(
+          command,
+          shell,
+          `role ${role}`,
+          isGranted ? { grant: change } : { revoke: change },
+          confirmation,
+        );
         if (shell.exitCode !== 0) return;
       }
     });
 }
 
-function placeOf(
+function parsePermissionTarget(
   command: Command,
   key: string | undefined,
-  { prefix, machine, everything }: Place,
+  { prefix, machine, everything }: TargetFlags,
 ): Pick<Permission, "on" | "prefix"> {
   const given = [key, prefix, everything].filter((one) => one !== undefined);
   if (given.length > 1 || (given.length === 0 && machine === undefined) || (everything && machine !== undefined)) {
     const how = "pass one of a key, --prefix and --everything, or --machine with an optional ID or --prefix";
-    usageError(command, `a permission must have exactly one target; ${how}`);
+    failWithUsageError(command, `a permission must have exactly one target; ${how}`);
   }
   if (everything) return { on: "", prefix: true };
-  const room = machine === undefined ? "kv/" : `machine/${machine}/`;
-  return { on: room + (key ?? prefix ?? ""), prefix: key === undefined };
+  const namespace = machine === undefined ? "kv/" : `machine/${machine}/`;
+  return { on: namespace + (key ?? prefix ?? ""), prefix: key === undefined };
 }
 
-export function permissionText(given: Permission): string {
-  return `${given.right} ${placeText(given)}`;
+export function formatPermission(given: Permission): string {
+  return `${given.right} ${formatTarget(given)}`;
 }
 
-function placeText({ on, prefix }: Permission): string {
+function formatTarget({ on, prefix }: Permission): string {
   return on === "" ? "everything" : `${on}${prefix ? "*" : ""}`;
 }

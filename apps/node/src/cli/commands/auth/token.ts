@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { keepToken } from "../../token.ts";
-import { READ, WRITE, run, defineCommand } from "../../command.ts";
-import { runOffline } from "./offline.ts";
-import { change } from "./role.ts";
+import { saveNewToken } from "../../token.ts";
+import { READ, WRITE, runWithClient, defineCommand } from "../../command.ts";
+import { saveRecoveryRequest } from "./offline.ts";
+import { applyAuthChange } from "./role.ts";
 
 /** `quorate token add|list|revoke`. */
 export function tokenCommand(shell: Shell): Command {
@@ -13,10 +13,10 @@ export function tokenCommand(shell: Shell): Command {
     "token list alice",
     "token revoke ID",
   ]);
-  return command.addCommand(add(shell)).addCommand(list(shell)).addCommand(revoke(shell));
+  return command.addCommand(addCommand(shell)).addCommand(listCommand(shell)).addCommand(revokeCommand(shell));
 }
 
-function add(shell: Shell): Command {
+function addCommand(shell: Shell): Command {
   const command = defineCommand("add", "create a token for a user and print it; it cannot be retrieved later", [
     "token add alice --out alice.token",
     "token add alice",
@@ -29,48 +29,48 @@ function add(shell: Shell): Command {
       "recover from lost administrator tokens: save the request in a stopped node's data directory; the node adds the token at its next start",
     )
     .action(async (user: string, { out, dataDir }: { readonly out?: string; readonly dataDir?: string }) => {
-      if (dataDir !== undefined) return await addOffline(shell, user, dataDir, out);
-      await run(command, shell, WRITE, `user ${user}`, async ({ client, writeOut }) => {
+      if (dataDir !== undefined) return await addTokenOffline(shell, user, dataDir, out);
+      await runWithClient(command, shell, WRITE, `user ${user}`, async ({ client, writeOut }) => {
         let id = "";
-        const make = async (): Promise<string> => {
+        const createToken = async (): Promise<string> => {
           const { token = "", tokenId = "" } = await client.auth.change({ addToken: user });
           id = tokenId;
           return token;
         };
         if (out !== undefined) {
-          await keepToken(out, make);
+          await saveNewToken(out, createToken);
           return writeReport(shell.stdout, writeOut, { id, file: out }, `token ${id} is in ${out}\n`);
         }
-        const token = await make();
+        const token = await createToken();
         writeReport(shell.stdout, writeOut, { id, token }, `${token}\n`);
       });
     });
 }
 
 /** The token is generated locally, and only its stored form is written to the data directory. */
-async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
+async function addTokenOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
   // Imported lazily, because they load the replica and the storage engine.
   const { newToken, storedToken: toStoredToken } = await import("@quorate/services/internal");
   const { systemRandom } = await import("@quorate/transport-grpc/system");
   const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
   const token = newToken(systemRandom);
-  await runOffline(shell, directory, async () => {
-    const leave = async (): Promise<string> => {
+  await saveRecoveryRequest(shell, directory, async () => {
+    const saveRequest = async (): Promise<string> => {
       await leaveNote(directory, { kind: "addToken", user, token: storedToken(token, Date.now()) });
       return token;
     };
-    if (out === undefined) shell.stdout.write(`${await leave()}\n`);
-    else await keepToken(out, leave);
+    if (out === undefined) shell.stdout.write(`${await saveRequest()}\n`);
+    else await saveNewToken(out, saveRequest);
   });
 }
 
-function list(shell: Shell): Command {
+function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list token IDs with their users and creation times", [
     "token list",
     "token list alice",
   ]);
   return command.argument("[user]", "list only this user's tokens").action(async (user: string | undefined) => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       const { users } = await client.auth.list();
       const tokens = users
         .filter(({ name }) => user === undefined || name === user.normalize("NFC"))
@@ -81,9 +81,9 @@ function list(shell: Shell): Command {
   });
 }
 
-function revoke(shell: Shell): Command {
+function revokeCommand(shell: Shell): Command {
   const command = defineCommand("revoke", "revoke a token and close the streams that use it", ["token revoke ID"]);
   return command
     .argument("<id>", "the token ID, as shown by token list")
-    .action((id: string) => change(command, shell, `token ${id}`, { revokeToken: id }, `token ${id} revoked`));
+    .action((id: string) => applyAuthChange(command, shell, `token ${id}`, { revokeToken: id }, `token ${id} revoked`));
 }

@@ -2,9 +2,9 @@ import type { Command } from "commander";
 import { InvalidInput } from "../../failure.ts";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { keepToken } from "../../token.ts";
-import { READ, WRITE, run, defineCommand } from "../../command.ts";
-import { change, repeated } from "./role.ts";
+import { saveNewToken } from "../../token.ts";
+import { READ, WRITE, runWithClient, defineCommand } from "../../command.ts";
+import { applyAuthChange, collectRepeated } from "./role.ts";
 
 /** `quorate user add|list|show|delete|grant-role|revoke-role`. */
 export function userCommand(shell: Shell): Command {
@@ -14,15 +14,15 @@ export function userCommand(shell: Shell): Command {
     "user list",
   ]);
   return command
-    .addCommand(add(shell))
-    .addCommand(list(shell))
-    .addCommand(show(shell))
-    .addCommand(remove(shell))
-    .addCommand(role(shell, "grant-role"))
-    .addCommand(role(shell, "revoke-role"));
+    .addCommand(addCommand(shell))
+    .addCommand(listCommand(shell))
+    .addCommand(showCommand(shell))
+    .addCommand(deleteCommand(shell))
+    .addCommand(userRoleCommand(shell, "grant-role"))
+    .addCommand(userRoleCommand(shell, "revoke-role"));
 }
 
-function add(shell: Shell): Command {
+function addCommand(shell: Shell): Command {
   const command = defineCommand(
     "add",
     "add a user; a client certificate authenticates the user whose name is its common name",
@@ -30,11 +30,11 @@ function add(shell: Shell): Command {
   );
   return command
     .argument("<name>", "the user name")
-    .option("--role <role>", "grant this role; repeatable", repeated, [])
+    .option("--role <role>", "grant this role; repeatable", collectRepeated, [])
     .option("--out <file>", "also create a token, and save it in this new file")
     .action(async (name: string, { role: roles, out }: { readonly role: readonly string[]; readonly out?: string }) => {
-      await run(command, shell, WRITE, `user ${name}`, async ({ client, writeOut }) => {
-        const make = async (): Promise<string> => {
+      await runWithClient(command, shell, WRITE, `user ${name}`, async ({ client, writeOut }) => {
+        const createUser = async (): Promise<string> => {
           await client.auth.change({ addUser: name });
           try {
             for (const each of roles) await client.auth.change({ giveRole: { user: name, role: each } });
@@ -45,7 +45,7 @@ function add(shell: Shell): Command {
             throw error;
           }
         };
-        await (out === undefined ? make() : keepToken(out, make));
+        await (out === undefined ? createUser() : saveNewToken(out, createUser));
         writeReport(
           shell.stdout,
           writeOut,
@@ -56,10 +56,10 @@ function add(shell: Shell): Command {
     });
 }
 
-function list(shell: Shell): Command {
+function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the users with their roles", ["user list"]);
   return command.action(async () => {
-    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
       const { users } = await client.auth.list();
       const rows = users.map(({ name, roles, tokens }) => [name, roles.join(" "), String(tokens.length)]);
       writeRows(shell.stdout, writeOut, { columns: ["USER", "ROLES", "TOKENS"], rows }, { users });
@@ -67,10 +67,10 @@ function list(shell: Shell): Command {
   });
 }
 
-function show(shell: Shell): Command {
+function showCommand(shell: Shell): Command {
   const command = defineCommand("show", "show a user's roles and token IDs", ["user show alice"]).alias("get");
   return command.argument("<name>", "the user name").action(async (name: string) => {
-    await run(command, shell, READ, `user ${name}`, async ({ client, writeOut }) => {
+    await runWithClient(command, shell, READ, `user ${name}`, async ({ client, writeOut }) => {
       const user = (await client.auth.list()).users.find((each) => each.name === name.normalize("NFC"));
       if (user === undefined)
         throw new InvalidInput(`user ${name} does not exist`, "run `quorate user list` to see the users");
@@ -80,16 +80,18 @@ function show(shell: Shell): Command {
   });
 }
 
-function remove(shell: Shell): Command {
+function deleteCommand(shell: Shell): Command {
   const command = defineCommand("delete", "delete a user and revoke all its tokens", ["user delete bob"]);
   return command
     .argument("<name>", "the user name")
-    .action((name: string) => change(command, shell, `user ${name}`, { deleteUser: name }, `user ${name} deleted`));
+    .action((name: string) =>
+      applyAuthChange(command, shell, `user ${name}`, { deleteUser: name }, `user ${name} deleted`),
+    );
 }
 
-function role(shell: Shell, name: "grant-role" | "revoke-role"): Command {
-  const isGiven = name === "grant-role";
-  const command = defineCommand(name, isGiven ? "grant a role to a user" : "revoke a role from a user", [
+function userRoleCommand(shell: Shell, name: "grant-role" | "revoke-role"): Command {
+  const isGrant = name === "grant-role";
+  const command = defineCommand(name, isGrant ? "grant a role to a user" : "revoke a role from a user", [
     `user ${name} bob reader`,
   ]);
   return command
@@ -97,7 +99,7 @@ function role(shell: Shell, name: "grant-role" | "revoke-role"): Command {
     .argument("<role>", "the role name")
     .action((user: string, given: string) => {
       const pair = { user, role: given };
-      const done = isGiven ? `role ${given} granted to user ${user}` : `role ${given} revoked from user ${user}`;
-      return change(command, shell, `user ${user}`, isGiven ? { giveRole: pair } : { takeRole: pair }, done);
+      const done = isGrant ? `role ${given} granted to user ${user}` : `role ${given} revoked from user ${user}`;
+      return applyAuthChange(command, shell, `user ${user}`, isGrant ? { giveRole: pair } : { takeRole: pair }, done);
     });
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BackupEntry } from "@quorate/client";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { quorate } from "../../fake-cluster.test-support.ts";
+import { runCli } from "../../fake-cluster.test-support.ts";
 
 let folder: string;
 const takenAt = new Date("2026-12-24T08:00:00.000Z");
@@ -30,11 +30,11 @@ const backupOf = (entries: readonly BackupEntry[], clusterId = "c1") => ({
 });
 
 function save(name: string, entries: readonly BackupEntry[], ...flags: readonly string[]) {
-  return quorate(["backup", "save", join(folder, name), ...flags], { answers: { backup: () => backupOf(entries) } });
+  return runCli(["backup", "save", join(folder, name), ...flags], { answers: { backup: () => backupOf(entries) } });
 }
 
 const inspect = async (name: string, ...flags: readonly string[]) =>
-  await quorate(["backup", "inspect", join(folder, name), "-w", "json", ...flags]);
+  await runCli(["backup", "inspect", join(folder, name), "-w", "json", ...flags]);
 
 describe("quorate backup", () => {
   it("saves a backup readable only by its owner, prints a summary, and replaces a file only with --overwrite", async () => {
@@ -70,7 +70,7 @@ describe("quorate backup", () => {
       throw new Error("a node died");
     };
     const answers = { backup: () => ({ ...backupOf([]), entries: entries() }) };
-    const failed = await quorate(["backup", "save", join(folder, "monday"), "--overwrite"], { answers });
+    const failed = await runCli(["backup", "save", join(folder, "monday"), "--overwrite"], { answers });
     expect(failed.code).toBe(1);
     expect(await readFile(join(folder, "monday"))).toEqual(before);
     expect(await readdir(folder)).toEqual(["monday"]);
@@ -78,7 +78,7 @@ describe("quorate backup", () => {
 
   it("stops writing to standard output when interrupted", async () => {
     const interrupted = new AbortController();
-    let [taken, isLeft] = [0, false];
+    let [taken, isIteratorClosed] = [0, false];
     const entries = async function* () {
       try {
         for (; taken < 50; taken++) {
@@ -86,13 +86,13 @@ describe("quorate backup", () => {
           yield [{ key: `kv/${taken}`, value: Buffer.alloc(1_100_000), version: 1 }];
         }
       } finally {
-        isLeft = true;
+        isIteratorClosed = true;
       }
     };
     const answers = { backup: () => ({ ...backupOf([]), entries: entries() }) };
-    const saved = await quorate(["backup", "save", "-"], { answers, interruption: interrupted.signal });
+    const saved = await runCli(["backup", "save", "-"], { answers, interruption: interrupted.signal });
     expect([saved.code, saved.stderr]).toEqual([1, expect.stringContaining("INTERRUPTED")]);
-    await expect.poll(() => isLeft, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => isIteratorClosed, { timeout: 10_000 }).toBe(true);
     expect(taken).toBeLessThan(10);
   });
 
@@ -103,13 +103,13 @@ describe("quorate backup", () => {
     const shown = JSON.parse((await inspect("tuesday")).stdout) as object;
     expect(shown).toMatchObject({ keys: 1, machines: 0, deleted: 1, whole: false });
     const both = `${join(folder, "tuesday")},${join(folder, "monday")}`;
-    const get = (key: string) => quorate(["backup", "get", both, key]);
+    const get = (key: string) => runCli(["backup", "get", both, key]);
     expect([(await get("a")).stdout, (await get("dir/c")).stdout]).toEqual(["a\n1\n", "dir/c\n3\n"]);
     expect((await get("dir/b")).code).toBe(4);
     const foreign = { answers: { backup: () => backupOf(monday, "c2") } };
-    const refused = await quorate(["backup", "save", join(folder, "x"), ...since], foreign);
-    expect([refused.code, refused.stderr]).toEqual([3, expect.stringContaining("cluster c1")]);
-    const alone = await quorate(["backup", "get", join(folder, "tuesday"), "a"]);
+    const rejected = await runCli(["backup", "save", join(folder, "x"), ...since], foreign);
+    expect([rejected.code, rejected.stderr]).toEqual([3, expect.stringContaining("cluster c1")]);
+    const alone = await runCli(["backup", "get", join(folder, "tuesday"), "a"]);
     expect([alone.code, alone.stderr]).toEqual([3, expect.stringContaining("FULL,DIFFERENTIAL")]);
   });
 
@@ -117,12 +117,12 @@ describe("quorate backup", () => {
     const secret = join(folder, "secret");
     await writeFile(secret, "open sesame\n");
     const flags = ["--passphrase-file", secret];
-    const saved = await quorate(["backup", "save", "-", ...flags], { answers: { backup: () => backupOf(monday) } });
+    const saved = await runCli(["backup", "save", "-", ...flags], { answers: { backup: () => backupOf(monday) } });
     expect([saved.code, saved.stderr]).toEqual([0, expect.stringContaining("2 keys, 1 machine")]);
-    const closed = await quorate(["backup", "inspect", "-"], { stdin: [saved.bytes] });
+    const closed = await runCli(["backup", "inspect", "-"], { stdin: [saved.bytes] });
     expect([closed.code, closed.stderr]).toEqual([3, expect.stringContaining("PASSPHRASE_MISSING")]);
     await writeFile(secret, "open sesame");
-    const opened = await quorate(["backup", "inspect", "-", "-w", "json", ...flags], { stdin: [saved.bytes] });
+    const opened = await runCli(["backup", "inspect", "-", "-w", "json", ...flags], { stdin: [saved.bytes] });
     expect(JSON.parse(opened.stdout)).toMatchObject({ encrypted: true, keys: 2 });
   });
 
@@ -130,7 +130,7 @@ describe("quorate backup", () => {
     await save("monday", monday);
     const answers = { put: { revision: "9.9.p.0", version: 3 }, putState: { revision: "9.9.p.1", version: 3 } };
     const put = (...words: readonly string[]) =>
-      quorate(["backup", "put", join(folder, "monday"), ...words], { answers });
+      runCli(["backup", "put", join(folder, "monday"), ...words], { answers });
     const key = await put("dir/b");
     expect([key.stdout, key.calls]).toEqual(["OK 9.9.p.0\n", [{ method: "put", args: ["dir/b", Buffer.from("2")] }]]);
     const machine = await put("x/y", "--machine", "bell", "--if-absent");
@@ -138,10 +138,10 @@ describe("quorate backup", () => {
     expect(machine.calls).toEqual([
       { method: "putState", args: [state, expect.objectContaining({ expected: { absent: true } })] },
     ]);
-    const shown = await quorate(["backup", "get", join(folder, "monday"), "x/y", "--machine", "bell"]);
+    const shown = await runCli(["backup", "get", join(folder, "monday"), "x/y", "--machine", "bell"]);
     expect(shown.stdout).toBe('{"n":1}\n');
     const alone = ["--machine", "bell", "--print-value-only"];
-    expect((await quorate(["backup", "get", join(folder, "monday"), "x/y", ...alone])).stdout).toBe('{"n":1}');
+    expect((await runCli(["backup", "get", join(folder, "monday"), "x/y", ...alone])).stdout).toBe('{"n":1}');
     const missing = await put("none");
     expect([missing.code, missing.calls]).toEqual([3, []]);
   });
@@ -156,7 +156,7 @@ describe("quorate backup", () => {
     const written = () => ({ revision: "9.9.p.0", version: 1 });
     const answers = { put: written, compareAndSet: written, putState: written };
     const put = (...words: readonly string[]) =>
-      quorate(["backup", "put", join(folder, "expiring"), ...words], { answers });
+      runCli(["backup", "put", join(folder, "expiring"), ...words], { answers });
     for (const key of ["l", "t"]) {
       const { code, stdout, stderr } = await put(key);
       expect([code, stdout, stderr]).toEqual([0, "OK 9.9.p.0\n", expect.stringMatching(/does not expire.*--ttl/)]);
@@ -179,12 +179,12 @@ describe("quorate backup", () => {
       { error: expect.objectContaining({ reason: "NOT_A_BACKUP" }) },
     ]);
     expect((await inspect("none")).stderr).toContain("no such file");
-    const rescue = await quorate(["rescue", folder, "--out", join(folder, "y")]);
+    const rescue = await runCli(["rescue", folder, "--out", join(folder, "y")]);
     expect([rescue.code, rescue.stderr]).toEqual([64, expect.stringContaining("--unsafe")]);
     // A scratch directory left by a killed process that had the same pid.
     const left = `y.${process.pid}.scratch`;
     await mkdir(join(folder, left));
-    const nothing = await quorate(["rescue", folder, "--unsafe", "--out", join(folder, "y")]);
+    const nothing = await runCli(["rescue", folder, "--unsafe", "--out", join(folder, "y")]);
     expect([nothing.code, nothing.stderr]).toEqual([3, expect.stringContaining("does not contain a store")]);
     expect(await readdir(folder)).toEqual(["x", left]);
   });

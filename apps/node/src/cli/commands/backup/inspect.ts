@@ -2,15 +2,15 @@ import type { Command } from "commander";
 import { bytesOf, passphraseIn } from "../../../backup/files.ts";
 import type { Shell } from "../../shell.ts";
 import { defineCommand } from "../../command.ts";
-import { offline } from "./offline.ts";
-import { writeBackup } from "./summary.ts";
+import { runOffline } from "./offline.ts";
+import { writeBackupSummary } from "./summary.ts";
 
 /** The flag of commands that read or write an encrypted backup. */
-export interface Passphrase {
+export interface PassphraseFlags {
   readonly passphraseFile?: string;
 }
 
-export function withPassphrase(command: Command): Command {
+export function addPassphraseOption(command: Command): Command {
   return command.option("--passphrase-file <file>", "a file with the passphrase or key that encrypts the backup");
 }
 
@@ -21,9 +21,9 @@ export function inspectCommand(shell: Shell): Command {
     "verify a backup file and summarize its contents, without contacting a node",
     ["backup inspect monday.backup", "backup inspect monday.backup -w json"],
   );
-  withPassphrase(command).argument("<file>", 'the backup file; "-" reads standard input');
-  return command.action(async (file: string, { passphraseFile }: Passphrase) => {
-    await offline(command, shell, `backup ${file}`, async (writeOut) => {
+  addPassphraseOption(command).argument("<file>", 'the backup file; "-" reads standard input');
+  return command.action(async (file: string, { passphraseFile }: PassphraseFlags) => {
+    await runOffline(command, shell, `backup ${file}`, async (writeOut) => {
       const { openBackup } = await import("../../../backup/format/reader.ts");
       let fileBytes = 0;
       const bytes = async function* (): AsyncGenerator<Uint8Array, void, void> {
@@ -35,7 +35,7 @@ export function inspectCommand(shell: Shell): Command {
       const { about, isEncrypted, entries } = await openBackup(bytes(), await passphraseIn(passphraseFile));
       let next = await entries.next();
       while (next.done !== true) next = await entries.next();
-      writeBackup(shell.stdout, writeOut, file, { about, totals: next.value, isEncrypted, fileBytes });
+      writeBackupSummary(shell.stdout, writeOut, file, { about, totals: next.value, isEncrypted, fileBytes });
     });
   });
 }

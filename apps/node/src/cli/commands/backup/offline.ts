@@ -2,19 +2,19 @@ import type { Command } from "commander";
 import type { WriteOut } from "../../arguments.ts";
 import { reportFailure } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, checkEncoding, common, commandName } from "../../command.ts";
+import { READ, checkEncoding, resolveCommonOptions, commandName } from "../../command.ts";
 
 /** Runs a command that contacts no node. A failure is printed and sets the exit code. */
-export async function offline(
+export async function runOffline(
   command: Command,
   shell: Shell,
   subject: string,
-  act: (writeOut: WriteOut | undefined) => Promise<void>,
+  action: (writeOut: WriteOut | undefined) => Promise<void>,
 ): Promise<void> {
-  const { writeOut, timeoutMs } = common(command, shell, READ);
+  const { writeOut, timeoutMs } = resolveCommonOptions(command, shell, READ);
   try {
     checkEncoding(shell.argv);
-    await act(writeOut);
+    await action(writeOut);
   } catch (error) {
     reportFailure(shell, writeOut, error, {
       ...READ,

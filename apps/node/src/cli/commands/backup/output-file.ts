@@ -13,7 +13,7 @@ export interface OutputFlags {
   readonly passphraseFile?: string;
 }
 
-export function withOverwrite(command: Command): Command {
+export function addOverwriteOption(command: Command): Command {
   return command.option("--overwrite", "replace an existing file once the new backup is complete");
 }
 
@@ -24,22 +24,25 @@ export function withOverwrite(command: Command): Command {
 export async function checkOutput(shell: Shell, file: string, { since, passphraseFile }: OutputFlags): Promise<string> {
   const stdout = statOfSink(shell.stdout);
   const output = file === "-" ? stdout : await statOf(file);
-  const isStdout = file === "-" || isSame(output, stdout);
+  const isStdout = file === "-" || isSameFile(output, stdout);
   if (shell.stdout.isTTY === true && (file === "-" || (output !== undefined && output.rdev === stdout?.rdev))) {
-    throw unusable("standard output is a terminal, which would corrupt the backup", "redirect it, or name a file");
+    throw outputError("standard output is a terminal, which would corrupt the backup", "redirect it, or name a file");
   }
-  if (isSame(output, statOfSink(shell.stderr))) {
-    throw unusable("standard error goes to the same place as the backup and would corrupt it", "remove 2>&1");
+  if (isSameFile(output, statOfSink(shell.stderr))) {
+    throw outputError("standard error goes to the same place as the backup and would corrupt it", "remove 2>&1");
   }
   for (const [flag, input] of [
     ["--since", since],
     ["--passphrase-file", passphraseFile],
   ]) {
-    if (input === undefined || !isSame(output, await statOf(input))) continue;
-    throw unusable(`the backup would replace the ${flag} file ${input}, which a restore needs`, "choose another name");
+    if (input === undefined || !isSameFile(output, await statOf(input))) continue;
+    throw outputError(
+      `the backup would replace the ${flag} file ${input}, which a restore needs`,
+      "choose another name",
+    );
   }
   if (isStdout && output?.isFile() === true && output.size > 0) {
-    throw unusable(
+    throw outputError(
       `standard output is a file that already holds ${output.size} bytes`,
       "redirect with > instead of >>",
     );
@@ -49,11 +52,11 @@ export async function checkOutput(shell: Shell, file: string, { since, passphras
 
 /** Whether `file` is "-" or another name for standard output, such as /dev/stdout. */
 export async function isStandardOutput({ stdout }: Shell, file: string): Promise<boolean> {
-  return file === "-" || isSame(await statOf(file), statOfSink(stdout));
+  return file === "-" || isSameFile(await statOf(file), statOfSink(stdout));
 }
 
 /** Runs `write` on the output. A regular file appears atomically, once it is complete. */
-export async function writeTo<Result>(
+export async function writeOutput<Result>(
   shell: Shell,
   file: string,
   { overwrite }: OutputFlags,
@@ -65,7 +68,7 @@ export async function writeTo<Result>(
     stdout: {
       write: async (bytes) => {
         interrupted.throwIfAborted();
-        await written(shell.stdout, bytes);
+        await writeToSink(shell.stdout, bytes);
       },
       sync: () => {
         if (statOfSink(shell.stdout)?.isFile() === true) fsyncSync(descriptorOf(shell.stdout) as number);
@@ -88,7 +91,7 @@ export async function writeTo<Result>(
 }
 
 /** Resolves when the operating system has accepted the bytes, and rejects if the write fails. */
-async function written(sink: Sink, bytes: Uint8Array): Promise<void> {
+async function writeToSink(sink: Sink, bytes: Uint8Array): Promise<void> {
   // Node.js ignores a short write when standard output is a file, for example on a full disk.
   if (statOfSink(sink)?.isFile() === true) return writeFileSync(descriptorOf(sink) as number, bytes);
   if (!(sink instanceof Writable)) return void sink.write(bytes);
@@ -114,11 +117,11 @@ function statOf(path: string): Promise<Stats | undefined> {
  * Whether both refer to the same file, pipe or socket. Devices are excluded, because any number of streams may go to
  * /dev/null.
  */
-function isSame(one: Stats | undefined, other: Stats | undefined): boolean {
+function isSameFile(one: Stats | undefined, other: Stats | undefined): boolean {
   if (one === undefined || other === undefined || one.isCharacterDevice()) return false;
   return one.ino !== 0 && one.dev === other.dev && one.ino === other.ino;
 }
 
-function unusable(why: string, next: string): BackupError {
+function outputError(why: string, next: string): BackupError {
   return new BackupError("FILE_FAILED", why, next);
 }

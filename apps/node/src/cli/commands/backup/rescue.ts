@@ -3,15 +3,15 @@ import type { Rescued } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { defineCommand, usageError } from "../../command.ts";
+import { defineCommand, failWithUsageError } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
-import { countLine } from "../../count-line.ts";
-import { type Passphrase, withPassphrase } from "./inspect.ts";
-import { offline } from "./offline.ts";
-import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
-import { writeBackup } from "./summary.ts";
+import { createCountLine } from "../../count-line.ts";
+import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
+import { runOffline } from "./offline.ts";
+import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
+import { writeBackupSummary } from "./summary.ts";
 
-interface RescueFlags extends Passphrase, OutputFlags {
+interface RescueFlags extends PassphraseFlags, OutputFlags {
   readonly out?: string;
   readonly unsafe?: true;
 }
@@ -27,7 +27,7 @@ export function rescueCommand(shell: Shell): Command {
     "create a backup from the surviving data directories after a majority of the members is permanently lost",
     ["rescue n3 --unsafe --out rescued.backup", "start --form --restore rescued.backup --name n1 --data-dir n1-new"],
   );
-  withOverwrite(withPassphrase(command))
+  addOverwriteOption(addPassphraseOption(command))
     .argument(
       "<directories...>",
       "the surviving data directories; their nodes must be stopped, and their data is not modified",
@@ -36,23 +36,23 @@ export function rescueCommand(shell: Shell): Command {
     .option("--out <file>", 'the backup file to write (required); "-" is standard output');
   return command.action(async (given: readonly string[], flags: RescueFlags) => {
     const { unsafe, passphraseFile } = flags;
-    if (unsafe !== true) usageError(command, whyUnsafe);
-    if (flags.out === undefined) return usageError(command, "--out is required: the backup file to write");
+    if (unsafe !== true) failWithUsageError(command, whyUnsafe);
+    if (flags.out === undefined) return failWithUsageError(command, "--out is required: the backup file to write");
     let { out } = flags;
-    await offline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
+    await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
       const [{ passphraseIn }, { rescue }, { StoreError }] = await Promise.all([
         import("../../../backup/files.ts"),
         import("../../../backup/rescue.ts"),
         import("@quorate/store-level"),
       ]);
       out = await checkOutput(shell, out, flags);
-      const line = countLine(shell, "rescued");
+      const line = createCountLine(shell, "rescued");
       const onProgress = (registers: number): void => line.show(registers, undefined);
       const passphrase = await passphraseIn(passphraseFile);
-      const wanted = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
+      const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
       let fileBytes = 0;
-      const rescued = await writeTo(shell, out, flags, (target) =>
-        rescue(wanted, {
+      const rescued = await writeOutput(shell, out, flags, (target) =>
+        rescue(rescueOptions, {
           ...target,
           write: async (bytes) => {
             fileBytes += bytes.length;
@@ -63,18 +63,18 @@ export function rescueCommand(shell: Shell): Command {
         .catch((error: unknown) => {
           if (!(error instanceof StoreError)) throw error;
           const [what = "", where = ""] = error.message.split("\n");
-          throw new InvalidInput(`${what} ${where}`, nextFor(error.code));
+          throw new InvalidInput(`${what} ${where}`, hintForStoreError(error.code));
         })
         .finally(() => line.finish());
       const sink = out === "-" ? shell.stderr : shell.stdout;
-      if (writeOut === undefined || writeOut === "simple") sink.write(storesOf(rescued));
+      if (writeOut === undefined || writeOut === "simple") sink.write(formatStores(rescued));
       const isEncrypted = passphrase !== undefined;
       const { about, totals, survey } = rescued;
       const directories = survey.members.map(({ member, store }) => {
         return { member: member.node, directory: store.directory, writtenAt: store.writtenAt.toISOString() };
       });
       const leftOut = survey.strangers.map(({ directory }) => directory);
-      writeBackup(sink, writeOut, out, { about, totals, isEncrypted, fileBytes }, { directories, leftOut });
+      writeBackupSummary(sink, writeOut, out, { about, totals, isEncrypted, fileBytes }, { directories, leftOut });
     });
     if (shell.exitCode === ExitCode.ok && out !== "-") {
       shell.stderr.write(`next: quorate start --form --restore ${out}, with an empty --data-dir\n`);
@@ -82,13 +82,13 @@ export function rescueCommand(shell: Shell): Command {
   });
 }
 
-function nextFor(code: string): string {
+function hintForStoreError(code: string): string {
   if (code === "LOCKED") return "stop the node that uses this directory first";
   if (code === "CORRUPT") return "this directory is unreadable; omit it if you have others";
   return "pass the --data-dir directories of cluster members";
 }
 
-function storesOf({ survey, isWhole }: Rescued): string {
+function formatStores({ survey, isWhole }: Rescued): string {
   const { members, strangers, configuration } = survey;
   const all = configuration.kind === "stable" ? configuration.members : configuration.old;
   const quorum = all.some(({ role }) => role !== undefined) ? "a majority of the voters" : "a majority";

@@ -1,29 +1,29 @@
 import type { ExpectedEntry, Written } from "@quorate/client";
 import { type Command, Option } from "commander";
 import type { Entry } from "../../../backup/format/block.ts";
-import { durationArgument } from "../../arguments.ts";
+import { parseDurationArgument } from "../../arguments.ts";
 import { writeEntry } from "../../entry.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import { valueAsJson, writeJson, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { WRITE, run, defineCommand, usageError } from "../../command.ts";
-import { type Passphrase, withPassphrase } from "./inspect.ts";
-import { offline } from "./offline.ts";
+import { WRITE, runWithClient, defineCommand, failWithUsageError } from "../../command.ts";
+import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
+import { runOffline } from "./offline.ts";
 
-interface WhichFlags extends Passphrase {
+interface EntryFlags extends PassphraseFlags {
   readonly machine?: string;
 }
 
-interface PutFlags extends WhichFlags {
+interface PutFlags extends EntryFlags {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
   readonly ttl?: number;
   readonly pendingWork?: "restore" | "discard";
 }
 
-function withWhich(command: Command): Command {
-  return withPassphrase(command)
+function addEntryArguments(command: Command): Command {
+  return addPassphraseOption(command)
     .argument(
       "<file>",
       "the backup file; for a differential backup (--since), the full and the differential file as FULL,DIFFERENTIAL",
@@ -39,18 +39,18 @@ export function getCommand(shell: Shell): Command {
     "read a key or state machine instance from a backup; exits with code 4 if it is not there",
     ["backup get monday.backup config/color", "backup get monday.backup launch-1 --machine icbm"],
   );
-  withWhich(command).option("--print-value-only", "print only the value, as raw bytes");
-  return command.action(async (file: string, key: string, flags: WhichFlags & { readonly printValueOnly?: true }) => {
-    await offline(command, shell, `${key} in ${file}`, async (writeOut) => {
-      const found = await find(file, key, flags);
+  addEntryArguments(command).option("--print-value-only", "print only the value, as raw bytes");
+  return command.action(async (file: string, key: string, flags: EntryFlags & { readonly printValueOnly?: true }) => {
+    await runOffline(command, shell, `${key} in ${file}`, async (writeOut) => {
+      const found = await findBackupEntry(file, key, flags);
       if (found?.payload === undefined || isDeletedInstance(found)) {
         shell.exitCode = ExitCode.preconditionFailed;
         return;
       }
       const { payload, version } = found;
-      const isAlone = flags.printValueOnly === true;
+      const isValueOnly = flags.printValueOnly === true;
       if (writeOut === "json") return writeJson(shell.stdout, { key, ...valueAsJson(payload), version });
-      if (flags.machine === undefined || isAlone) return writeEntry(shell.stdout, key, payload, isAlone);
+      if (flags.machine === undefined || isValueOnly) return writeEntry(shell.stdout, key, payload, isValueOnly);
       shell.stdout.write(payload);
       shell.stdout.write("\n");
     });
@@ -64,7 +64,7 @@ export function putCommand(shell: Shell): Command {
     "backup put monday.backup config/color --if-absent",
     "backup put monday.backup launch-1 --machine icbm",
   ]);
-  withWhich(command)
+  addEntryArguments(command)
     .option(
       "--if-revision <revision>",
       "write only if the key or instance has this revision; otherwise exit with code 4",
@@ -72,7 +72,7 @@ export function putCommand(shell: Shell): Command {
     .option("--if-absent", "write only if the key or instance does not exist; otherwise exit with code 4")
     .addOption(
       new Option("--ttl <duration>", "delete the key after this TTL; the TTL or lease in the backup is not restored")
-        .argParser(durationArgument)
+        .argParser(parseDurationArgument)
         .conflicts("machine"),
     )
     .addOption(
@@ -84,13 +84,13 @@ export function putCommand(shell: Shell): Command {
   return command.action(async (file: string, key: string, flags: PutFlags) => {
     const { ifRevision, ifAbsent, ttl, pendingWork } = flags;
     if (pendingWork !== undefined && flags.machine === undefined)
-      usageError(command, "--pending-work requires --machine");
+      failWithUsageError(command, "--pending-work requires --machine");
     if (ifRevision !== undefined && ifAbsent === true) {
-      usageError(command, "--if-revision and --if-absent cannot be used together");
+      failWithUsageError(command, "--if-revision and --if-absent cannot be used together");
     }
-    const expected = expectedBy(flags);
-    await run(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
-      const found = await find(file, key, flags);
+    const expected = preconditionOf(flags);
+    await runWithClient(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
+      const found = await findBackupEntry(file, key, flags);
       if (found?.payload === undefined || (isDeletedInstance(found) && pendingWork === "discard")) {
         throw new InvalidInput(
           `the backup does not contain ${key}`,
@@ -123,12 +123,16 @@ function isDeletedInstance({ key, payload }: Entry): boolean {
   return key.startsWith("machine/") && payload?.length === 0;
 }
 
-function expectedBy({ ifRevision, ifAbsent }: PutFlags): ExpectedEntry | undefined {
+function preconditionOf({ ifRevision, ifAbsent }: PutFlags): ExpectedEntry | undefined {
   if (ifAbsent === true) return { absent: true };
   return ifRevision === undefined ? undefined : { revision: ifRevision };
 }
 
-async function find(file: string, key: string, { machine, passphraseFile }: WhichFlags): Promise<Entry | undefined> {
+async function findBackupEntry(
+  file: string,
+  key: string,
+  { machine, passphraseFile }: EntryFlags,
+): Promise<Entry | undefined> {
   const { findIn } = await import("../../../backup/backup-set.ts");
   return await findIn(
     { files: file.split(","), passphraseFile },

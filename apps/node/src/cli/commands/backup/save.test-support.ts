@@ -6,7 +6,7 @@ import { handleWriteErrors } from "../../write-errors.ts";
 import { runProgram } from "../../program.ts";
 
 /** A backup of incompressible values. */
-export function backup(keys: number): Backup {
+export function createBackup(keys: number): Backup {
   const page = Array.from({ length: keys }, (_, index) => {
     const key = `kv/${String(index).padStart(6, "0")}`;
     return { key, value: createHash("shake128", { outputLength: 200 }).update(key).digest(), version: 1 };
@@ -21,7 +21,7 @@ export function backup(keys: number): Backup {
 if (process.argv[1] === import.meta.filename) {
   const { stdin, stdout, stderr } = process;
   handleWriteErrors(stdout);
-  const client = { backup: async () => backup(2_000), close: () => {} } as unknown as Client;
+  const client = { backup: async () => createBackup(2_000), close: () => {} } as unknown as Client;
   const streams = { argv: process.argv.slice(2), env: {}, stdin, stdout, stderr };
   const rest = { now: () => 0, pause: async () => {}, connect: () => client, execute, runTo, interruption };
   process.exitCode = await runProgram({ ...streams, ...rest }, new Command("start"));

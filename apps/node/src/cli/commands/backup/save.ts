@@ -6,17 +6,17 @@ import type { About, Totals } from "../../../backup/format/about.ts";
 import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
-import { type CommandKind, run, defineCommand } from "../../command.ts";
+import { type CommandKind, runWithClient, defineCommand } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { CommandError, backupAdvice } from "../../failure.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
-import { countLine } from "../../count-line.ts";
-import { type Passphrase, withPassphrase } from "./inspect.ts";
-import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
-import { writeBackup } from "./summary.ts";
+import { createCountLine } from "../../count-line.ts";
+import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
+import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
+import { writeBackupSummary } from "./summary.ts";
 
-interface SaveFlags extends Passphrase, OutputFlags {
+interface SaveFlags extends PassphraseFlags, OutputFlags {
   readonly since?: string;
 }
 
@@ -37,32 +37,32 @@ export function saveCommand(shell: Shell): Command {
       "backup save - --passphrase-file secret | ssh elsewhere 'cat >monday.backup'",
     ],
   );
-  withOverwrite(withPassphrase(command))
+  addOverwriteOption(addPassphraseOption(command))
     .argument("<file>", 'the file to write; "-" is standard output')
     .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");
   return command.action(async (file: string, flags: SaveFlags) => {
-    await run(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
+    await runWithClient(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const passphrase = await passphraseIn(flags.passphraseFile);
       const output = await checkOutput(shell, file, flags);
-      const line = countLine(shell, "saved");
-      const described = await writeTo(shell, output, flags, async (target) => {
-        const backup = await begin(client, timeoutMs);
+      const line = createCountLine(shell, "saved");
+      const summary = await writeOutput(shell, output, flags, async (target) => {
+        const backup = await startBackup(client, timeoutMs);
         const onProgress = (count: number): void => line.show(count, backup.registers);
-        return await write(backup, { target, passphrase, since: flags.since, onProgress });
+        return await writeBackupFile(backup, { target, passphrase, since: flags.since, onProgress });
       }).finally(() => line.finish());
-      writeBackup(output === "-" ? shell.stderr : shell.stdout, writeOut, file, described);
+      writeBackupSummary(output === "-" ? shell.stderr : shell.stdout, writeOut, file, summary);
     });
   });
 }
 
 /** The client's timeout does not limit the wait for the snapshot once a node has accepted the request. */
-async function begin(client: Client, timeoutMs: number): Promise<Backup> {
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), timeoutMs + graceMs).unref();
+async function startBackup(client: Client, timeoutMs: number): Promise<Backup> {
+  const deadline = new AbortController();
+  const timer = setTimeout(() => deadline.abort(), timeoutMs + graceMs).unref();
   try {
-    return await client.backup({ timeoutMs, signal: late.signal });
+    return await client.backup({ timeoutMs, signal: deadline.signal });
   } catch (error) {
-    if (!late.signal.aborted || !isQuorateError(error) || error.reason !== "CANCELLED") throw error;
+    if (!deadline.signal.aborted || !isQuorateError(error) || error.reason !== "CANCELLED") throw error;
     throw new CommandError(`the members did not take a snapshot within ${formatDurationMs(timeoutMs)}`, {
       exitCode: ExitCode.timedOut,
       reason: "DEADLINE",
@@ -75,24 +75,24 @@ async function begin(client: Client, timeoutMs: number): Promise<Backup> {
   }
 }
 
-interface Writing {
+interface WriteOptions {
   readonly target: BackupTarget;
   readonly passphrase: Uint8Array | undefined;
   readonly since: string | undefined;
   readonly onProgress: (count: number) => void;
 }
 
-async function write(
+async function writeBackupFile(
   backup: Backup,
-  { target, passphrase, since, onProgress }: Writing,
+  { target, passphrase, since, onProgress }: WriteOptions,
 ): Promise<{ about: About; totals: Totals; isEncrypted: boolean; fileBytes: number }> {
   const [{ BackupWriter }, { differencesFrom }] = await Promise.all([
     import("../../../backup/format/writer.ts"),
     import("../../../backup/backup-set.ts"),
   ]);
   const { clusterId: cluster, takenAt, epoch, members } = backup;
-  const present = presentIn(backup);
-  const later = since === undefined ? undefined : await differencesFrom(since, passphrase, { cluster, present });
+  const present = entryPagesOf(backup);
+  const differential = since === undefined ? undefined : await differencesFrom(since, passphrase, { cluster, present });
   const about: About = {
     id: crypto.randomUUID(),
     takenAt: takenAt.toISOString(),
@@ -100,10 +100,10 @@ async function write(
     epoch,
     members,
     writtenBy: packageVersion(),
-    since: later?.since,
+    since: differential?.since,
   };
   const writer = await BackupWriter.begin(target, about, passphrase, backup.level ?? 1);
-  for await (const page of later?.entries ?? present) {
+  for await (const page of differential?.entries ?? present) {
     await writer.add(page);
     onProgress(writer.count);
   }
@@ -111,6 +111,6 @@ async function write(
   return { about, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
 }
 
-async function* presentIn({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {
+async function* entryPagesOf({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {
   for await (const page of entries) yield page.map(({ value, ...entry }) => ({ ...entry, payload: value }));
 }

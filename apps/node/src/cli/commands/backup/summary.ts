@@ -1,11 +1,11 @@
 import type { About, Group, Totals } from "../../../backup/format/about.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
-import { cellOf, writeJson, writeRows } from "../../output.ts";
+import { escapeControlCharacters, writeJson, writeRows } from "../../output.ts";
 import type { Sink } from "../../shell.ts";
 
 /** A backup that was written or read completely. */
-export interface Described {
+export interface BackupSummary {
   readonly about: About;
   readonly totals: Totals;
   readonly isEncrypted: boolean;
@@ -14,31 +14,34 @@ export interface Described {
 }
 
 /** Prints a summary of a backup. `more` adds fields to the JSON output. */
-export function writeBackup(
+export function writeBackupSummary(
   sink: Sink,
   writeOut: WriteOut | undefined,
   file: string,
-  described: Described,
+  summary: BackupSummary,
   more: object = {},
 ): void {
-  if (writeOut === "json") return writeJson(sink, { ...documentOf(file, described), ...more });
+  if (writeOut === "json") return writeJson(sink, { ...summaryToJson(file, summary), ...more });
   if (writeOut === "table") {
-    const { prefixes, instances } = described.totals;
-    const rows = [...prefixes.map((each) => rowOf("keys", each)), ...instances.map((each) => rowOf("machine", each))];
+    const { prefixes, instances } = summary.totals;
+    const rows = [
+      ...prefixes.map((each) => groupToRow("keys", each)),
+      ...instances.map((each) => groupToRow("machine", each)),
+    ];
     return writeRows(sink, writeOut, { columns: ["WHAT", "NAME", "COUNT", "BYTES"], rows });
   }
   sink.write(
-    linesOf(described)
+    formatSummaryLines(summary)
       .map((line) => `${line}\n`)
       .join(""),
   );
 }
 
-function rowOf(what: string, { name, count, bytes }: Group): readonly string[] {
+function groupToRow(what: string, { name, count, bytes }: Group): readonly string[] {
   return [what, name === "" ? "(others)" : name, String(count), String(bytes)];
 }
 
-function documentOf(file: string, { about, totals, isEncrypted, fileBytes }: Described): object {
+function summaryToJson(file: string, { about, totals, isEncrypted, fileBytes }: BackupSummary): object {
   const { id, takenAt, cluster, epoch, members, writtenBy, since = null, rescued = null } = about;
   const { count, bytes, deleted, keys, machines, leases, locks, failures, prefixes, instances } = totals;
   return {
@@ -67,45 +70,46 @@ function documentOf(file: string, { about, totals, isEncrypted, fileBytes }: Des
   };
 }
 
-function linesOf({ about, totals, isEncrypted, fileBytes }: Described): readonly string[] {
+function formatSummaryLines({ about, totals, isEncrypted, fileBytes }: BackupSummary): readonly string[] {
   const { takenAt, cluster, epoch, members, writtenBy, since, rescued } = about;
   const { keys, machines, leases, locks, failures, deleted, bytes } = totals;
   const agoMs = Date.now() - Date.parse(takenAt);
   const ago = agoMs > 0 ? ` (${formatAge(agoMs)} ago)` : "";
   const what = [
-    counted(keys, "key"),
-    counted(machines, "machine"),
-    ...(leases === 0 ? [] : [counted(leases, "lease")]),
-    ...(locks === 0 ? [] : [counted(locks, "lock")]),
-    ...(failures === 0 ? [] : [counted(failures, "failure")]),
+    formatCount(keys, "key"),
+    formatCount(machines, "machine"),
+    ...(leases === 0 ? [] : [formatCount(leases, "lease")]),
+    ...(locks === 0 ? [] : [formatCount(locks, "lock")]),
+    ...(failures === 0 ? [] : [formatCount(failures, "failure")]),
     ...(since === undefined ? [] : [`${deleted} deleted since`]),
   ];
   return [
     `cluster ${cluster} as of ${takenAt}${ago}`,
     `epoch ${epoch}, from ${members.join(", ")}, by quorate ${writtenBy}${isEncrypted ? ", encrypted" : ""}`,
     ...(since === undefined ? [] : [`differential backup, based on backup ${since.id} of ${since.takenAt}`]),
-    `${what.join(", ")}: ${size(bytes)} in a file of ${size(fileBytes)}`,
-    ...groupLines("", totals.prefixes),
-    ...groupLines("machine ", totals.instances),
+    `${what.join(", ")}: ${formatSize(bytes)} in a file of ${formatSize(fileBytes)}`,
+    ...formatGroupLines("", totals.prefixes),
+    ...formatGroupLines("machine ", totals.instances),
     ...(rescued ?? []).map((doubt) => `may be missing: ${doubt}`),
     "not included: the membership, revisions, and state machine code",
   ];
 }
 
-function groupLines(what: string, groups: readonly Group[]): readonly string[] {
+function formatGroupLines(what: string, groups: readonly Group[]): readonly string[] {
   if (groups.length < 2 && what === "") return [];
   return groups.map(
-    ({ name, count, bytes }) => `  ${what}${name === "" ? "others" : cellOf(name)}: ${count}, ${size(bytes)}`,
+    ({ name, count, bytes }) =>
+      `  ${what}${name === "" ? "others" : escapeControlCharacters(name)}: ${count}, ${formatSize(bytes)}`,
   );
 }
 
 /** Formats a count with its singular or plural noun. */
-function counted(count: number, noun: string): string {
+function formatCount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** Formats a size with a binary unit. */
-function size(bytes: number): string {
+function formatSize(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;

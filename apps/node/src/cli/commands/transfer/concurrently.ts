@@ -5,14 +5,14 @@ const bytesMax = 8 * 1024 ** 2;
  * Runs `task` for each item, with a bounded number of tasks and of value bytes in flight. After a failure it starts no more
  * tasks, waits for the running ones, and rejects with the failure of the earliest item.
  */
-export async function concurrently<Item extends { readonly value: Uint8Array }>(
+export async function forEachConcurrently<Item extends { readonly value: Uint8Array }>(
   items: AsyncIterable<Item>,
   task: (item: Item) => Promise<void>,
 ): Promise<void> {
   let [started, running, bytes] = [0, 0, 0];
   let failure: { readonly index: number; readonly error: unknown } | undefined;
   let wake = (): void => {};
-  const untilOneEnds = (): Promise<void> => new Promise((resolve) => (wake = resolve));
+  const waitForAnyTask = (): Promise<void> => new Promise((resolve) => (wake = resolve));
   const run = async (item: Item, index: number): Promise<void> => {
     running++;
     bytes += item.value.length;
@@ -27,12 +27,12 @@ export async function concurrently<Item extends { readonly value: Uint8Array }>(
   };
   try {
     for await (const item of items) {
-      while (running >= tasksMax || bytes >= bytesMax) await untilOneEnds();
+      while (running >= tasksMax || bytes >= bytesMax) await waitForAnyTask();
       if (failure !== undefined) break;
       void run(item, started++);
     }
   } finally {
-    while (running > 0) await untilOneEnds();
+    while (running > 0) await waitForAnyTask();
   }
   if (failure !== undefined) throw failure.error;
 }

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { BadRecord, type Position, describePosition } from "./json-records.ts";
-import { type Write, quoted } from "./mapping.ts";
+import { type Write, quoteKey } from "./mapping.ts";
 
 /**
  * The maximum number of repeated digests to keep. Only one duplicate is reported, so this bounds memory without losing
@@ -9,22 +9,22 @@ import { type Write, quoted } from "./mapping.ts";
 const suspectsMax = 10_000;
 
 /** Throws {@link BadRecord} if two writes have the same key. Needs 8 bytes per key, whatever its length. */
-export async function checkDistinct(writes: () => AsyncIterable<Write>, countMax: number): Promise<void> {
-  const suspects = await repeatedDigests(writes(), countMax);
+export async function checkDistinctKeys(writes: () => AsyncIterable<Write>, countMax: number): Promise<void> {
+  const suspects = await findRepeatedDigests(writes(), countMax);
   if (suspects.size === 0) return;
   const seen = new Map<string, Position>();
   for await (const { key, position } of writes()) {
     if (!suspects.has(digestOf(key))) continue;
     const first = seen.get(key);
     if (first !== undefined) {
-      const message = `key ${quoted(key)} already appears at ${describePosition(first)}`;
+      const message = `key ${quoteKey(key)} already appears at ${describePosition(first)}`;
       throw new BadRecord(position, message, "remove one of the two entries");
     }
     seen.set(key, position);
   }
 }
 
-async function repeatedDigests(writes: AsyncIterable<Write>, countMax: number): Promise<ReadonlySet<bigint>> {
+async function findRepeatedDigests(writes: AsyncIterable<Write>, countMax: number): Promise<ReadonlySet<bigint>> {
   const digests = new BigUint64Array(countMax);
   let count = 0;
   for await (const { key } of writes) digests[count++] = digestOf(key);

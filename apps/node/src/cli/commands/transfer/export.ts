@@ -1,13 +1,13 @@
 import type { Command } from "commander";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { valueInJson } from "../../../base/json-value.ts";
-import { type Session, type CommandKind, checkPrefix, run, defineCommand } from "../../command.ts";
+import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { countLine } from "../../count-line.ts";
-import { isStandardOutput, writeTo } from "../backup/output-file.ts";
+import { createCountLine } from "../../count-line.ts";
+import { isStandardOutput, writeOutput } from "../backup/output-file.ts";
 import { emptyExport, isPipe } from "./pipe.ts";
 
 interface ExportFlags {
@@ -48,7 +48,7 @@ export function exportCommand(shell: Shell): Command {
     .option("--overwrite", "replace an existing file once the export is complete")
     .action(async (file: string, flags: ExportFlags) => {
       checkPrefix(command, shell, flags.prefix);
-      await run(command, shell, EXPORT, `prefix "${flags.prefix ?? ""}"`, async (session) => {
+      await runWithClient(command, shell, EXPORT, `prefix "${flags.prefix ?? ""}"`, async (session) => {
         // `consul kv export` takes a prefix as its argument.
         if (file.endsWith("/")) {
           const next = `to export the keys with that prefix, pass --prefix ${JSON.stringify(file)}`;
@@ -59,14 +59,14 @@ export function exportCommand(shell: Shell): Command {
         if (exported === undefined) return;
         const sink = output === "-" ? shell.stderr : shell.stdout;
         const { writeOut = "simple" } = session;
-        if (writeOut === "simple") sink.write(summary(exported, output, flags));
+        if (writeOut === "simple") sink.write(formatSummary(exported, output, flags));
         else writeRows(sink, writeOut, { columns: ["EXPORTED"], rows: [[String(exported)]] }, { exported });
       });
     });
 }
 
 /** Names the range and the file, which reveals a prefix that was passed as the file by mistake. */
-function summary(count: number, output: string, { prefix }: ExportFlags): string {
+function formatSummary(count: number, output: string, { prefix }: ExportFlags): string {
   const range = prefix ? `prefix ${JSON.stringify(prefix)}` : "all keys";
   return `export complete: ${count} ${count === 1 ? "key" : "keys"} (${range})${output === "-" ? "" : ` to ${output}`}\n`;
 }
@@ -74,13 +74,13 @@ function summary(count: number, output: string, { prefix }: ExportFlags): string
 /** Resolves with the number of keys, or with undefined if the reader of a pipe has exited, as `head` does. */
 async function exportTo(session: Session, output: string, flags: ExportFlags): Promise<number | undefined> {
   const { shell } = session;
-  const line = countLine(shell, "exported", "keys");
+  const line = createCountLine(shell, "exported", "keys");
   let count = 0;
   let withheld = "";
   try {
-    await writeTo(shell, output, flags, async (target) => {
+    await writeOutput(shell, output, flags, async (target) => {
       let batch = "";
-      for await (const text of linesOf(session, flags)) {
+      for await (const text of generateExportLines(session, flags)) {
         batch += text;
         count++;
         if (batch.length < batchChars) continue;
@@ -100,15 +100,18 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
     // This line tells an import why its input is incomplete.
     const { incompleteField } = await import("./formats.ts");
     if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`${withheld}{"${incompleteField}":true}\n`);
-    throw isQuorateError(error) && error.reason === "UNIMPLEMENTED" && flags.ttl ? ttlUnsupported() : error;
+    throw isQuorateError(error) && error.reason === "UNIMPLEMENTED" && flags.ttl ? ttlUnsupportedError() : error;
   } finally {
     line.finish();
   }
 }
 
-async function* linesOf({ client, shell, timeoutMs }: Session, flags: ExportFlags): AsyncGenerator<string, void> {
+async function* generateExportLines(
+  { client, shell, timeoutMs }: Session,
+  flags: ExportFlags,
+): AsyncGenerator<string, void> {
   const { prefix = "", snapshot, ttl: withTtl } = flags;
-  const { keyPermissions } = await import("./permissions.ts");
+  const { keyPermissions: fetchKeyPermissions } = await import("./permissions.ts");
   if (!(await keyPermissions(client)).allowsPrefix("read", prefix)) {
     shell.stderr.write(`warning: no read permission on all of prefix "${prefix}"; only readable keys are exported\n`);
   }
@@ -117,7 +120,7 @@ async function* linesOf({ client, shell, timeoutMs }: Session, flags: ExportFlag
   }
 }
 
-function ttlUnsupported(): CommandError {
+function ttlUnsupportedError(): CommandError {
   return new CommandError("the node runs an older release that cannot list TTLs", {
     exitCode: ExitCode.error,
     reason: "UNIMPLEMENTED",

@@ -2,19 +2,24 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EntryReader, type Format, type SourceEntry } from "./formats.ts";
-import { BadRecord, describePosition, jsonRecords } from "./json-records.ts";
+import { BadRecord, describePosition, readJsonRecords } from "./json-records.ts";
 
-async function read(input: string | Uint8Array, chunkBytes = 64, format?: Format): Promise<readonly SourceEntry[]> {
+async function readEntries(
+  input: string | Uint8Array,
+  chunkBytes = 64,
+  format?: Format,
+): Promise<readonly SourceEntry[]> {
   const bytes = Buffer.from(input);
   async function* chunks(): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
   }
   const [reader, entries] = [new EntryReader(format), [] as SourceEntry[]];
-  for await (const records of jsonRecords(chunks())) entries.push(...records.flatMap((one) => reader.read(one) ?? []));
+  for await (const records of readJsonRecords(chunks()))
+    entries.push(...records.flatMap((one) => reader.read(one) ?? []));
   return entries;
 }
 
-const pairs = (entries: readonly SourceEntry[]): string[][] =>
+const toKeyValuePairs = (entries: readonly SourceEntry[]): string[][] =>
   entries.map(({ key, value }) => [key.toString(), value.toString()]);
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
@@ -56,7 +61,9 @@ describe("import formats", () => {
     await fc.assert(
       fc.asyncProperty(file, async ({ entries, format, indent, lineEnd, encode, chunkBytes }) => {
         const lines = documents[format](entries).map((document) => `${JSON.stringify(document, null, indent)}\n`);
-        expect(pairs(await read(encode(lines.join("").replaceAll("\n", lineEnd)), chunkBytes))).toEqual(entries);
+        expect(
+          toKeyValuePairs(await readEntries(encode(lines.join("").replaceAll("\n", lineEnd)), chunkBytes)),
+        ).toEqual(entries);
       }),
       { numRuns: 100 },
     );
@@ -64,49 +71,53 @@ describe("import formats", () => {
 
   it("keeps all 64 bits of etcd lease IDs and Consul flags", async () => {
     const etcd = '{"header":{},"kvs":[{"key":"bA==","value":"dg==","lease":5670492279287107337}],"count":1}';
-    expect(await read(etcd)).toMatchObject([{ etcdLease: 5670492279287107337n.toString(16) }]);
+    expect(await readEntries(etcd)).toMatchObject([{ etcdLease: 5670492279287107337n.toString(16) }]);
     const consul = '[{"key":"f","flags":18446744073709551615,"value":"eA=="}]';
-    expect(await read(consul)).toMatchObject([{ consulFlags: "18446744073709551615" }]);
+    expect(await readEntries(consul)).toMatchObject([{ consulFlags: "18446744073709551615" }]);
   });
 
   it("reads concatenated etcd responses, and entries that were extracted from their array", async () => {
     const page = (key: string): string => `{"header":{},"kvs":[{"key":"${base64(key)}"}]}\n`;
-    expect(pairs(await read(`${page("a")}\ufeff${page("b")}`))).toEqual([
+    expect(toKeyValuePairs(await readEntries(`${page("a")}\ufeff${page("b")}`))).toEqual([
       ["a", ""],
       ["b", ""],
     ]);
-    expect(pairs(await read('{"key":"YQ==","mod_revision":2,"value":"MQ=="}'))).toEqual([["a", "1"]]);
-    expect(pairs(await read('{"key":"a","flags":0,"value":"MQ=="}'))).toEqual([["a", "1"]]);
+    expect(toKeyValuePairs(await readEntries('{"key":"YQ==","mod_revision":2,"value":"MQ=="}'))).toEqual([["a", "1"]]);
+    expect(toKeyValuePairs(await readEntries('{"key":"a","flags":0,"value":"MQ=="}'))).toEqual([["a", "1"]]);
   });
 
   it("reads the entries of an etcd response however much whitespace precedes them", async () => {
     const gap = " ".repeat(300);
-    expect(pairs(await read(`{"header":{"kvs":[1]},"kvs"${gap}:${gap}[{"key":"YQ=="}]}`))).toEqual([["a", ""]]);
+    expect(toKeyValuePairs(await readEntries(`{"header":{"kvs":[1]},"kvs"${gap}:${gap}[{"key":"YQ=="}]}`))).toEqual([
+      ["a", ""],
+    ]);
   });
 
   it("reads base64 that is wrapped in lines", async () => {
-    expect(pairs(await read('{"key":"a","valueBase64":"YW\\nJj\\r\\nZA==\\n"}'))).toEqual([["a", "abcd"]]);
+    expect(toKeyValuePairs(await readEntries('{"key":"a","valueBase64":"YW\\nJj\\r\\nZA==\\n"}'))).toEqual([
+      ["a", "abcd"],
+    ]);
   });
 
   it("limits the values in each record, not in the input", async () => {
     const entries = Array<string>(11_000).fill('{"key":"YQ==","value":"MQ=="}').join();
-    expect(await read(`{"kvs":[${entries}]}`, 65_536)).toHaveLength(11_000);
+    expect(await readEntries(`{"kvs":[${entries}]}`, 65_536)).toHaveLength(11_000);
   });
 
   it("rejects etcd or Consul output that is truncated at any position", async () => {
     for (const format of ["etcd", "consul"] as const) {
       const whole = JSON.stringify(documents[format](Object.entries({ a: "1", b: "2" }))[0], null, 1);
       for (let length = 1; length < whole.length; length++) {
-        await expect(read(whole.slice(0, length))).rejects.toThrow("the input ends inside");
+        await expect(readEntries(whole.slice(0, length))).rejects.toThrow("the input ends inside");
       }
     }
   });
 
   it("reads an array without flags only in an explicit format", async () => {
     const array = '[{"key":"a","value":"MQ=="}]';
-    await expect(read(array)).rejects.toMatchObject({ next: expect.stringContaining("--format") });
-    expect(pairs(await read(array, 64, "consul"))).toEqual([["a", "1"]]);
-    expect(pairs(await read(array, 64, "jsonl"))).toEqual([["a", "MQ=="]]);
+    await expect(readEntries(array)).rejects.toMatchObject({ next: expect.stringContaining("--format") });
+    expect(toKeyValuePairs(await readEntries(array, 64, "consul"))).toEqual([["a", "1"]]);
+    expect(toKeyValuePairs(await readEntries(array, 64, "jsonl"))).toEqual([["a", "MQ=="]]);
   });
 
   const good = '{"key":"a","value":"1"}\n';
@@ -140,7 +151,7 @@ describe("import formats", () => {
     [`${good}{"key":[${"0,".repeat(10_000)}`, "line 2", "more than 10000 values"],
     ['[\n{"key":"a","flags":0},\n7]', "line 3, entry 2", "got number"],
   ])("rejects bad input with its position and without its values (%#)", async (input, position, fact) => {
-    const error: unknown = await read(input).catch((thrown: unknown) => thrown);
+    const error: unknown = await readEntries(input).catch((thrown: unknown) => thrown);
     if (!(error instanceof BadRecord)) throw new Error(`not rejected: ${String(error)}`);
     expect([describePosition(error.position), error.message]).toEqual([position, expect.stringContaining(fact)]);
     expect(error.message).not.toContain("secret");

@@ -51,7 +51,7 @@ export class EntryReader {
       const message = "the input is a response of Consul's HTTP API, which is not supported";
       throw new BadRecord(position, message, "create the input with `consul kv export`");
     }
-    const format = (this.format ??= detect(record, fields));
+    const format = (this.format ??= detectFormat(record, fields));
     const isEnvelope = format === "etcd" && container === "top" && isEtcdResponse(fields);
     const known = isEnvelope ? ["header", "kvs", "more", "count"] : fieldNames[format];
     const unknown = Object.keys(fields).find((name) => !known.includes(name));
@@ -63,7 +63,7 @@ export class EntryReader {
     if (lossy !== undefined) throw new BadRecord(position, `the entry ${lossy.slice(0, 200)}`);
     if (!isEnvelope) return entryReaders[format](fields, record);
     const kvs = fields["kvs"] ?? [];
-    if (!Array.isArray(kvs)) throw wrongType(position, "kvs", "an array", kvs);
+    if (!Array.isArray(kvs)) throw wrongTypeError(position, "kvs", "an array", kvs);
     // The splitter removes the entries of a `kvs` array that it recognizes. Remaining entries mean that the name was
     // written with escapes.
     if (kvs.length > 0) throw new BadRecord(position, 'the name "kvs" must be written without escapes');
@@ -76,7 +76,7 @@ function isEtcdResponse(fields: Fields): boolean {
   return "header" in fields || "kvs" in fields;
 }
 
-function detect({ container, position }: JsonRecord, fields: Fields): Format {
+function detectFormat({ container, position }: JsonRecord, fields: Fields): Format {
   if (container === "kvs" || isEtcdResponse(fields) || "mod_revision" in fields) return "etcd";
   if ("flags" in fields) return "consul";
   if (container === "top") return "jsonl";
@@ -93,8 +93,11 @@ const entryReaders: Readonly<Record<Format, (fields: Fields, record: JsonRecord)
     }
     const entry = {
       position,
-      key: utf8(position, "key", key),
-      value: value === undefined ? base64(position, "valueBase64", valueBase64) : utf8(position, "value", value),
+      key: readUtf8Field(position, "key", key),
+      value:
+        value === undefined
+          ? readBase64Field(position, "valueBase64", valueBase64)
+          : readUtf8Field(position, "value", value),
     };
     if (ttlMs === undefined || ttlMs === null) return entry;
     if (typeof ttlMs === "number" && Number.isInteger(ttlMs) && ttlMs >= 1 && ttlMs <= ttlMsMax) {
@@ -106,26 +109,32 @@ const entryReaders: Readonly<Record<Format, (fields: Fields, record: JsonRecord)
   etcd(fields, record) {
     const { position } = record;
     // etcdctl omits an empty value.
-    const [key, value] = [base64(position, "key", fields["key"]), base64(position, "value", fields["value"] ?? "")];
-    const lease = integer64(record, "lease", fields["lease"]);
+    const [key, value] = [
+      readBase64Field(position, "key", fields["key"]),
+      readBase64Field(position, "value", fields["value"] ?? ""),
+    ];
+    const lease = readInt64Field(record, "lease", fields["lease"]);
     return lease === 0n ? { position, key, value } : { position, key, value, etcdLease: lease.toString(16) };
   },
   consul(fields, record) {
     const { position } = record;
-    const [key, value] = [utf8(position, "key", fields["key"]), base64(position, "value", fields["value"] ?? "")];
-    const flags = integer64(record, "flags", fields["flags"]);
+    const [key, value] = [
+      readUtf8Field(position, "key", fields["key"]),
+      readBase64Field(position, "value", fields["value"] ?? ""),
+    ];
+    const flags = readInt64Field(record, "flags", fields["flags"]);
     return flags === 0n ? { position, key, value } : { position, key, value, consulFlags: flags.toString() };
   },
 };
 
-function utf8(position: Position, name: string, text: unknown): Buffer {
-  if (typeof text !== "string") throw wrongType(position, name, "a string", text);
+function readUtf8Field(position: Position, name: string, text: unknown): Buffer {
+  if (typeof text !== "string") throw wrongTypeError(position, name, "a string", text);
   if (!text.isWellFormed()) throw new BadRecord(position, `"${name}" contains an unpaired surrogate`);
   return Buffer.from(text);
 }
 
-function base64(position: Position, name: string, text: unknown): Buffer {
-  if (typeof text !== "string") throw wrongType(position, name, "a base64 string", text);
+function readBase64Field(position: Position, name: string, text: unknown): Buffer {
+  if (typeof text !== "string") throw wrongTypeError(position, name, "a base64 string", text);
   const bytes = Buffer.from(text, "base64");
   // Node.js skips invalid characters, so only a round trip detects them. The `base64` program wraps its lines.
   const canonical = bytes.toString("base64");
@@ -144,17 +153,17 @@ function isWrapped(line: string, text: string): boolean {
 }
 
 /** Reads a 64-bit integer from the source text, because `JSON.parse` rounds it. */
-function integer64({ text, position }: JsonRecord, name: string, value: unknown): bigint {
+function readInt64Field({ text, position }: JsonRecord, name: string, value: unknown): bigint {
   if (value === undefined || value === null || value === 0) return 0n;
   const digits = typeof value === "number" ? new RegExp(`"${name}"\\s*:\\s*([^\\s,}]+)`).exec(text)?.[1] : value;
   // Converting a longer number would take more than linear time.
   if (typeof digits === "string" && /^-?\d{1,100}$/.test(digits)) return BigInt(digits);
   // Some JSON tools rewrite large integers with an exponent.
   if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
-  throw wrongType(position, name, "a 64-bit integer", value);
+  throw wrongTypeError(position, name, "a 64-bit integer", value);
 }
 
-function wrongType(position: Position, name: string, expected: string, value: unknown): BadRecord {
+function wrongTypeError(position: Position, name: string, expected: string, value: unknown): BadRecord {
   if (value === undefined) return new BadRecord(position, `the entry has no "${name}"`);
   return new BadRecord(position, `"${name}" must be ${expected}, got ${typeName(value)}`);
 }

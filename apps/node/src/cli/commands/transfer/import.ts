@@ -1,7 +1,14 @@
 import { ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { durationArgument } from "../../arguments.ts";
-import { type Session, type CommandKind, checkPrefix, run, defineCommand, usageError } from "../../command.ts";
+import { parseDurationArgument } from "../../arguments.ts";
+import {
+  type Session,
+  type CommandKind,
+  checkPrefix,
+  runWithClient,
+  defineCommand,
+  failWithUsageError,
+} from "../../command.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
@@ -54,7 +61,7 @@ export function importCommand(shell: Shell): Command {
     .option(
       "--etcd-leases <policy>",
       "what to do with keys that have an etcd lease: skip, permanent, or a TTL such as 60s (default: reject the input)",
-      leasePolicyArgument,
+      parseLeasePolicyArgument,
     )
     .option("--ignore-consul-flags", "import keys that have nonzero Consul flags, without the flags")
     .option("--escape-keys", "percent-encode keys that are not valid UTF-8")
@@ -63,18 +70,18 @@ export function importCommand(shell: Shell): Command {
       checkPrefix(command, shell, flags.prefix);
       const tokenFile: unknown = command.optsWithGlobals()["tokenFile"] ?? shell.env["QUORATE_TOKEN_FILE"];
       if (file === "-" && tokenFile === "-") {
-        usageError(command, "the token and the keys cannot both come from standard input");
+        failWithUsageError(command, "the token and the keys cannot both come from standard input");
       }
-      await run(command, shell, IMPORT, "", async (session) => {
+      await runWithClient(command, shell, IMPORT, "", async (session) => {
         const { importFile } = await import("./importer.ts");
         writeResult(session, await importFile(session, file, flags));
       });
     });
 }
 
-function leasePolicyArgument(text: string): "skip" | "permanent" | number {
+function parseLeasePolicyArgument(text: string): "skip" | "permanent" | number {
   if (text === "skip" || text === "permanent") return text;
-  const ttlMs = /^\d/.test(text) ? durationArgument(text) : 0;
+  const ttlMs = /^\d/.test(text) ? parseDurationArgument(text) : 0;
   if (ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return ttlMs;
   throw new InvalidArgumentError(`It must be skip, permanent or a TTL between 1s and 24h, got "${text}".`);
 }

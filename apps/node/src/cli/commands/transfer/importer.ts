@@ -2,13 +2,13 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import type { Session } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
-import { countLine } from "../../count-line.ts";
-import { concurrently } from "./concurrently.ts";
+import { createCountLine } from "../../count-line.ts";
+import { forEachConcurrently } from "./concurrently.ts";
 import type { Format } from "./formats.ts";
 import { type Input, openInput } from "./input.ts";
 import { BadRecord, describePosition } from "./json-records.ts";
-import { type Excluded, type Write, quoted } from "./mapping.ts";
-import { type ImportFlags, type Plan, RejectedRecord, validate } from "./validate.ts";
+import { type Excluded, type Write, quoteKey } from "./mapping.ts";
+import { type ImportFlags, type Plan, RejectedRecord, validateInput } from "./validate.ts";
 
 const attemptsMax = 8;
 const retryPauseMs = 250;
@@ -62,28 +62,28 @@ class Importer {
     const { client, shell } = this.#session;
     const { ifExists, dryRun = false } = this.#flags;
     try {
-      const line = countLine(shell, "validated", "keys");
+      const line = createCountLine(shell, "validated", "keys");
       const onProgress = (count: number): void => line.show(count, undefined);
-      const plan = await validate(client, this.#input, this.#flags, onProgress).finally(() => line.finish());
+      const plan = await validateInput(client, this.#input, this.#flags, onProgress).finally(() => line.finish());
       for (const warning of plan.warnings) shell.stderr.write(`warning: ${warning}\n`);
-      if (dryRun) await this.#pass("compared", plan, (write) => this.#compare(write));
+      if (dryRun) await this.#runPass("compared", plan, (write) => this.#compare(write));
       else if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
-      this.#warnOfExpiry();
+      this.#warnOfTtlMismatches();
       if (!dryRun) {
         // Until here nothing has changed, so a signal may simply end the process.
         this.#interruption = shell.interruption();
-        await this.#pass("imported", plan, (write) => this.#store(write));
+        await this.#runPass("imported", plan, (write) => this.#storeWithRetries(write));
       }
       return { format: plan.format ?? null, dryRun, ...this.#counts };
     } catch (error) {
-      throw this.#failure(error);
+      throw this.#toCommandError(error);
     }
   }
 
   /** Runs a task for each write, with progress, and counts the results. */
-  async #pass(label: string, plan: Plan, task: (write: Write) => Promise<keyof Counts>): Promise<void> {
+  async #runPass(label: string, plan: Plan, task: (write: Write) => Promise<keyof Counts>): Promise<void> {
     const { shell } = this.#session;
-    const line = countLine(shell, label, "keys");
+    const line = createCountLine(shell, label, "keys");
     let done = 0;
     const writes = plan.writes((excluded) => {
       this.#counts[excluded.kind]++;
@@ -91,7 +91,7 @@ class Importer {
       line.finish();
       shell.stderr.write(`warning: skipped ${describePosition(excluded.position)}: ${excluded.problem}\n`);
     });
-    await concurrently(writes, async (write) => {
+    await forEachConcurrently(writes, async (write) => {
       const result = await task(write);
       this.#counts[result]++;
       line.show(++done, plan.total);
@@ -104,9 +104,9 @@ class Importer {
   }
 
   async #checkConflicts(plan: Plan): Promise<void> {
-    const line = countLine(this.#session.shell, "compared", "keys");
+    const line = createCountLine(this.#session.shell, "compared", "keys");
     let done = 0;
-    await concurrently(plan.writes(), async (write) => {
+    await forEachConcurrently(plan.writes(), async (write) => {
       await this.#compare(write);
       line.show(++done, plan.total);
     }).finally(() => line.finish());
@@ -114,10 +114,10 @@ class Importer {
 
   /** Predicts the result of a write, and records whether an unchanged key differs from the input in having a TTL. */
   async #compare(write: Write): Promise<keyof Counts> {
-    const result = await this.#preview(write);
-    const expires = result === "unchanged" ? await this.#expires(write.key) : undefined;
-    if (expires === undefined || expires === (write.ttlMs !== undefined)) return result;
-    const effect = expires ? "will expire" : "will not expire";
+    const result = await this.#predictResult(write);
+    const hasTtl = result === "unchanged" ? await this.#hasTtl(write.key) : undefined;
+    if (hasTtl === undefined || hasTtl === (write.ttlMs !== undefined)) return result;
+    const effect = hasTtl ? "will expire" : "will not expire";
     const mismatch = this.#expiryMismatches.get(effect) ?? { key: write.key, count: 0 };
     mismatch.count++;
     this.#expiryMismatches.set(effect, mismatch);
@@ -125,7 +125,7 @@ class Importer {
   }
 
   /** Returns undefined if the key no longer exists, or if the node cannot list TTLs. */
-  async #expires(key: string): Promise<boolean | undefined> {
+  async #hasTtl(key: string): Promise<boolean | undefined> {
     const { client, timeoutMs } = this.#session;
     try {
       for await (const entry of client.list({ prefix: key, limit: 1, withTtl: true, timeoutMs })) {
@@ -137,23 +137,23 @@ class Importer {
     return undefined;
   }
 
-  #warnOfExpiry(): void {
+  #warnOfTtlMismatches(): void {
     for (const [effect, { key, count }] of this.#expiryMismatches) {
-      const keys = `existing key ${quoted(key)}${count > 1 ? ` and ${count - 1} more` : ""}`;
+      const keys = `existing key ${quoteKey(key)}${count > 1 ? ` and ${count - 1} more` : ""}`;
       const next = "pass --if-exists overwrite to apply the TTLs of the input";
       this.#session.shell.stderr.write(`warning: ${keys} ${effect}, unlike in the input; ${next}\n`);
     }
   }
 
   /** Predicts the result of a write. */
-  async #preview(write: Write): Promise<keyof Counts> {
+  async #predictResult(write: Write): Promise<keyof Counts> {
     const { client, timeoutMs } = this.#session;
     const { ifExists } = this.#flags;
     const existing = ifExists === "overwrite" ? undefined : await client.get(write.key, { timeoutMs });
     if (existing === undefined) return "written";
     if (ifExists === "skip") return "skippedExisting";
     if (write.value.equals(existing.value)) return "unchanged";
-    const message = `key ${quoted(write.key)} already exists with a different value`;
+    const message = `key ${quoteKey(write.key)} already exists with a different value`;
     throw new RejectedRecord("KEY_EXISTS", write.position, message, "pass --if-exists overwrite or --if-exists skip");
   }
 
@@ -161,19 +161,19 @@ class Importer {
    * Writes one key. The client never retries a write with an unknown outcome, but a retry is safe here because it
    * stores the same value.
    */
-  async #store(write: Write): Promise<keyof Counts> {
+  async #storeWithRetries(write: Write): Promise<keyof Counts> {
     const { shell, timeoutMs } = this.#session;
     const deadline = shell.now() + timeoutMs;
     let isUncertain = false;
-    for (let attempt = 1; ; attempt++) {
+    for (let tryStore = 1; ; tryStore++) {
       try {
-        const result = await this.#attempt(write);
+        const result = await this.#tryStore(write);
         return isUncertain && result !== "written" && (await this.#wasCreatedBy(write)) ? "written" : result;
       } catch (error) {
         const isUnknown = isQuorateError(error) && error.outcome === "unknown";
         isUncertain ||= isUnknown;
         const isTransient = isUnknown || (isQuorateError(error) && error.retryable);
-        if (!isTransient || attempt === attemptsMax || shell.now() >= deadline || this.#interruption?.aborted) {
+        if (!isTransient || tryStore === attemptsMax || shell.now() >= deadline || this.#interruption?.aborted) {
           if (isUncertain) this.#uncertain++;
           throw error;
         }
@@ -192,7 +192,7 @@ class Importer {
     return stored?.version === 1 && value.equals(stored.value);
   }
 
-  async #attempt(write: Write): Promise<keyof Counts> {
+  async #tryStore(write: Write): Promise<keyof Counts> {
     const { client, timeoutMs } = this.#session;
     const { key, value, ttlMs } = write;
     const { ifExists } = this.#flags;
@@ -204,14 +204,14 @@ class Importer {
       } catch (error) {
         if (!isQuorateError(error) || error.reason !== "KEY_EXISTS") throw error;
       }
-      const result = ifExists === "skip" ? "skippedExisting" : await this.#preview(write);
+      const result = ifExists === "skip" ? "skippedExisting" : await this.#predictResult(write);
       // If the result is "written", the key was deleted or expired since the put, so try again.
       if (result !== "written") return result;
     }
   }
 
   /** Adds the position in the input, and what has been written, to an error. */
-  #failure(error: unknown): unknown {
+  #toCommandError(error: unknown): unknown {
     const { written } = this.#counts;
     const uncertain = this.#uncertain;
     const isPartial = this.#flags.dryRun !== true && written + uncertain > 0;
@@ -222,7 +222,7 @@ class Importer {
       outcome: isPartial ? "unknown" : "not-applied",
       metadata: isPartial ? { written: String(written), uncertain: String(uncertain) } : {},
     };
-    const failed = (reason: string, exitCode: ExitCode, message: string, next: string): CommandError =>
+    const createError = (reason: string, exitCode: ExitCode, message: string, next: string): CommandError =>
       new CommandError(`${message}; ${progress}`, {
         ...details,
         reason,
@@ -234,14 +234,14 @@ class Importer {
       const reason = error instanceof RejectedRecord ? error.reason : "INVALID_ARGUMENT";
       const exitCode = reason === "KEY_EXISTS" ? ExitCode.preconditionFailed : ExitCode.invalidInput;
       const message = `${this.#input.name}, ${describePosition(error.position)}: ${error.message}`;
-      return failed(reason, exitCode, message, error.next);
+      return createError(reason, exitCode, message, error.next);
     }
-    if (this.#interruption?.aborted === true) return failed("INTERRUPTED", ExitCode.error, "interrupted", resume);
+    if (this.#interruption?.aborted === true) return createError("INTERRUPTED", ExitCode.error, "interrupted", resume);
     if (error instanceof InvalidInput) {
-      return failed("INVALID_ARGUMENT", ExitCode.invalidInput, error.message, error.next);
+      return createError("INVALID_ARGUMENT", ExitCode.invalidInput, error.message, error.next);
     }
     if (!isPartial || !isQuorateError(error)) return error;
-    return failed(
+    return createError(
       error.reason,
       ExitCode.outcomeUnknown,
       `a request failed (${error.message})`,

@@ -29,11 +29,15 @@ export interface Input {
 
 /** Opens a file, or standard input for "-". A pipe is first copied to a temporary file. */
 export async function openInput(file: string, stdin: Shell["stdin"]): Promise<Input> {
-  if (file === "-") return await inputOf("standard input", isPipe(stdin), await spool(stdin));
+  if (file === "-") return await createInput("standard input", isPipe(stdin), await spoolToTempFile(stdin));
   try {
     const handle = await open(file);
     const stats = await handle.stat();
-    return await inputOf(file, stats.isFIFO(), stats.isFile() ? handle : await spool(handle.createReadStream()));
+    return await createInput(
+      file,
+      stats.isFIFO(),
+      stats.isFile() ? handle : await spoolToTempFile(handle.createReadStream()),
+    );
   } catch (error) {
     // `consul kv import` takes @FILE.
     if (file.startsWith("@") && (error as NodeJS.ErrnoException).code === "ENOENT") {
@@ -43,7 +47,7 @@ export async function openInput(file: string, stdin: Shell["stdin"]): Promise<In
   }
 }
 
-async function inputOf(name: string, isPiped: boolean, handle: FileHandle): Promise<Input> {
+async function createInput(name: string, isPiped: boolean, handle: FileHandle): Promise<Input> {
   const opened = await handle.stat();
   const { buffer: start } = await handle.read({ buffer: Buffer.alloc(blankBytesMax), position: 0 });
   return {
@@ -69,7 +73,7 @@ async function inputOf(name: string, isPiped: boolean, handle: FileHandle): Prom
   };
 }
 
-async function spool(stream: AsyncIterable<string | Uint8Array>): Promise<FileHandle> {
+async function spoolToTempFile(stream: AsyncIterable<string | Uint8Array>): Promise<FileHandle> {
   const path = join(tmpdir(), `quorate-import-${randomUUID()}`);
   const fail = (error: Error): never => {
     const next = "free space there, set TMPDIR to another directory, or import from a file";

@@ -51,11 +51,11 @@ export function describePosition({ line, entry }: Position): string {
 }
 
 /** Yields the records of a byte stream, one array per chunk. Throws {@link BadRecord}. */
-export async function* jsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly JsonRecord[], void> {
+export async function* readJsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly JsonRecord[], void> {
   const splitter = new Splitter();
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   const decode = (bytes: Uint8Array, stream: boolean): string => {
-    decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
+    decoder ??= new TextDecoder(detectEncoding(bytes), { fatal: true });
     try {
       return decoder.decode(bytes, { stream });
     } catch {
@@ -73,7 +73,7 @@ export async function* jsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGene
 }
 
 /** Windows PowerShell redirects output as UTF-16. JSON starts with ASCII, so a zero byte reveals it even without a BOM. */
-function encodingOf([first, second]: Uint8Array): string {
+function detectEncoding([first, second]: Uint8Array): string {
   if (first === 0x1f && second === 0x8b) {
     throw new BadRecord({ line: 1 }, "the input is gzip-compressed", "run `gunzip -c FILE | quorate import -`");
   }
@@ -83,7 +83,7 @@ function encodingOf([first, second]: Uint8Array): string {
 }
 
 /** The text of a value whose end has not been seen yet. */
-interface Open {
+interface PartialValue {
   text: string;
   /** The number of its opening brackets and commas. */
   values: number;
@@ -97,10 +97,10 @@ class Splitter {
   #isInString = false;
   #isEscaped = false;
   /** The current top-level value, without the elements of its array. */
-  #outer: Open | undefined;
+  #outer: PartialValue | undefined;
   /** The array whose elements are being split, and the depth inside its brackets. */
   #array: { readonly container: "array" | "kvs"; readonly depth: number; count: number } | undefined;
-  #element: Open | undefined;
+  #element: PartialValue | undefined;
   /** How many characters of `kvsName` the input ends with, ignoring whitespace between tokens. */
   #kvsMatched = 0;
   #chunk = "";
@@ -117,9 +117,9 @@ class Splitter {
         if (at === chunk.length) break;
       }
       const character = chunk[at] as string;
-      if (this.#isInString) this.#inString(character);
+      if (this.#isInString) this.#consumeStringCharacter(character);
       // Concatenated files have byte order marks between their records.
-      else if (!" \t\r\n\ufeff".includes(character)) this.#token(character, at);
+      else if (!" \t\r\n\ufeff".includes(character)) this.#consumeToken(character, at);
       else if (character === "\n") this.line++;
     }
     this.#copyUpTo(chunk.length);
@@ -133,15 +133,15 @@ class Splitter {
     throw new BadRecord(open.position, "the input ends inside the JSON value that starts here", next);
   }
 
-  #inString(character: string): void {
+  #consumeStringCharacter(character: string): void {
     if (character === "\n") throw new BadRecord({ line: this.line }, "a string has no closing quote");
-    if (this.#kvsMatched > 0) this.#match(character);
+    if (this.#kvsMatched > 0) this.#matchKvsName(character);
     if (this.#isEscaped) this.#isEscaped = false;
     else if (character === "\\") this.#isEscaped = true;
     else if (character === '"') this.#isInString = false;
   }
 
-  #token(character: string, at: number): void {
+  #consumeToken(character: string, at: number): void {
     const array = this.#array;
     if (this.#outer === undefined) this.#startOuter(character, at);
     else if (array?.depth === this.#depth) {
@@ -157,10 +157,10 @@ class Splitter {
     else if (character === "{") this.#depth++;
     else if (character === "[") this.#openArray(at);
     else if ((character === "}" || character === "]") && --this.#depth === 0) this.#endOuter(at);
-    this.#match(character);
+    this.#matchKvsName(character);
   }
 
-  #match(character: string): void {
+  #matchKvsName(character: string): void {
     this.#kvsMatched = this.#depth === 1 && character === kvsName[this.#kvsMatched] ? this.#kvsMatched + 1 : 0;
   }
 
@@ -172,7 +172,7 @@ class Splitter {
   }
 
   /** The record that the current character belongs to; undefined between records. */
-  get #open(): Open | undefined {
+  get #open(): PartialValue | undefined {
     return this.#array === undefined ? this.#outer : this.#element;
   }
 
@@ -195,7 +195,7 @@ class Splitter {
   #endElement(character: "," | "]", at: number): void {
     this.#copyUpTo(at);
     const [element, array] = [this.#element, this.#array];
-    if (element !== undefined && array !== undefined) this.#records.push(parsed(array.container, element));
+    if (element !== undefined && array !== undefined) this.#records.push(parseRecord(array.container, element));
     // A trailing comma is harmless, but two consecutive commas suggest a lost entry.
     else if (character === ",") throw new BadRecord({ line: this.line }, 'expected a value, got ","');
     this.#element = undefined;
@@ -204,7 +204,7 @@ class Splitter {
 
   #endOuter(at: number): void {
     this.#copyUpTo(at + 1);
-    const record = parsed("top", this.#outer as Open);
+    const record = parseRecord("top", this.#outer as PartialValue);
     if (!Array.isArray(record.value)) this.#records.push(record);
     this.#outer = undefined;
   }
@@ -221,7 +221,7 @@ class Splitter {
   }
 }
 
-function parsed(container: JsonRecord["container"], { text, position }: Open): JsonRecord {
+function parseRecord(container: JsonRecord["container"], { text, position }: PartialValue): JsonRecord {
   try {
     return { container, value: JSON.parse(text), text, position };
   } catch (error) {

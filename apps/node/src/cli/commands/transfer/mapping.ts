@@ -31,36 +31,36 @@ export type Excluded =
 /** Maps an entry to a write. Throws {@link BadRecord} if data would be lost and no flag allows that. */
 export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax: number): Write | Excluded {
   const { position, value, etcdLease, consulFlags } = entry;
-  const bytes = renamed(entry.key, flags);
+  const bytes = applyPrefixFlags(entry.key, flags);
   if (bytes === undefined) return { kind: "outsidePrefix" };
   if (etcdLease !== undefined && flags.etcdLeases === "skip") return { kind: "skippedLeased" };
-  const invalid = (problem: string, remedy: string): Excluded => {
+  const skipOrReject = (problem: string, remedy: string): Excluded => {
     if (flags.skipInvalid === true) return { kind: "skippedInvalid", position, problem };
     throw new BadRecord(position, problem, `${remedy}, or pass --skip-invalid to skip such entries`);
   };
   const wrongLength = (key: string, length: number): Excluded =>
-    invalid(`key ${quoted(key)} must be 1 to ${keyBytesMax} bytes, got ${length}`, "rename the key");
+    skipOrReject(`key ${quoteKey(key)} must be 1 to ${keyBytesMax} bytes, got ${length}`, "rename the key");
   if (bytes.length > keyBytesMax) return wrongLength(bytes.toString("utf8", 0, keyBytesMax), bytes.length);
   const isText = isUtf8(bytes);
-  const key = isText ? bytes.toString() : percentEncoded(bytes);
+  const key = isText ? bytes.toString() : percentEncode(bytes);
   if (!isText && flags.escapeKeys !== true) {
-    return invalid(
-      `key ${quoted(key)} (percent-encoded) must be valid UTF-8`,
+    return skipOrReject(
+      `key ${quoteKey(key)} (percent-encoded) must be valid UTF-8`,
       "pass --escape-keys to store it encoded",
     );
   }
   const keyBytes = Buffer.byteLength(key);
   if (keyBytes === 0 || keyBytes > keyBytesMax) return wrongLength(key, keyBytes);
   if (value.length > valueBytesMax) {
-    const problem = `the value of key ${quoted(key)} must be at most ${valueBytesMax} bytes, got ${value.length}`;
-    return invalid(problem, "raise --max-value-bytes (up to 2MiB) on every node");
+    const problem = `the value of key ${quoteKey(key)} must be at most ${valueBytesMax} bytes, got ${value.length}`;
+    return skipOrReject(problem, "raise --max-value-bytes (up to 2MiB) on every node");
   }
   if (etcdLease !== undefined && flags.etcdLeases === undefined) {
-    const problem = `key ${quoted(key)} has etcd lease ${etcdLease}, and etcd's output does not include its TTL`;
+    const problem = `key ${quoteKey(key)} has etcd lease ${etcdLease}, and etcd's output does not include its TTL`;
     throw new BadRecord(position, problem, "pass --etcd-leases with a TTL such as 60s, skip or permanent");
   }
   if (consulFlags !== undefined && flags.ignoreConsulFlags !== true) {
-    const problem = `key ${quoted(key)} has Consul flags ${consulFlags}, which quorate cannot store`;
+    const problem = `key ${quoteKey(key)} has Consul flags ${consulFlags}, which quorate cannot store`;
     throw new BadRecord(position, problem, "pass --ignore-consul-flags to import the values without their flags");
   }
   const ttlMs = etcdLease !== undefined && typeof flags.etcdLeases === "number" ? flags.etcdLeases : entry.ttlMs;
@@ -68,18 +68,18 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
 }
 
 /** Quotes a key for a message. */
-export function quoted(key: string): string {
+export function quoteKey(key: string): string {
   return JSON.stringify(key.length > 100 ? `${key.slice(0, 100)}…` : key);
 }
 
-function renamed(key: Buffer, { prefix = "", destPrefix }: MappingFlags): Buffer | undefined {
+function applyPrefixFlags(key: Buffer, { prefix = "", destPrefix }: MappingFlags): Buffer | undefined {
   const wanted = Buffer.from(prefix);
   if (!key.subarray(0, wanted.length).equals(wanted)) return undefined;
   return destPrefix === undefined ? key : Buffer.concat([Buffer.from(destPrefix), key.subarray(wanted.length)]);
 }
 
 /** Keeps the valid UTF-8 characters, and with them the key's prefix. "%" is encoded too, so that the result can be decoded. */
-function percentEncoded(bytes: Buffer): string {
+function percentEncode(bytes: Buffer): string {
   let text = "";
   for (let at = 0; at < bytes.length; ) {
     const length = bytes[at] === 0x25 ? undefined : [1, 2, 3, 4].find((n) => isUtf8(bytes.subarray(at, at + n)));

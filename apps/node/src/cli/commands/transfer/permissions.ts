@@ -7,7 +7,7 @@ export interface KeyPermissions {
   allowsPrefix(right: "read" | "write", prefix: string): boolean;
 }
 
-export async function keyPermissions({ auth }: Client): Promise<KeyPermissions> {
+export async function fetchKeyPermissions({ auth }: Client): Promise<KeyPermissions> {
   const identity = await auth.whoAmI().catch((error: unknown) => {
     // Release 0.1.0 has no authentication.
     if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type Client, type ListOptions, connect } from "@quorate/client";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { addAdministrator, testNodes } from "../../../embedded/cluster.test-support.ts";
-import { type Given, type Result, failure, quorate } from "../../fake-cluster.test-support.ts";
+import { type CliRunOptions, type CliRunResult, clientError, runCli } from "../../fake-cluster.test-support.ts";
 
 const hour = 3_600_000;
 const valueBytesMax = 4_096;
@@ -17,12 +17,12 @@ beforeEach(async () => {
   onTestFinished(() => client.close());
 });
 
-function run(argv: readonly string[], input = "", given: Given = {}): Promise<Result> {
-  return quorate([...argv, "--endpoints", url], { connect, stdin: [Buffer.from(input)], ...given });
+function run(argv: readonly string[], input = "", given: CliRunOptions = {}): Promise<CliRunResult> {
+  return runCli([...argv, "--endpoints", url], { connect, stdin: [Buffer.from(input)], ...given });
 }
 
 const jsonl = (...entries: readonly object[]): string => entries.map((one) => `${JSON.stringify(one)}\n`).join("");
-const numbered = (count: number): string =>
+const numberedEntries = (count: number): string =>
   jsonl(...Array.from({ length: count }, (_, index) => ({ key: `k${1_000 + index}`, value: "v" })));
 
 async function importJson(input: string, ...flags: readonly string[]): Promise<unknown> {
@@ -32,7 +32,7 @@ async function importJson(input: string, ...flags: readonly string[]): Promise<u
 }
 
 /** The values as Latin-1, each followed by its TTL in hours if it has one. */
-async function stored(options: ListOptions = {}): Promise<Record<string, string>> {
+async function readStoredKeys(options: ListOptions = {}): Promise<Record<string, string>> {
   const entries: Record<string, string> = {};
   for await (const { key, value, ttlMs } of client.list({ withTtl: true, ...options })) {
     entries[key] = Buffer.from(value).toString("latin1") + (ttlMs === undefined ? "" : ` ${Math.round(ttlMs / hour)}h`);
@@ -41,7 +41,7 @@ async function stored(options: ListOptions = {}): Promise<Record<string, string>
 }
 
 /** Connects a real client, with some methods replaced. */
-function intercepting(replace: (real: Client) => Partial<Client>): Given {
+function withClientOverrides(replace: (real: Client) => Partial<Client>): CliRunOptions {
   return {
     connect(options) {
       const real = connect(options);
@@ -66,7 +66,7 @@ describe("quorate export", () => {
       '{"key":"a/binary","valueBase64":"/wA="}\n{"key":"a/empty","value":""}\n',
     );
     expect((await run(["import", file, "--prefix", "a/", "--dest-prefix", "b/"])).code).toBe(0);
-    expect(await stored({ prefix: "b/" })).toEqual({
+    expect(await readStoredKeys({ prefix: "b/" })).toEqual({
       "b/binary": "\xff\0",
       "b/empty": "",
       "b/leased": "x 2h",
@@ -94,9 +94,9 @@ describe("quorate export", () => {
   it("leaves no file after a failure, and marks standard output so that an import rejects it", async () => {
     async function* list(): AsyncGenerator<object> {
       yield { key: "a", value: Buffer.alloc(70_000, "x") };
-      throw failure("NO_QUORUM", "not-applied", 14);
+      throw clientError("NO_QUORUM", "not-applied", 14);
     }
-    const failing = intercepting(() => ({ list: list as unknown as Client["list"] }));
+    const failing = withClientOverrides(() => ({ list: list as unknown as Client["list"] }));
     expect([(await run(["export", file], "", failing)).code, existsSync(file)]).toEqual([5, false]);
     const { code, stdout } = await run(["export"], "", failing);
     const imported = await run(["import", "-"], stdout);
@@ -141,9 +141,9 @@ describe("quorate import", () => {
     ["a long key", jsonl({ key: "z".repeat(1_025), value: "" }), "line 601.*1025"],
     ["a value above the node's limit", jsonl({ key: "z", value: "v".repeat(4_097) }), "line 601.*4096.*4097"],
   ])("writes nothing if the last line has %s", async (_, last, facts) => {
-    const { code, stderr } = await run(["import", "-"], numbered(600) + last);
+    const { code, stderr } = await run(["import", "-"], numberedEntries(600) + last);
     expect([code, stderr]).toEqual([3, expect.stringMatching(new RegExp(`standard input, ${facts}.*not-applied`))]);
-    expect(await stored()).toEqual({});
+    expect(await readStoredKeys()).toEqual({});
   });
 
   it("applies --if-exists, and predicts its counts with --dry-run", async () => {
@@ -160,11 +160,11 @@ describe("quorate import", () => {
     }
     const skipped = { written: 1, skippedExisting: 2 };
     expect(await importJson(input, "--if-exists", "skip", "--dry-run")).toMatchObject({ ...skipped, dryRun: true });
-    expect(await stored()).toEqual({ same: "1", taken: "old" });
+    expect(await readStoredKeys()).toEqual({ same: "1", taken: "old" });
     expect(await importJson(input, "--if-exists", "skip")).toMatchObject(skipped);
-    expect(await stored()).toEqual({ new: "1", same: "1", taken: "old" });
+    expect(await readStoredKeys()).toEqual({ new: "1", same: "1", taken: "old" });
     expect(await importJson(input, "--if-exists", "overwrite")).toMatchObject({ written: 3 });
-    expect(await stored()).toEqual({ new: "1", same: "1", taken: "1 1h" });
+    expect(await readStoredKeys()).toEqual({ new: "1", same: "1", taken: "1 1h" });
     expect(await importJson(input)).toMatchObject({ written: 0, unchanged: 3 });
   });
 
@@ -182,11 +182,11 @@ describe("quorate import", () => {
       expect(stderr).toMatch(/"b\/expiring".* will expire.*--if-exists overwrite/);
       expect(stderr).toMatch(/"permanent".* will not expire.*--if-exists overwrite/);
     }
-    expect(await stored()).toEqual({ a: "1", "a/expiring": "1 1h", "b/expiring": "1 1h", permanent: "1" });
+    expect(await readStoredKeys()).toEqual({ a: "1", "a/expiring": "1 1h", "b/expiring": "1 1h", permanent: "1" });
   });
 
   it("explains Consul's @FILE syntax, the output of its HTTP API, and a prefix that matches nothing", async () => {
-    writeFileSync(file, numbered(1));
+    writeFileSync(file, numberedEntries(1));
     const at = await run(["import", `@${file}`]);
     expect([at.code, at.stderr]).toEqual([3, expect.stringContaining('without "@"')]);
     const api = await run(["import", "-"], '[{"LockIndex":0,"Key":"a","Flags":0,"Value":"MQ==","ModifyIndex":1}]');
@@ -206,14 +206,14 @@ describe("quorate import", () => {
     expect((await run(["import", "-", "--escape-keys"], input)).stderr).toMatch(/entry 2.*lease ff.*--etcd-leases/s);
     const skipping = await run(["import", "-", "--skip-invalid", "--etcd-leases", "skip"], input);
     expect(skipping.stderr).toMatch(/--limit.*skipped line 1, entry 1/s);
-    expect(await stored()).toEqual({ b: "" });
+    expect(await readStoredKeys()).toEqual({ b: "" });
     const flags = ["--escape-keys", "--prefix", "a/", "--dest-prefix", ""];
     expect(await importJson(input, ...flags, "--etcd-leases", "3h")).toMatchObject({
       format: "etcd",
       outsidePrefix: 1,
     });
     await importJson(input, "--prefix", "a/l", "--etcd-leases", "permanent");
-    expect(await stored()).toEqual({ "%25é%FF": "1", "a/leased": "", b: "", leased: " 3h" });
+    expect(await readStoredKeys()).toEqual({ "%25é%FF": "1", "a/leased": "", b: "", leased: " 3h" });
   });
 
   it("rejects Consul flags without --ignore-consul-flags, and skips large values with --skip-invalid", async () => {
@@ -225,60 +225,60 @@ describe("quorate import", () => {
     ]);
     expect((await run(["import", "-"], input)).stderr).toMatch(/entry 2.*42.*--ignore-consul-flags/s);
     expect(await importJson(input, "--ignore-consul-flags", "--skip-invalid")).toMatchObject({ skippedInvalid: 1 });
-    expect(await stored()).toEqual({ "dir/": "", flagged: "1" });
+    expect(await readStoredKeys()).toEqual({ "dir/": "", flagged: "1" });
   });
 
   it("reports what an interrupted import wrote, and finishes when it is run again", async () => {
     const interrupt = new AbortController();
-    const interrupting = intercepting((real) => ({
+    const interrupting = withClientOverrides((real) => ({
       async put(...args) {
         if (args[0] === "k1400") interrupt.abort();
         return await real.put(...args);
       },
     }));
     const given = { ...interrupting, interruption: interrupt.signal };
-    const { code, stderr } = await run(["import", "-", "-w", "json"], numbered(1_000), given);
+    const { code, stderr } = await run(["import", "-", "-w", "json"], numberedEntries(1_000), given);
     const { reason, metadata } = (JSON.parse(stderr) as { error: { reason: string; metadata: Record<string, string> } })
       .error;
     expect([code, reason]).toEqual([6, "INTERRUPTED"]);
-    const count = Object.keys(await stored()).length;
+    const count = Object.keys(await readStoredKeys()).length;
     expect(count).toBeGreaterThanOrEqual(Number(metadata["written"]));
     expect(count).toBeLessThanOrEqual(Math.min(999, Number(metadata["written"]) + Number(metadata["uncertain"])));
-    await importJson(numbered(1_000));
-    expect(Object.keys(await stored())).toHaveLength(1_000);
+    await importJson(numberedEntries(1_000));
+    expect(Object.keys(await readStoredKeys())).toHaveLength(1_000);
   });
 
   it("retries writes whose outcome is unknown, whether or not they were applied", async () => {
     const attempted = new Set<string>();
-    const lossy = intercepting((real) => ({
+    const lossy = withClientOverrides((real) => ({
       async put(...args) {
         const [key, , options] = args;
         if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
         attempted.add(key);
         if (key === "k1000") await real.put(...args);
-        throw failure("OUTCOME_UNKNOWN", "unknown", 14);
+        throw clientError("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));
-    const { code, stdout } = await run(["import", "-", "-w", "json"], numbered(2), lossy);
+    const { code, stdout } = await run(["import", "-", "-w", "json"], numberedEntries(2), lossy);
     expect([code, JSON.parse(stdout), attempted.size]).toMatchObject([0, { written: 2 }, 2]);
-    expect(await stored()).toEqual({ k1000: "v", k1001: "v" });
+    expect(await readStoredKeys()).toEqual({ k1000: "v", k1001: "v" });
   });
 
   it("counts an existing key as skipped, although the first attempt had an unknown outcome", async () => {
     await client.put("k1000", "old");
     const attempted = new Set<string>();
-    const lossy = intercepting((real) => ({
+    const lossy = withClientOverrides((real) => ({
       async put(...args) {
         const [key, , options] = args;
         if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
         attempted.add(key);
         if (key === "k1001") await real.put(...args);
-        throw failure("OUTCOME_UNKNOWN", "unknown", 14);
+        throw clientError("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));
-    const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numbered(2), lossy);
+    const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(2), lossy);
     expect(JSON.parse(stdout)).toMatchObject({ written: 1, skippedExisting: 1 });
-    expect(await stored()).toEqual({ k1000: "old", k1001: "v" });
+    expect(await readStoredKeys()).toEqual({ k1000: "old", k1001: "v" });
   });
 
   it("checks the user's permissions before writing, and warns of a partial export", async () => {
@@ -291,12 +291,12 @@ describe("quorate import", () => {
     await client.auth.change({ giveRole: { user: "app", role: "app" } });
     const { token = "" } = await client.auth.change({ addToken: "app" });
     expect((await run(["auth", "enable", "--token", root])).code).toBe(0);
-    const denied = await run(["import", "-", "--token", token], numbered(2) + jsonl({ key: "z", value: "" }));
+    const denied = await run(["import", "-", "--token", token], numberedEntries(2) + jsonl({ key: "z", value: "" }));
     expect([denied.code, denied.stderr]).toEqual([3, expect.stringMatching(/line 3.*PERMISSION_DENIED/)]);
     expect(await run(["export", "--token", root])).toMatchObject({ code: 0, stdout: " " });
-    expect((await run(["import", "-", "--token", token], numbered(2))).code).toBe(0);
+    expect((await run(["import", "-", "--token", token], numberedEntries(2))).code).toBe(0);
     expect(await run(["export", "--token", token])).toMatchObject({
-      stdout: numbered(2),
+      stdout: numberedEntries(2),
       stderr: expect.stringContaining("warning"),
     });
     expect((await run(["export", "--token", token, "--prefix", "k"])).stderr).not.toContain("warning");

@@ -1,12 +1,12 @@
 import type { Client } from "@quorate/client";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { InvalidInput } from "../../failure.ts";
-import { checkDistinct } from "./duplicates.ts";
+import { checkDistinctKeys } from "./duplicates.ts";
 import { EntryReader, type Format } from "./formats.ts";
 import type { Input } from "./input.ts";
-import { BadRecord, type Position, jsonRecords } from "./json-records.ts";
-import { type Excluded, type MappingFlags, type Write, mapEntry, quoted } from "./mapping.ts";
-import { keyPermissions } from "./permissions.ts";
+import { BadRecord, type Position, readJsonRecords } from "./json-records.ts";
+import { type Excluded, type MappingFlags, type Write, mapEntry, quoteKey } from "./mapping.ts";
+import { fetchKeyPermissions } from "./permissions.ts";
 
 /** The largest value that a node can be configured to accept. */
 const valueBytesMaxOfAnyNode = 2 * 1024 ** 2;
@@ -34,19 +34,19 @@ export interface Plan {
 }
 
 /** Checks the whole input, the caller's permissions and the cluster's value size limit. Writes nothing. */
-export async function validate(
+export async function validateInput(
   client: Client,
   input: Input,
   flags: ImportFlags,
   onProgress: (count: number) => void,
 ): Promise<Plan> {
   checkNotBlank(input, flags.format);
-  const permissions = await keyPermissions(client);
+  const permissions = await fetchKeyPermissions(client);
   const isReading = flags.ifExists === "fail" || flags.dryRun === true;
   let valueBytesMax = valueBytesMaxOfAnyNode;
   const reader = new EntryReader(flags.format);
   const writes: Plan["writes"] = async function* (onExcluded) {
-    for await (const records of jsonRecords(input.chunks())) {
+    for await (const records of readJsonRecords(input.chunks())) {
       for (const record of records) {
         const entry = reader.read(record);
         const mapped = entry && mapEntry(entry, flags, valueBytesMax);
@@ -55,24 +55,25 @@ export async function validate(
       }
     }
   };
-  const survey = new Survey();
+  const stats = new WriteStats();
   for await (const write of writes()) {
-    if (!permissions.allows("write", write.key)) throw denied("write", write, "");
+    if (!permissions.allows("write", write.key)) throw permissionDeniedError("write", write, "");
     if (isReading && !permissions.allows("read", write.key)) {
-      throw denied("read", write, "; only --dry-run and --if-exists fail need to read");
+      throw permissionDeniedError("read", write, "; only --dry-run and --if-exists fail need to read");
     }
-    survey.add(write);
-    onProgress(survey.count);
+    stats.add(write);
+    onProgress(stats.count);
   }
-  const { count, largest, expiring, commonPrefix = "" } = survey;
+  const { count, largest, expiring, commonPrefix = "" } = stats;
   // An older node rejects a conditional write with a TTL, and must do so before any key is written.
-  if (expiring !== undefined && flags.ifExists !== "overwrite") await probe(client, expiring.key, "", expiring.ttlMs);
-  const limit = largest && (await exceededLimit(client, largest));
+  if (expiring !== undefined && flags.ifExists !== "overwrite")
+    await probeWrite(client, expiring.key, "", expiring.ttlMs);
+  const limit = largest && (await findExceededLimit(client, largest));
   valueBytesMax = limit ?? valueBytesMax;
   // Sorted keys are distinct. With a lower limit, reading them again also finds the first value that exceeds it.
-  if (!survey.isSorted || limit !== undefined) await checkDistinct(writes, count);
+  if (!stats.isSorted || limit !== undefined) await checkDistinctKeys(writes, count);
   const warnings = [
-    count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoted(flags.prefix)}` : ""}`,
+    count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoteKey(flags.prefix)}` : ""}`,
     reader.isPartial && "etcd's output is partial: it was created with --limit, and the range has more keys",
     reader.format === "etcd" &&
       largest?.value.length === 0 &&
@@ -101,13 +102,13 @@ export class RejectedRecord extends BadRecord {
   }
 }
 
-function denied(right: string, { key, position }: Write, hint: string): RejectedRecord {
+function permissionDeniedError(right: string, { key, position }: Write, hint: string): RejectedRecord {
   const next = `run \`quorate whoami\` to see your permissions${hint}`;
-  return new RejectedRecord("PERMISSION_DENIED", position, `no ${right} permission on key ${quoted(key)}`, next);
+  return new RejectedRecord("PERMISSION_DENIED", position, `no ${right} permission on key ${quoteKey(key)}`, next);
 }
 
 /** Facts about the writes that take constant memory to collect. */
-class Survey {
+class WriteStats {
   count = 0;
   /** Whether the keys ascend strictly in byte order, as all three sources print them. */
   isSorted = true;
@@ -131,9 +132,9 @@ class Survey {
 }
 
 /** Returns the node's value size limit if this write exceeds it. No call reports the limit directly. */
-async function exceededLimit(client: Client, { key, value }: Write): Promise<number | undefined> {
+async function findExceededLimit(client: Client, { key, value }: Write): Promise<number | undefined> {
   try {
-    await probe(client, key, value, undefined);
+    await probeWrite(client, key, value, undefined);
     return undefined;
   } catch (error) {
     const limit = isQuorateError(error) && error.reason === "VALUE_TOO_LARGE" ? error.metadata["limit"] : undefined;
@@ -143,7 +144,12 @@ async function exceededLimit(client: Client, { key, value }: Write): Promise<num
 }
 
 /** Has a node validate a write without applying it, by requiring a revision that no key has. */
-async function probe(client: Client, key: string, value: string | Buffer, ttlMs: number | undefined): Promise<void> {
+async function probeWrite(
+  client: Client,
+  key: string,
+  value: string | Buffer,
+  ttlMs: number | undefined,
+): Promise<void> {
   await client.put(key, value, { ifRevision: "none", ttlMs }).catch((error: unknown) => {
     if (!isQuorateError(error) || error.reason !== "REVISION_MISMATCH") throw error;
   });
