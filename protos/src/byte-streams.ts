@@ -5,7 +5,7 @@ import { services } from "./services.ts";
  * Passes bytes through. With a real decoder, grpc-js would end the stream on a malformed message before the handler
  * could respond.
  */
-function asIs(bytes: Buffer): Buffer {
+function identity(bytes: Buffer): Buffer {
   return bytes;
 }
 
@@ -18,10 +18,10 @@ export function overBytes(
     path,
     requestStream,
     responseStream,
-    requestSerialize: asIs,
-    requestDeserialize: asIs,
-    responseSerialize: asIs,
-    responseDeserialize: asIs,
+    requestSerialize: identity,
+    requestDeserialize: identity,
+    responseSerialize: identity,
+    responseDeserialize: identity,
   };
 }
 

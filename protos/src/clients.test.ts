@@ -6,7 +6,7 @@ import { clients, services } from "./index.ts";
 import type { KVHandlers } from "./gen/messages.ts";
 
 /** Loads a second copy of grpc-js, as a nested node_modules directory would provide. */
-function otherCopy(): typeof Grpc {
+function loadSecondGrpcCopy(): typeof Grpc {
   const require = createRequire(import.meta.url);
   const kept = { ...require.cache };
   for (const file of Object.keys(require.cache)) if (file.includes("/grpc-js/")) delete require.cache[file];
@@ -30,18 +30,18 @@ describe("the gRPC client classes", () => {
       });
     });
 
-    const other = otherCopy();
+    const other = loadSecondGrpcCopy();
     expect(other.Metadata).not.toBe((await import("@grpc/grpc-js")).Metadata);
     const kv = new clients.KV(`127.0.0.1:${port}`, other.credentials.createInsecure());
     onTestFinished(() => kv.close());
     const metadata = new other.Metadata();
     metadata.set("who", "me");
     metadata.set("raw-bin", Buffer.of(0, 255));
-    const answer = await new Promise((resolve) => {
+    const result = await new Promise((resolve) => {
       const deadline = Date.now() + 5_000;
       kv.get({ key: "k" }, metadata, { deadline }, (error, response) => resolve(error ?? response));
     });
-    expect(answer).toMatchObject({ revision: "me", value: Buffer.of(0, 255) });
+    expect(result).toMatchObject({ revision: "me", value: Buffer.of(0, 255) });
   });
 
   it("reject an argument that is not a credentials object", () => {

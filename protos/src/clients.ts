@@ -14,8 +14,8 @@ export type ClientConstructor<Client> = new (
 /** The grpc-js callback client class of each service. */
 export type Clients = { readonly [Name in keyof ClientInstances]: ClientConstructor<ClientInstances[Name]> };
 
-export function clientsOf(services: Readonly<Record<keyof Clients, ServiceDefinition>>): Clients {
-  return byService((name) => clientOf(services[name], name));
+export function createClientClasses(services: Readonly<Record<keyof Clients, ServiceDefinition>>): Clients {
+  return byService((name) => createClientClass(services[name], name));
 }
 
 type Method = (this: unknown, ...args: readonly unknown[]) => unknown;
@@ -24,24 +24,27 @@ type Method = (this: unknown, ...args: readonly unknown[]) => unknown;
  * Creates the client class of a service. A program can have several copies of grpc-js installed, and each rejects the
  * credentials and metadata of the others. This class accepts them from any copy.
  */
-function clientOf(service: ServiceDefinition, name: string): ClientConstructor<unknown> {
+function createClientClass(service: ServiceDefinition, name: string): ClientConstructor<unknown> {
   const Stub = makeClientConstructor(service, name);
   class AnyCopy extends Stub {
     constructor(address: string, credentials: ChannelCredentials, options?: ClientOptions) {
-      super(address, ownCredentials(credentials), options);
+      super(address, toLocalCredentials(credentials), options);
     }
   }
   for (const [method, call] of Object.entries(Stub.prototype as unknown as Record<string, Method>)) {
-    const withOwn: Method = function (...args) {
-      return call.apply(this, args.map(ownMetadata));
+    const withLocalMetadata: Method = function (...args) {
+      return call.apply(this, args.map(toLocalMetadata));
     };
     // Keep the method definition that grpc-js attaches to the function.
-    Object.defineProperty(AnyCopy.prototype, method, { value: Object.assign(withOwn, call), enumerable: true });
+    Object.defineProperty(AnyCopy.prototype, method, {
+      value: Object.assign(withLocalMetadata, call),
+      enumerable: true,
+    });
   }
   return AnyCopy;
 }
 
-function ownCredentials(credentials: ChannelCredentials): ChannelCredentials {
+function toLocalCredentials(credentials: ChannelCredentials): ChannelCredentials {
   if (credentials instanceof ChannelCredentials) return credentials;
   const { _isSecure: isSecure, _createSecureConnector: connector }: Partial<ChannelCredentials> = credentials ?? {};
   if (isSecure?.call(credentials) === false) return ChannelCredentials.createInsecure();
@@ -51,11 +54,11 @@ function ownCredentials(credentials: ChannelCredentials): ChannelCredentials {
 
 /** Wraps TLS credentials that were created by another copy of grpc-js. */
 class ForeignCredentials extends ChannelCredentials {
-  readonly #made: ChannelCredentials;
+  readonly #inner: ChannelCredentials;
 
-  constructor(made: ChannelCredentials) {
+  constructor(inner: ChannelCredentials) {
     super();
-    this.#made = made;
+    this.#inner = inner;
   }
 
   override _isSecure(): boolean {
@@ -63,13 +66,13 @@ class ForeignCredentials extends ChannelCredentials {
   }
 
   override _equals(other: ChannelCredentials): boolean {
-    return other instanceof ForeignCredentials && other.#made === this.#made;
+    return other instanceof ForeignCredentials && other.#inner === this.#inner;
   }
 
   override _createSecureConnector(
     ...given: Parameters<ChannelCredentials["_createSecureConnector"]>
   ): ReturnType<ChannelCredentials["_createSecureConnector"]> {
-    const connector = this.#made._createSecureConnector(...given);
+    const connector = this.#inner._createSecureConnector(...given);
     return {
       connect: (socket) => connector.connect(socket),
       waitForReady: () => connector.waitForReady(),
@@ -79,7 +82,7 @@ class ForeignCredentials extends ChannelCredentials {
   }
 }
 
-function ownMetadata(argument: unknown): unknown {
+function toLocalMetadata(argument: unknown): unknown {
   if (argument instanceof Metadata || !isMetadata(argument)) return argument;
   const own = Metadata.fromHttp2Headers(argument.toHttp2Headers() as IncomingHttpHeaders);
   own.setOptions(argument.getOptions());

@@ -1,4 +1,4 @@
-import { definitionOf, typeIn } from "./definitions.ts";
+import { definitionOf, resolveFieldType } from "./definitions.ts";
 import type { FieldDefinition } from "./schema.ts";
 import { WireReader } from "./wire/wire-reader.ts";
 import { WireWriter } from "./wire/wire-writer.ts";
@@ -14,20 +14,20 @@ export interface Codec<Sent = object, Received = object> {
 }
 
 /** Encodes and decodes the values of one field type. */
-interface Kind {
+interface FieldCodec {
   /** The encoding of the elements of a packed repeated field. Absent for types that cannot be packed. */
   readonly packedAs?: "varint" | "double";
   write(writer: WireWriter, field: number, value: unknown): void;
   /** A message is merged into `previous`, the value of an earlier occurrence of the same field. */
   read(reader: WireReader, previous?: unknown): unknown;
   /** The default value of a field that was not sent. */
-  absent(): unknown;
+  defaultValue(): unknown;
 }
 
 interface Field {
   readonly name: string;
   readonly id: number;
-  readonly kind: Kind;
+  readonly kind: FieldCodec;
   readonly shape: "one" | "many" | "map";
   /** The name of the oneof that the field belongs to. Such a field has no default value. */
   readonly choice: string | undefined;
@@ -39,58 +39,58 @@ interface Field {
  */
 export function codecOf<Sent = object, Received = object>(fullName: string): Codec<Sent, Received> {
   let fields: readonly Field[] | undefined;
-  const known = (): readonly Field[] => (fields ??= fieldsOf(fullName));
+  const getFields = (): readonly Field[] => (fields ??= fieldsOf(fullName));
   return {
     serialize: (message) => {
       // Discard anything that a failed call left in the writer.
       writer.reset();
-      writeMessage(writer, known(), message as Message);
+      writeMessage(writer, getFields(), message as Message);
       return writer.finish();
     },
-    deserialize: (bytes) => readMessage(new WireReader(bytes), known()) as Received,
+    deserialize: (bytes) => readMessage(new WireReader(bytes), getFields()) as Received,
   };
 }
 
 const writer = new WireWriter();
 
-const text: Kind = {
+const text: FieldCodec = {
   write: (writer, field, value) => writer.text(field, String(value)),
   read: (reader) => reader.text(),
-  absent: () => "",
+  defaultValue: () => "",
 };
-const bytes: Kind = {
+const bytes: FieldCodec = {
   write: (writer, field, value) =>
     writer.bytes(field, typeof value === "string" ? Buffer.from(value, "base64") : (value as Uint8Array)),
   read: (reader) => reader.bytes(),
-  absent: () => Buffer.alloc(0),
+  defaultValue: () => Buffer.alloc(0),
 };
-const bool: Kind = {
+const bool: FieldCodec = {
   packedAs: "varint",
   write: (writer, field, value) => writer.bool(field, value === true),
   read: (reader) => reader.bool(),
-  absent: () => false,
+  defaultValue: () => false,
 };
-const number: Kind = {
+const number: FieldCodec = {
   packedAs: "varint",
   write: (writer, field, value) => writer.varint(field, Number(value)),
   read: (reader) => reader.varint(),
-  absent: () => 0,
+  defaultValue: () => 0,
 };
-const uint32: Kind = { ...number, read: (reader) => reader.uint32() };
-const uint64: Kind = {
+const uint32: FieldCodec = { ...number, read: (reader) => reader.uint32() };
+const uint64: FieldCodec = {
   packedAs: "varint",
   write: (writer, field, value) => writer.uint64(field, typeof value === "number" ? value : String(value)),
   read: (reader) => reader.uint64(),
-  absent: () => "0",
+  defaultValue: () => "0",
 };
-const double: Kind = {
+const double: FieldCodec = {
   packedAs: "double",
   write: (writer, field, value) => writer.double(field, Number(value)),
   read: (reader) => reader.double(),
-  absent: () => 0,
+  defaultValue: () => 0,
 };
 
-const scalars: ReadonlyMap<string, Kind> = new Map([
+const scalars: ReadonlyMap<string, FieldCodec> = new Map([
   ["string", text],
   ["bytes", bytes],
   ["bool", bool],
@@ -101,7 +101,7 @@ const scalars: ReadonlyMap<string, Kind> = new Map([
   ["double", double],
 ]);
 
-function enumOf(values: Readonly<Record<string, number>>): Kind {
+function enumFieldCodec(values: Readonly<Record<string, number>>): FieldCodec {
   const names = new Map(Object.entries(values).map(([name, value]) => [value, name]));
   return {
     packedAs: "varint",
@@ -112,28 +112,28 @@ function enumOf(values: Readonly<Record<string, number>>): Kind {
       const value = reader.varint();
       return names.get(value) ?? value;
     },
-    absent: () => names.get(0),
+    defaultValue: () => names.get(0),
   };
 }
 
-function messageOf(fullName: string): Kind {
+function messageFieldCodec(fullName: string): FieldCodec {
   let fields: readonly Field[] | undefined;
-  const known = (): readonly Field[] => (fields ??= fieldsOf(fullName));
+  const getFields = (): readonly Field[] => (fields ??= fieldsOf(fullName));
   // The size of the last message predicts the width of the next length prefix.
   let lastBytes = 0;
   return {
     write: (writer, field, value) => {
       writer.begin(field, lastBytes);
-      writeMessage(writer, known(), value as Message);
+      writeMessage(writer, getFields(), value as Message);
       lastBytes = writer.end();
     },
     read: (reader, previous) => {
       const outer = reader.enter();
-      const message = readMessage(reader, known(), (previous ?? undefined) as Record<string, unknown> | undefined);
+      const message = readMessage(reader, getFields(), (previous ?? undefined) as Record<string, unknown> | undefined);
       reader.leave(outer);
       return message;
     },
-    absent: () => null,
+    defaultValue: () => null,
   };
 }
 
@@ -147,7 +147,7 @@ function writeMessage(writer: WireWriter, fields: readonly Field[], message: Mes
   }
 }
 
-function writeEntry(writer: WireWriter, id: number, kind: Kind, [key, value]: readonly [string, unknown]): void {
+function writeEntry(writer: WireWriter, id: number, kind: FieldCodec, [key, value]: readonly [string, unknown]): void {
   writer.begin(id);
   writer.text(1, key);
   kind.write(writer, 2, value);
@@ -157,7 +157,7 @@ function writeEntry(writer: WireWriter, id: number, kind: Kind, [key, value]: re
 function emptyMessage(fields: readonly Field[]): Record<string, unknown> {
   const message: Record<string, unknown> = {};
   for (const { name, kind, shape, choice } of fields) {
-    if (choice === undefined) message[name] = shape === "one" ? kind.absent() : shape === "many" ? [] : {};
+    if (choice === undefined) message[name] = shape === "one" ? kind.defaultValue() : shape === "many" ? [] : {};
   }
   return message;
 }
@@ -189,13 +189,13 @@ function readField(reader: WireReader, { name, kind, shape, choice }: Field, mes
 }
 
 /** Accepts packed and unpacked numbers. They are always written unpacked, which earlier releases require. */
-function readElements(reader: WireReader, kind: Kind, list: unknown[]): void {
+function readElements(reader: WireReader, kind: FieldCodec, list: unknown[]): void {
   if (kind.packedAs === undefined) list.push(kind.read(reader));
   else reader.repeated(kind.packedAs, () => list.push(kind.read(reader)));
 }
 
-function readEntry(reader: WireReader, kind: Kind, map: Record<string, unknown>): void {
-  let [key, value] = ["", kind.absent()];
+function readEntry(reader: WireReader, kind: FieldCodec, map: Record<string, unknown>): void {
+  let [key, value] = ["", kind.defaultValue()];
   const outer = reader.enter();
   for (let part = reader.next(); part !== 0; part = reader.next()) {
     if (part === 1) key = reader.text();
@@ -213,15 +213,15 @@ function fieldsOf(fullName: string): readonly Field[] {
   return Object.entries(fields).map(([name, definition]) => ({
     name,
     id: definition.id,
-    kind: kindOf(fullName, definition),
+    kind: fieldCodecOf(fullName, definition),
     shape: definition.keyType === undefined ? (definition.rule === "repeated" ? "many" : "one") : "map",
     choice: choices.get(name),
   }));
 }
 
-function kindOf(message: string, { type }: FieldDefinition): Kind {
+function fieldCodecOf(message: string, { type }: FieldDefinition): FieldCodec {
   const scalar = scalars.get(type);
   if (scalar !== undefined) return scalar;
-  const { fullName, values } = typeIn(message, type);
-  return values === undefined ? messageOf(fullName) : enumOf(values);
+  const { fullName, values } = resolveFieldType(message, type);
+  return values === undefined ? messageFieldCodec(fullName) : enumFieldCodec(values);
 }

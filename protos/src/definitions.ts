@@ -9,7 +9,7 @@ export function definitionOf(fullName: string): Definition | undefined {
 }
 
 /** Resolves the type name of a field, searching the message's scope and then each enclosing scope. */
-export function typeIn(message: string, type: string): Definition & { readonly fullName: string } {
+export function resolveFieldType(message: string, type: string): Definition & { readonly fullName: string } {
   for (let scope = message; ; scope = scope.slice(0, Math.max(0, scope.lastIndexOf(".")))) {
     const fullName = scope === "" ? type : `${scope}.${type}`;
     const found = definitionOf(fullName);

@@ -26,8 +26,8 @@ const errorInfoUrl = "type.googleapis.com/google.rpc.ErrorInfo";
  * KiB, the metadata is omitted and the message truncated, so that the trailers are always delivered.
  */
 export function encodeErrorDetails(details: ErrorDetails): Buffer {
-  const whole = encode(details);
-  if (whole.length <= detailsBytesMax) return whole;
+  const encoded = encode(details);
+  if (encoded.length <= detailsBytesMax) return encoded;
   return encode({ ...details, message: cutText(details.message, messageLengthMax), metadata: {} });
 }
 

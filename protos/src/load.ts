@@ -1,6 +1,6 @@
 import { fromJSON } from "@grpc/proto-loader";
 import type { MessageTypeDefinition, PackageDefinition, ServiceDefinition } from "@grpc/proto-loader";
-import { type Clients, clientsOf } from "./clients.ts";
+import { type Clients, createClientClasses } from "./clients.ts";
 import { codecOf } from "./codec.ts";
 import { definitionOf } from "./definitions.ts";
 import { descriptors } from "./gen/descriptors.ts";
@@ -29,24 +29,24 @@ files.splice(
  * leniently.
  */
 export const packageDefinition: PackageDefinition = Object.fromEntries(
-  Object.entries(loaded).map(([name, definition]) => [
+  Object.entries(loaded).map(([name, getDefinition]) => [
     name,
-    "format" in definition ? definition : strictService(name, definition),
+    "format" in getDefinition ? getDefinition : strictService(name, getDefinition),
   ]),
 );
 
 /** The service definitions of `quorate.v1`, for servers and clients. */
 export const services: { readonly [Name in keyof Definitions]: Definitions[Name] } = byService((name) =>
-  definition(`quorate.v1.${name}`),
+  getDefinition(`quorate.v1.${name}`),
 );
 
 /** The typed grpc-js callback clients: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
-export const clients: Clients = clientsOf(services);
+export const clients: Clients = createClientClasses(services);
 
 /** The codec of the `Hello` message that peers exchange when they connect. */
-export const helloType: MessageTypeDefinition<Hello, HelloReceived> = definition("quorate.v1.Hello");
+export const helloType: MessageTypeDefinition<Hello, HelloReceived> = getDefinition("quorate.v1.Hello");
 
-function definition<Definition>(name: string): Definition {
+function getDefinition<Definition>(name: string): Definition {
   const found = packageDefinition[name];
   if (found === undefined) throw new Error(`internal error: the proto files do not define ${name}`);
   return found as unknown as Definition;

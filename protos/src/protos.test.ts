@@ -193,16 +193,18 @@ describe("a lenient service", () => {
 
     const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
     cleanups.push(() => kv.close());
-    const answer = await new Promise((resolve) =>
+    const result = await new Promise((resolve) =>
       kv.get({ key: "k" }, (error, response) => resolve(error ?? response)),
     );
-    expect(answer).toMatchObject({ revision: "k" });
+    expect(result).toMatchObject({ revision: "k" });
 
     const raw = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     cleanups.push(() => raw.close());
     const error = await new Promise<ServiceError | null>((resolve) => {
-      const asIs = (bytes: Buffer): Buffer => bytes;
-      raw.makeUnaryRequest(services.KV.Get.path, asIs, asIs, Buffer.of(0xff, 0x01), (failure) => resolve(failure));
+      const identity = (bytes: Buffer): Buffer => bytes;
+      raw.makeUnaryRequest(services.KV.Get.path, identity, identity, Buffer.of(0xff, 0x01), (failure) =>
+        resolve(failure),
+      );
     });
     expect(error).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining("wire type") });
   });

@@ -2,7 +2,7 @@ import { type ServiceDefinition, fromJSON } from "@grpc/proto-loader";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { services } from "./contract.ts";
-import { definitionOf, typeIn } from "./definitions.ts";
+import { definitionOf, resolveFieldType } from "./definitions.ts";
 import { schema } from "./gen/schema.ts";
 import { services as loaded } from "./index.ts";
 
@@ -27,7 +27,7 @@ const requests = {
   Txn: fc.record({ success: fc.array(fc.record({ put: fc.record({ key: text, value }) })), preview: fc.boolean() }),
 };
 
-function resultOf(read: () => object): object | string {
+function resultOrErrorText(read: () => object): object | string {
   try {
     return read();
   } catch (error) {
@@ -44,7 +44,7 @@ const library = fromJSON(schema, { longs: String, enums: String, defaults: true,
  * Re-encodes a well-formed message with every bool as 0 or 1, only the last member of each oneof (merged), and every varint padded
  * to at least `width` bytes. By the encoding specification the result means the same.
  */
-function reencoded(bytes: Buffer, type: string, width: number): Buffer {
+function reencodeCanonically(bytes: Buffer, type: string, width: number): Buffer {
   const { fields = {}, oneofs = {} } = definitionOf(type) ?? {};
   /** The encoded fields, by their oneof or else their position. */
   const kept = new Map<unknown, Buffer[]>();
@@ -80,7 +80,9 @@ function reencoded(bytes: Buffer, type: string, width: number): Buffer {
         take(Number(read())),
       ]);
       members.set(slot, { name, content });
-      const inner = isMessage ? reencoded(content, typeIn(type, declared).fullName, width) : content;
+      const inner = isMessage
+        ? reencodeCanonically(content, resolveFieldType(type, declared).fullName, width)
+        : content;
       write(BigInt(inner.length));
       parts.push(inner);
     } else parts.push(take(wireType === 1 ? 8 : 4));
@@ -114,7 +116,7 @@ describe.each([
     fc.assert(
       fc.property(message, fc.integer({ min: 2, max: 10 }), (sent, width) => {
         const bytes = Buffer.from(method.requestSerialize(sent));
-        const padded = reencoded(bytes, `quorate.v1.${name}Request`, width);
+        const padded = reencodeCanonically(bytes, `quorate.v1.${name}Request`, width);
         expect(method.requestDeserialize(padded)).toEqual(method.requestDeserialize(bytes));
       }),
     );
@@ -144,16 +146,16 @@ describe("the schema-driven service definitions", () => {
           const bytes = Buffer.from(theirs.requestSerialize(sent));
           expect(own.requestSerialize(sent)).toEqual(bytes);
           for (const { at, byte } of changed) if (bytes.length > 0) bytes[at % bytes.length] = byte;
-          const cut = bytes.subarray(0, bytes.length - missing);
-          const mine = resultOf(() => own.requestDeserialize(cut));
+          const damaged = bytes.subarray(0, bytes.length - missing);
+          const mine = resultOrErrorText(() => own.requestDeserialize(damaged));
           if (typeof mine === "string") {
             expect(mine).toMatch(/^DecodeError/);
-            expect(cut).not.toEqual(Buffer.from(theirs.requestSerialize(sent)));
+            expect(damaged).not.toEqual(Buffer.from(theirs.requestSerialize(sent)));
             return;
           }
           // protobufjs misreads long varints in tags, lengths, bools and 32-bit fields, keeps every member of a oneof, and
           // does not merge messages.
-          expect(mine).toEqual(theirs.requestDeserialize(reencoded(cut, type, 1)));
+          expect(mine).toEqual(theirs.requestDeserialize(reencodeCanonically(damaged, type, 1)));
         }),
         { numRuns: 2_000 },
       );

@@ -40,12 +40,12 @@ const operations =
  * `inputText` encodes a transition's input as JSON.
  */
 export function readTxnDocument(document: unknown, inputText: (input: unknown) => string): Txn<TxnStep> {
-  const given = fieldsOf("the transaction", document, ["compare", "then", "else"]);
+  const given = readObject("the transaction", document, ["compare", "then", "else"]);
   const steps = (name: string): readonly TxnStep[] =>
-    listOf(name, given[name]).map((step, index) => readStep(`${name}[${index}]`, step, inputText));
+    readArray(name, given[name]).map((step, index) => readStep(`${name}[${index}]`, step, inputText));
   return {
     kind: "txn",
-    compare: listOf("compare", given["compare"]).map((one, index) => readComparison(`compare[${index}]`, one)),
+    compare: readArray("compare", given["compare"]).map((one, index) => readComparison(`compare[${index}]`, one)),
     success: steps("then"),
     failure: steps("else"),
     preview: false,
@@ -61,35 +61,35 @@ export function txnOutcomes(
   return results.map((result, index) => outcomeOf(done[index], result));
 }
 
-function outcomeOf(step: TxnStep | undefined, answer: TxnStepAnswer | undefined): TxnOutcome {
-  switch (answer?.kind) {
+function outcomeOf(step: TxnStep | undefined, result: TxnStepAnswer | undefined): TxnOutcome {
+  switch (result?.kind) {
     case "get": {
-      const { value, revision, version } = answer;
+      const { value, revision, version } = result;
       return { ...(step?.kind === "get" ? { key: step.key } : {}), value, revision: revision || undefined, version };
     }
     case "readState":
-      return { stateJson: answer.stateJson, revision: answer.revision || undefined, version: answer.version };
+      return { stateJson: result.stateJson, revision: result.revision || undefined, version: result.version };
     case "put":
-      return { created: answer.created };
+      return { created: result.created };
     case "delete":
     case "deleteState":
-      return { deleted: answer.deleted };
+      return { deleted: result.deleted };
     case "execute":
-      return { outputJson: answer.outputJson };
+      return { outputJson: result.outputJson };
     case undefined:
       return {};
   }
 }
 
 function readStep(where: string, step: unknown, inputText: (input: unknown) => string): TxnStep {
-  const given = fieldsOf(where, step, ["get", "put", "delete", "execute"]);
+  const given = readObject(where, step, ["get", "put", "delete", "execute"]);
   const [name, ...more] = Object.keys(given);
   if (name === undefined || more.length > 0)
     throw new TxnError(`${where} must contain exactly one operation: ${operations}`);
-  const place = `${where}.${name}`;
+  const path = `${where}.${name}`;
   if (name === "execute") {
-    const fields = fieldsOf(place, given[name], ["machine", "id", "transition", "input"]);
-    const [machine, id, transition] = ["machine", "id", "transition"].map((part) => textOf(place, fields, part));
+    const fields = readObject(path, given[name], ["machine", "id", "transition", "input"]);
+    const [machine, id, transition] = ["machine", "id", "transition"].map((part) => readString(path, fields, part));
     return {
       kind: name,
       machine: machine ?? "",
@@ -99,22 +99,22 @@ function readStep(where: string, step: unknown, inputText: (input: unknown) => s
     };
   }
   if (name === "put") {
-    const fields = fieldsOf(place, given[name], ["key", "value", "valueBase64", "ttlMs", "lease"]);
-    const value = valueOf(place, fields);
-    if (value === undefined) throw new TxnError(`${place} has no value; set "value" or "valueBase64"`);
-    const [key, expiry] = [textOf(place, fields, "key"), expiryOf(place, fields)];
+    const fields = readObject(path, given[name], ["key", "value", "valueBase64", "ttlMs", "lease"]);
+    const value = readValue(path, fields);
+    if (value === undefined) throw new TxnError(`${path} has no value; set "value" or "valueBase64"`);
+    const [key, expiry] = [readString(path, fields, "key"), readExpiry(path, fields)];
     return expiry === undefined ? { kind: name, key, value } : { kind: "expiringPut", key, value, expiry };
   }
-  const { key, machine, id } = subjectOf(place, fieldsOf(place, given[name], ["key", "machine", "id"]));
+  const { key, machine, id } = readSubject(path, readObject(path, given[name], ["key", "machine", "id"]));
   if (name === "get") return key === "" ? { kind: "readState", machine, id } : { kind: name, key };
   const ifRevision = undefined;
   return key === "" ? { kind: "deleteState", machine, id, ifRevision } : { kind: "delete", key, ifRevision };
 }
 
-function expiryOf(where: string, fields: Fields): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
+function readExpiry(where: string, fields: Fields): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
   const { ttlMs, lease } = fields;
   if (ttlMs === undefined)
-    return lease === undefined ? undefined : { kind: "lease", lease: textOf(where, fields, "lease") };
+    return lease === undefined ? undefined : { kind: "lease", lease: readString(where, fields, "lease") };
   if (lease !== undefined) throw new TxnError(`${where} must have either "ttlMs" or "lease", not both`);
   if (typeof ttlMs === "number" && Number.isSafeInteger(ttlMs) && ttlMs > 0) return { kind: "ttlMs", ttlMs };
   throw new TxnError(
@@ -124,33 +124,33 @@ function expiryOf(where: string, fields: Fields): Extract<TxnStep, { readonly ki
 
 function readComparison(where: string, comparison: unknown): TxnComparison {
   const targets = ["revision", "version", "value", "valueBase64", "absent"];
-  const fields = fieldsOf(where, comparison, ["key", "machine", "id", "result", ...targets]);
+  const fields = readObject(where, comparison, ["key", "machine", "id", "result", ...targets]);
   const { result = "EQUAL" } = fields;
   if (!relations.has(result))
-    throw new TxnError(`${where}.result must be one of ${[...relations].join(", ")}, got ${describe(result)}`);
+    throw new TxnError(`${where}.result must be one of ${[...relations].join(", ")}, got ${describeValue(result)}`);
   const [name, ...more] = targets.filter((one) => fields[one] !== undefined);
   if (name === undefined || more.length > 0) {
     throw new TxnError(`${where} must contain exactly one of "revision", "version", "value" and "absent":true`);
   }
-  return { ...subjectOf(where, fields), result: result as TxnRelation, target: targetOf(where, fields, name) };
+  return { ...readSubject(where, fields), result: result as TxnRelation, target: readTarget(where, fields, name) };
 }
 
-function targetOf(where: string, fields: Fields, name: string): TxnTarget {
-  if (name === "revision") return { kind: name, revision: textOf(where, fields, name) };
+function readTarget(where: string, fields: Fields, name: string): TxnTarget {
+  if (name === "revision") return { kind: name, revision: readString(where, fields, name) };
   if (name === "version") {
     const version = fields[name];
     if (typeof version === "number" && Number.isSafeInteger(version) && version >= 0) return { kind: name, version };
-    throw new TxnError(`${where}.version must be a non-negative integer, got ${describe(version)}`);
+    throw new TxnError(`${where}.version must be a non-negative integer, got ${describeValue(version)}`);
   }
   if (name === "absent") {
     if (fields[name] === true) return { kind: name };
     throw new TxnError(`${where}.absent must be true; to test that a key exists, add "result":"NOT_EQUAL"`);
   }
-  return { kind: "value", value: valueOf(where, fields) ?? new Uint8Array() };
+  return { kind: "value", value: readValue(where, fields) ?? new Uint8Array() };
 }
 
 /** Reads a key, or a machine and instance ID. The unused properties are empty. */
-function subjectOf(
+function readSubject(
   where: string,
   fields: Fields,
 ): { readonly key: string; readonly machine: string; readonly id: string } {
@@ -158,11 +158,11 @@ function subjectOf(
   if (isKey === (fields["machine"] !== undefined || fields["id"] !== undefined)) {
     throw new TxnError(`${where} must contain either "key", or "machine" and "id"`);
   }
-  if (isKey) return { key: textOf(where, fields, "key"), machine: "", id: "" };
-  return { key: "", machine: textOf(where, fields, "machine"), id: textOf(where, fields, "id") };
+  if (isKey) return { key: readString(where, fields, "key"), machine: "", id: "" };
+  return { key: "", machine: readString(where, fields, "machine"), id: readString(where, fields, "id") };
 }
 
-function valueOf(where: string, { value, valueBase64 }: Fields): Uint8Array | undefined {
+function readValue(where: string, { value, valueBase64 }: Fields): Uint8Array | undefined {
   if (value !== undefined && valueBase64 !== undefined)
     throw new TxnError(`${where} must not contain both "value" and "valueBase64"`);
   if (typeof valueBase64 === "string") {
@@ -177,27 +177,27 @@ function valueOf(where: string, { value, valueBase64 }: Fields): Uint8Array | un
   const why =
     typeof value === "string"
       ? "must be valid Unicode, got a lone surrogate"
-      : `must be a string, got ${describe(value)}`;
+      : `must be a string, got ${describeValue(value)}`;
   throw new TxnError(`${where}.value ${why}; use "valueBase64" for binary data`);
 }
 
-function textOf(where: string, fields: Fields, name: string): string {
+function readString(where: string, fields: Fields, name: string): string {
   const text = fields[name];
   if (typeof text !== "string" || text === "")
-    throw new TxnError(`${where}.${name} must be a non-empty string, got ${describe(text)}`);
+    throw new TxnError(`${where}.${name} must be a non-empty string, got ${describeValue(text)}`);
   return text;
 }
 
-function listOf(name: string, list: unknown = []): readonly unknown[] {
+function readArray(name: string, list: unknown = []): readonly unknown[] {
   if (Array.isArray(list)) return list as readonly unknown[];
-  throw new TxnError(`"${name}" must be an array, got ${describe(list)}`);
+  throw new TxnError(`"${name}" must be an array, got ${describeValue(list)}`);
 }
 
 /** Rejects unknown properties, because a misspelt condition would otherwise be ignored. */
-function fieldsOf(where: string, given: unknown, known: readonly string[]): Fields {
+function readObject(where: string, given: unknown, known: readonly string[]): Fields {
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
     throw new TxnError(
-      `${where} must be an object with ${known.map((name) => `"${name}"`).join(", ")}, got ${describe(given)}`,
+      `${where} must be an object with ${known.map((name) => `"${name}"`).join(", ")}, got ${describeValue(given)}`,
     );
   }
   const fields = Object.entries(given).filter(([, value]) => value !== undefined);
@@ -211,7 +211,7 @@ function fieldsOf(where: string, given: unknown, known: readonly string[]): Fiel
 }
 
 /** Describes a received value for an error message. */
-function describe(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.slice(0, 100));
   if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);
   return Array.isArray(value) ? "an array" : typeof value;

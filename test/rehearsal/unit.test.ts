@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { expect, it } from "vitest";
 import { readOptions } from "../../apps/node/src/start/settings/options.ts";
-import { gather } from "../../apps/node/src/start/settings/sources.ts";
+import { mergeFlagSources } from "../../apps/node/src/start/settings/sources.ts";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
 import { needDebian } from "./support/programs.ts";
@@ -33,7 +33,7 @@ it("systemd-analyze accepts every directive of the unit and rates its exposure a
 
 it("the node parses the README's environment file", () => {
   const settings = parseEnv(blockWith("sh", "QUORATE_NAME"));
-  expect(readOptions(gather({}, settings))).toMatchObject({
+  expect(readOptions(mergeFlagSources({}, settings))).toMatchObject({
     name: "n1",
     word: { kind: "initial-cluster", members: [{ node: "n1" }, { node: "n2" }, { node: "n3" }] },
   });

@@ -3,7 +3,7 @@ import { code, page, prose, table } from "./markdown.ts";
 
 /** The reference of metrics, from a scrape of a node that has not started. */
 export async function metricsPage(): Promise<string> {
-  const metrics = createMetrics({ version: "", status: () => undefined, peers: () => [], isAsked: false });
+  const metrics = createMetrics({ version: "", status: () => undefined, peers: () => [], isScraped: false });
   const scrape = await metrics.text();
   // A metric without samples shows no labels in a scrape, and the request histograms are not in the registry.
   const labelsOf = (name: string): readonly string[] => {

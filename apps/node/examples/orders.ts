@@ -41,7 +41,7 @@ const peers = z.record(z.string(), z.string()).parse(JSON.parse(PEERS));
 const db = await open({ name, dir, peers, machines: [order], logLevel: "warn" });
 
 /** Handles a request and returns the response body. */
-async function answer(request: IncomingMessage): Promise<unknown> {
+async function handleRequest(request: IncomingMessage): Promise<unknown> {
   const { method, url = "" } = request;
   const [, id, transition] = /^\/orders\/([\w-]+)(?:\/(\w+))?$/.exec(url) ?? [];
   if (id === undefined) throw new Error(`there is nothing at ${url}`);
@@ -51,7 +51,7 @@ async function answer(request: IncomingMessage): Promise<unknown> {
 }
 
 /** Maps an error to an HTTP status. Only 504 means that the order may have changed. */
-function statusOf(error: unknown): number {
+function httpStatusOf(error: unknown): number {
   if (!(error instanceof QuorateError)) return 400;
   if (error.outcome === "unknown") return 504;
   return error.retryable ? 503 : 409;
@@ -61,9 +61,9 @@ const server = createServer((request, response) => {
   const reply = (status: number, content: unknown): void => {
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(content));
   };
-  answer(request).then(
+  handleRequest(request).then(
     (content) => reply(200, content),
-    (error: Error) => reply(statusOf(error), { error: error.message }),
+    (error: Error) => reply(httpStatusOf(error), { error: error.message }),
   );
 });
 server.listen(Number(port), "127.0.0.1", () => process.stdout.write(`orders at http://127.0.0.1:${port}\n`));

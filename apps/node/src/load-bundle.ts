@@ -51,12 +51,12 @@ function readCache(file: string, hash: Buffer): Buffer | undefined {
 
 /** The write is atomic, because V8 does not verify the content. A failure only makes the next start slower. */
 function writeCache(file: string, content: Buffer): void {
-  const draft = `${file}.${process.pid}`;
+  const temporaryFile = `${file}.${process.pid}`;
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    writeFileSync(draft, content, { flag: "wx", flush: true });
-    renameSync(draft, file);
+    writeFileSync(temporaryFile, content, { flag: "wx", flush: true });
+    renameSync(temporaryFile, file);
   } catch {
-    if (existsSync(draft)) rmSync(draft);
+    if (existsSync(temporaryFile)) rmSync(temporaryFile);
   }
 }

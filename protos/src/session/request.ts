@@ -108,24 +108,27 @@ export function readRequests(
   onMalformed?: (id: number | string, error: DecodeError) => void,
 ): readonly ReceivedRequest[] {
   try {
-    return collect(message, codec.readSessionRequest);
+    return collectRequests(message, codec.readSessionRequest);
   } catch (error) {
     if (onMalformed === undefined || !(error instanceof DecodeError)) throw error;
   }
   // A reader for each request is slower, but an error leaves the others readable.
-  return collect(message, (reader) => {
+  return collectRequests(message, (reader) => {
     const bytes = reader.bytes();
     try {
       return codec.readSessionRequest(new WireReader(bytes), undefined, false);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      onMalformed(idOf(bytes), error);
+      onMalformed(readRequestId(bytes), error);
       return undefined;
     }
   });
 }
 
-function collect(message: Buffer, read: (reader: WireReader) => codec.SessionRequest | undefined): ReceivedRequest[] {
+function collectRequests(
+  message: Buffer,
+  read: (reader: WireReader) => codec.SessionRequest | undefined,
+): ReceivedRequest[] {
   const reader = new WireReader(message);
   const requests: ReceivedRequest[] = [];
   let count = 0;
@@ -135,7 +138,7 @@ function collect(message: Buffer, read: (reader: WireReader) => codec.SessionReq
       continue;
     }
     const wire = read(reader);
-    const request = wire && received(wire);
+    const request = wire && toReceivedRequest(wire);
     if (request !== undefined) requests.push(request);
     count += elementsOf(request?.operation);
     if (count > elementsMax) throw new DecodeError(`a session message must have at most ${elementsMax} requests`);
@@ -143,7 +146,7 @@ function collect(message: Buffer, read: (reader: WireReader) => codec.SessionReq
   return requests;
 }
 
-function received(wire: codec.SessionRequest): ReceivedRequest {
+function toReceivedRequest(wire: codec.SessionRequest): ReceivedRequest {
   const { id, timeoutMs, traceparent, tracestate } = wire;
   const operation = fromWire(wire.operation);
   if (traceparent === undefined && tracestate !== undefined) return { id, timeoutMs, operation };
@@ -151,7 +154,7 @@ function received(wire: codec.SessionRequest): ReceivedRequest {
 }
 
 /** The id of a malformed request. Throws a DecodeError if the request is unreadable before its id. */
-function idOf(request: Buffer): number | string {
+function readRequestId(request: Buffer): number | string {
   const reader = new WireReader(request);
   let id: string | undefined;
   try {

@@ -26,7 +26,7 @@ import {
 
 const text = fc.string({ unit: "binary", maxLength: 80 });
 const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array));
-const whole = fc.oneof(fc.nat(300), fc.maxSafeNat());
+const safeInteger = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const constant = <Name extends string>(name: Name) => fc.constant(name);
 
 const listPart = {
@@ -58,7 +58,7 @@ const comparison: fc.Arbitrary<TxnComparison> = fc.record({
   target: fc.option(
     fc.oneof(
       fc.record({ kind: constant("revision"), revision: text }),
-      fc.record({ kind: constant("version"), version: whole }),
+      fc.record({ kind: constant("version"), version: safeInteger }),
       fc.record({ kind: constant("value"), value: bytes }),
       fc.record({ kind: constant("absent") }),
     ),
@@ -103,19 +103,19 @@ const operation: fc.Arbitrary<SessionOperation> = fc.oneof(
 );
 const traceparent = fc.string({ minLength: 1, unit: "grapheme" });
 const request = fc.record(
-  { id: whole, timeoutMs: fc.nat(), operation, traceparent },
+  { id: safeInteger, timeoutMs: fc.nat(), operation, traceparent },
   { requiredKeys: ["id", "timeoutMs", "operation"] },
 );
 const requests = fc.array(request, { maxLength: 20 });
 
-const register = { revision: text, version: whole };
+const register = { revision: text, version: safeInteger };
 const stepAnswer: fc.Arbitrary<TxnStepAnswer> = fc.oneof(
   fc.record({ kind: constant("get"), value: fc.option(bytes, { nil: undefined }), ...register }),
   fc.record({ kind: constant("put"), ...register, created: fc.boolean() }),
-  fc.record({ kind: constant("delete"), deleted: whole }),
+  fc.record({ kind: constant("delete"), deleted: safeInteger }),
   fc.record({ kind: constant("execute"), outputJson: text, ...register }),
   fc.record({ kind: constant("readState"), stateJson: text, ...register }),
-  fc.record({ kind: constant("deleteState"), deleted: whole }),
+  fc.record({ kind: constant("deleteState"), deleted: safeInteger }),
 );
 const txnAnswer = fc.record({
   kind: constant("txn"),
@@ -147,8 +147,8 @@ const result: fc.Arbitrary<SessionResult> = fc.oneof(
     metadata: fc.dictionary(fc.string({ minLength: 1 }), text, { noNullPrototype: true }),
   }),
 );
-const responses = fc.array(fc.record({ id: whole, result }), { maxLength: 20 });
-const header = fc.record({ clusterId: text, member: text, epoch: whole });
+const responses = fc.array(fc.record({ id: safeInteger, result }), { maxLength: 20 });
+const header = fc.record({ clusterId: text, member: text, epoch: safeInteger });
 
 function requestBytes(
   all: readonly { id: number; timeoutMs: number; operation: SessionOperation; traceparent?: string }[],
@@ -167,7 +167,7 @@ function responseBytes(all: readonly { id: number; result: SessionResult }[]): B
 }
 
 /** Converts requests decoded by the unary codec to the session form. */
-function received({ requests }: SessionRequestsReceived): unknown {
+function toSessionRequests({ requests }: SessionRequestsReceived): unknown {
   return requests.map(({ id, timeoutMs, traceparent, operation, ...rest }) => {
     const traced = traceparent !== "" && { traceparent };
     if (operation === "txn") return { id: Number(id), timeoutMs, operation: txnOf(rest.txn!), ...traced };
@@ -181,18 +181,18 @@ function received({ requests }: SessionRequestsReceived): unknown {
     return {
       id: Number(id),
       timeoutMs,
-      operation: withoutNames({ kind: operation, ...plain, ...compared, ...conditional }),
+      operation: withoutOneofNames({ kind: operation, ...plain, ...compared, ...conditional }),
       ...traced,
     };
   });
 }
 
 /** Removes the synthetic oneof names that the unary codec adds for optional fields. */
-function withoutNames({ _ifRevision, _value, ...rest }: Record<string, unknown>): object {
+function withoutOneofNames({ _ifRevision, _value, ...rest }: Record<string, unknown>): object {
   return rest;
 }
 
-function answered({ responses }: SessionResponsesReceived): unknown {
+function toSessionResponses({ responses }: SessionResponsesReceived): unknown {
   return responses.map(({ id, result, ...rest }) => {
     if (result === "txn") return { id: Number(id), result: txnAnswerOf(rest.txn!) };
     const { header: _, ...fields } = { header: null, ...rest[result!] } as Record<string, unknown>;
@@ -202,7 +202,7 @@ function answered({ responses }: SessionResponsesReceived): unknown {
       if (listed !== undefined) fields[name] = listed.map((one) => ({ ...one, version: Number(one.version) }));
     }
     const value = result === "get" && { value: rest.get?.value };
-    return { id: Number(id), result: withoutNames({ kind: result, ...fields, ...value }) };
+    return { id: Number(id), result: withoutOneofNames({ kind: result, ...fields, ...value }) };
   });
 }
 
@@ -215,7 +215,7 @@ describe("the session codec", () => {
         const mine = requestBytes(all);
         expect(readRequests(mine)).toEqual(all);
         const decoded = generated.requestDeserialize(mine);
-        expect(received(decoded)).toMatchObject(all);
+        expect(toSessionRequests(decoded)).toMatchObject(all);
         expect(readRequests(Buffer.from(generated.requestSerialize(decoded)))).toEqual(all);
       }),
     );
@@ -227,7 +227,7 @@ describe("the session codec", () => {
         const mine = responseBytes(all);
         expect(readResponses(mine)).toEqual({ header: undefined, responses: all, draining: false });
         const decoded = generated.responseDeserialize(mine);
-        expect(answered(decoded)).toMatchObject(all);
+        expect(toSessionResponses(decoded)).toMatchObject(all);
         expect(readResponses(Buffer.from(generated.responseSerialize(decoded))).responses).toEqual(all);
       }),
     );

@@ -53,7 +53,7 @@ export class WireReader {
     this.#fieldName = "a field tag";
     const tag = this.#varint();
     const field = Math.floor(tag / 8);
-    if (field < 1 || field > fieldNumberMax) throw this.#wrong(`has the invalid field number ${field}`);
+    if (field < 1 || field > fieldNumberMax) throw this.#decodeError(`has the invalid field number ${field}`);
     this.#field = field;
     this.#fieldName = undefined;
     this.#wireType = tag % 8;
@@ -67,20 +67,20 @@ export class WireReader {
 
   /** Reads a varint up to 2^53 - 1. Rejects a larger one instead of rounding it. */
   varint(): number {
-    this.#expect(varintType);
+    this.#expectWireType(varintType);
     return this.#varint();
   }
 
   /** Reads a uint32. Rejects a larger value instead of truncating it. */
   uint32(): number {
     const value = this.varint();
-    if (value > 2 ** 32 - 1) throw this.#wrong("is a number above 2^32 - 1");
+    if (value > 2 ** 32 - 1) throw this.#decodeError("is a number above 2^32 - 1");
     return value;
   }
 
   /** Reads a uint64 as a decimal string. */
   uint64(): string {
-    this.#expect(varintType);
+    this.#expectWireType(varintType);
     const start = this.#position;
     this.skip();
     let value = 0n;
@@ -92,7 +92,7 @@ export class WireReader {
 
   /** Reads a bool. Any non-zero 64-bit varint is true. */
   bool(): boolean {
-    this.#expect(varintType);
+    this.#expectWireType(varintType);
     const start = this.#position;
     this.skip();
     const first = this.#buffer[start] ?? 0;
@@ -103,20 +103,20 @@ export class WireReader {
 
   /** Reads a double, which can be NaN or infinite. */
   double(): number {
-    this.#expect(doubleType);
+    this.#expectWireType(doubleType);
     const position = this.#advance(8);
     return this.#view.getFloat64(position, true);
   }
 
   /** Reads a string. Rejects invalid UTF-8. */
   text(): string {
-    this.#expect(bytesType);
+    this.#expectWireType(bytesType);
     const length = this.#varint();
     const start = this.#advance(length);
     const buffer = this.#buffer;
     const end = start + length;
     if (length > shortTextLength || !isAscii(buffer, start, end)) {
-      if (!isUtf8(buffer.subarray(start, end))) throw this.#wrong("is not valid UTF-8");
+      if (!isUtf8(buffer.subarray(start, end))) throw this.#decodeError("is not valid UTF-8");
       return buffer.toString("utf8", start, end);
     }
     return buffer.toString("latin1", start, end);
@@ -124,7 +124,7 @@ export class WireReader {
 
   /** Reads a bytes field as a view of the input. Copy it before retaining it. */
   bytes(): Buffer {
-    this.#expect(bytesType);
+    this.#expectWireType(bytesType);
     const length = this.#varint();
     const start = this.#advance(length);
     return this.#buffer.subarray(start, start + length);
@@ -132,10 +132,10 @@ export class WireReader {
 
   /** Enters the nested message in the current field. Pass the result to {@link leave} once `next` has returned 0. */
   enter(): number {
-    this.#expect(bytesType);
+    this.#expectWireType(bytesType);
     const length = this.#varint();
     const start = this.#advance(length);
-    if (++this.#depth > nestingMax) throw this.#wrong(`is nested deeper than ${nestingMax} levels`);
+    if (++this.#depth > nestingMax) throw this.#decodeError(`is nested deeper than ${nestingMax} levels`);
     const outer = this.#end;
     this.#position = start;
     this.#end = start + length;
@@ -166,7 +166,7 @@ export class WireReader {
     switch (this.#wireType) {
       case 0: {
         const end = varintEnd(this.#buffer, this.#position, this.#end);
-        if (end < 0) throw this.#wrong("is an unterminated varint");
+        if (end < 0) throw this.#decodeError("is an unterminated varint");
         this.#position = end;
         return;
       }
@@ -179,12 +179,12 @@ export class WireReader {
       case startGroupType:
         return this.#skipGroup();
       case endGroupType:
-        throw this.#wrong("ends a group that was not started");
+        throw this.#decodeError("ends a group that was not started");
       case 5:
         this.#advance(4);
         return;
       default:
-        throw this.#wrong(`has the unsupported wire type ${this.#wireType}`);
+        throw this.#decodeError(`has the unsupported wire type ${this.#wireType}`);
     }
   }
 
@@ -197,23 +197,23 @@ export class WireReader {
 
   #skipGroup(): void {
     const group = this.#field;
-    if (++this.#depth > nestingMax) throw this.#wrong(`is nested deeper than ${nestingMax} levels`);
+    if (++this.#depth > nestingMax) throw this.#decodeError(`is nested deeper than ${nestingMax} levels`);
     while (this.next() !== 0) {
       if (this.#wireType === endGroupType && this.#field === group) return void this.#depth--;
       this.skip();
     }
     this.#field = group;
-    throw this.#wrong("is an unterminated group");
+    throw this.#decodeError("is an unterminated group");
   }
 
-  #expect(wireType: number): void {
-    if (this.#wireType !== wireType) throw this.#wrong(`has wire type ${this.#wireType}, expected ${wireType}`);
+  #expectWireType(wireType: number): void {
+    if (this.#wireType !== wireType) throw this.#decodeError(`has wire type ${this.#wireType}, expected ${wireType}`);
   }
 
   /** Advances by `length` bytes and returns their start offset. */
   #advance(length: number): number {
     const start = this.#position;
-    if (length > this.#end - start) throw this.#wrong("ends beyond its message");
+    if (length > this.#end - start) throw this.#decodeError("ends beyond its message");
     this.#position = start + length;
     return start;
   }
@@ -230,14 +230,14 @@ export class WireReader {
       }
     }
     const value = readVarint(buffer, position, end);
-    if (value < 0) throw this.#wrong(value === -1 ? "is an unterminated varint" : "is a number above 2^53 - 1");
+    if (value < 0) throw this.#decodeError(value === -1 ? "is an unterminated varint" : "is a number above 2^53 - 1");
     let next = position + 1;
     while ((buffer[next++] ?? 0) >= 0x80);
     this.#position = next;
     return value;
   }
 
-  #wrong(what: string): DecodeError {
+  #decodeError(what: string): DecodeError {
     return new DecodeError(`${this.#fieldName ?? `field ${this.#field}`} ${what} (at offset ${this.#position})`);
   }
 }

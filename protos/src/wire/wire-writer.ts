@@ -33,8 +33,8 @@ export class WireWriter {
 
   /** Writes a uint64 field, given as a number or a decimal string. */
   uint64(field: number, value: number | string): void {
-    const whole = Number(value);
-    if (Number.isSafeInteger(whole)) return this.varint(field, whole);
+    const asNumber = Number(value);
+    if (Number.isSafeInteger(asNumber)) return this.varint(field, asNumber);
     this.#reserve(20);
     this.#varint(field * 8 + varintType);
     let rest = BigInt.asUintN(64, BigInt(value));
@@ -59,7 +59,7 @@ export class WireWriter {
     if (length <= shortTextLength) {
       this.#reserve(11 + length);
       this.#varint(field * 8 + bytesType);
-      if (this.#ascii(value)) return;
+      if (this.#tryWriteAscii(value)) return;
     } else {
       this.#reserve(10);
       this.#varint(field * 8 + bytesType);
@@ -147,7 +147,7 @@ export class WireWriter {
     this.#depth = 0;
   }
 
-  #ascii(value: string): boolean {
+  #tryWriteAscii(value: string): boolean {
     const chunk = this.#chunk;
     const { length } = value;
     let position = this.#position;

@@ -12,7 +12,7 @@ type Part =
   | { readonly kind: "message"; readonly field: number; readonly guess: number; readonly value: readonly Part[] };
 
 const field = fc.integer({ min: 1, max: 2 ** 29 - 1 });
-const whole = fc.oneof(
+const safeInteger = fc.oneof(
   fc.nat(200),
   fc.maxSafeNat(),
   fc.nat(40).map((bits) => 2 ** bits),
@@ -32,7 +32,7 @@ const text = fc.oneof(
 const { message } = fc.letrec<{ part: Part; message: readonly Part[] }>((tie) => ({
   part: fc.oneof(
     { maxDepth: 4 },
-    fc.record({ kind: fc.constant("varint" as const), field, value: whole }),
+    fc.record({ kind: fc.constant("varint" as const), field, value: safeInteger }),
     fc.record({ kind: fc.constant("double" as const), field, value: fc.double() }),
     fc.record({ kind: fc.constant("bool" as const), field, value: fc.boolean() }),
     fc.record({ kind: fc.constant("text" as const), field, value: text }),
@@ -79,7 +79,7 @@ function valuesOf(parts: readonly Part[]): unknown[] {
   });
 }
 
-function written(build: (writer: WireWriter) => void): Buffer {
+function encodeWith(build: (writer: WireWriter) => void): Buffer {
   const writer = new WireWriter();
   build(writer);
   return writer.finish();
@@ -93,9 +93,9 @@ describe("WireWriter and WireReader", () => {
         writer.text(1, "earlier");
         const earlier = writer.finish();
         write(writer, tail);
-        writer.prepend(written((other) => write(other, head)));
-        expect(writer.finish().equals(written((other) => write(other, [...head, ...tail])))).toBe(true);
-        expect(earlier).toEqual(written((other) => other.text(1, "earlier")));
+        writer.prepend(encodeWith((other) => write(other, head)));
+        expect(writer.finish().equals(encodeWith((other) => write(other, [...head, ...tail])))).toBe(true);
+        expect(earlier).toEqual(encodeWith((other) => other.text(1, "earlier")));
       }),
     );
   });
@@ -151,7 +151,7 @@ describe("WireWriter and WireReader", () => {
   it("throw DecodeError on a message that is truncated inside a field", () => {
     fc.assert(
       fc.property(message, (parts) => {
-        const bytes = written((writer) => {
+        const bytes = encodeWith((writer) => {
           writer.begin(1);
           write(writer, parts);
           writer.end();
@@ -168,10 +168,10 @@ describe("WireWriter and WireReader", () => {
 
   it("interoperate with the generated codec", () => {
     const { responseSerialize, responseDeserialize } = services.KV.Get;
-    const header = fc.record({ clusterId: text, member: text, epoch: whole });
+    const header = fc.record({ clusterId: text, member: text, epoch: safeInteger });
     fc.assert(
-      fc.property(header, fc.uint8Array({ maxLength: 300 }), text, whole, (head, value, revision, version) => {
-        const mine = written((writer) => {
+      fc.property(header, fc.uint8Array({ maxLength: 300 }), text, safeInteger, (head, value, revision, version) => {
+        const mine = encodeWith((writer) => {
           writer.begin(1);
           writer.text(1, head.clusterId);
           writer.text(2, head.member);

@@ -23,7 +23,7 @@ class Cursor {
   }
 
   /** Loads pages until an entry is available and returns it. Returns undefined at the end of the input. */
-  async more(): Promise<Entry | undefined> {
+  async loadNextEntry(): Promise<Entry | undefined> {
     while (this.entry === undefined) {
       const { done, value } = await this.#pages.next();
       if (done === true) return undefined;
@@ -34,8 +34,8 @@ class Cursor {
   }
 
   /** The remaining entries, in pages. */
-  async *rest(): AsyncGenerator<readonly Entry[], void, void> {
-    while ((await this.more()) !== undefined) {
+  async *remainingPages(): AsyncGenerator<readonly Entry[], void, void> {
+    while ((await this.loadNextEntry()) !== undefined) {
       yield this.#page.slice(this.#at);
       this.#at = this.#page.length;
     }
@@ -43,13 +43,16 @@ class Cursor {
 }
 
 /** Applies a differential backup to a full one. Both are sorted by key. */
-export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readonly Entry[], void, void> {
-  const changes = new Cursor(later);
-  for await (const page of whole) {
+export async function* applyDifferential(
+  full: Pages,
+  differential: Pages,
+): AsyncGenerator<readonly Entry[], void, void> {
+  const changes = new Cursor(differential);
+  for await (const page of full) {
     let next: Entry[] = [];
     for (const entry of page) {
       let isChanged = false;
-      for (let change = changes.entry ?? (await changes.more()); change !== undefined && !isChanged; ) {
+      for (let change = changes.entry ?? (await changes.loadNextEntry()); change !== undefined && !isChanged; ) {
         const order = compareKeys(change.key, entry.key);
         if (order > 0) break;
         isChanged = order === 0;
@@ -60,40 +63,43 @@ export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readon
           yield next;
           next = [];
         }
-        change = changes.entry ?? (await changes.more());
+        change = changes.entry ?? (await changes.loadNextEntry());
       }
       if (!isChanged) next.push(entry);
     }
     yield next;
   }
-  for await (const page of changes.rest()) yield page.filter(({ payload }) => payload !== undefined);
+  for await (const page of changes.remainingPages()) yield page.filter(({ payload }) => payload !== undefined);
 }
 
 /** Yields the changes from `earlier` to `present`. It is the inverse of {@link applyDifferential}. */
-export async function* differences(earlier: Pages, present: Pages): AsyncGenerator<readonly Entry[], void, void> {
+export async function* computeDifferential(
+  earlier: Pages,
+  present: Pages,
+): AsyncGenerator<readonly Entry[], void, void> {
   const before = new Cursor(earlier);
   for await (const page of present) {
     const changes: Entry[] = [];
     for (const entry of page) {
-      let old = before.entry ?? (await before.more());
+      let old = before.entry ?? (await before.loadNextEntry());
       while (old !== undefined && compareKeys(old.key, entry.key) < 0) {
         changes.push({ key: old.key, payload: undefined });
         before.skip();
-        old = before.entry ?? (await before.more());
+        old = before.entry ?? (await before.loadNextEntry());
       }
       if (old === undefined || old.key !== entry.key) {
         changes.push(entry);
         continue;
       }
-      if (!isSame(old, entry)) changes.push(entry);
+      if (!isSameEntry(old, entry)) changes.push(entry);
       before.skip();
     }
     yield changes;
   }
-  for await (const page of before.rest()) yield page.map(({ key }) => ({ key, payload: undefined }));
+  for await (const page of before.remainingPages()) yield page.map(({ key }) => ({ key, payload: undefined }));
 }
 
-function isSame(one: Entry, other: Entry): boolean {
+function isSameEntry(one: Entry, other: Entry): boolean {
   if (one.payload === undefined || other.payload === undefined) return one.payload === other.payload;
   if (one.version !== other.version || one.tag !== other.tag) return false;
   return Buffer.compare(one.payload, other.payload) === 0;

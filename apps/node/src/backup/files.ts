@@ -9,29 +9,29 @@ export interface BackupFiles {
 }
 
 /** The file name that means standard input or output. */
-export const standard = "-";
+export const stdioFileName = "-";
 
 const chunkBytes = 256 * 1024;
 const secretBytesMax = 64 * 1024;
 
 /** Streams the bytes of a file, or of standard input. */
-export async function* bytesOf(
+export async function* readChunks(
   file: string,
   stdin: AsyncIterable<string | Uint8Array> = process.stdin,
 ): AsyncGenerator<Uint8Array, void, void> {
   try {
-    const stream = file === standard ? stdin : createReadStream(file, { highWaterMark: chunkBytes });
+    const stream = file === stdioFileName ? stdin : createReadStream(file, { highWaterMark: chunkBytes });
     for await (const chunk of stream) yield typeof chunk === "string" ? Buffer.from(chunk) : (chunk as Uint8Array);
   } catch (error) {
-    throw fileError("read", file, error);
+    throw toBackupError("read", file, error);
   }
 }
 
 /** Reads a passphrase file without its trailing newline; undefined if no file is given. */
-export async function passphraseIn(file: string | undefined): Promise<Uint8Array | undefined> {
+export async function readPassphrase(file: string | undefined): Promise<Uint8Array | undefined> {
   if (file === undefined) return undefined;
   const content = await readFile(file).catch((error: unknown) => {
-    throw fileError("read", file, error);
+    throw toBackupError("read", file, error);
   });
   const length = content.length - (/\r?\n$/.exec(content.subarray(-2).toString("latin1"))?.[0].length ?? 0);
   if (length > 0 && length <= secretBytesMax) return content.subarray(0, length);
@@ -43,7 +43,7 @@ export async function passphraseIn(file: string | undefined): Promise<Uint8Array
   );
 }
 
-const nextByCode: Readonly<Record<string, string>> = {
+const adviceByCode: Readonly<Record<string, string>> = {
   ENOENT: "check the path",
   EACCES: "check the file permissions, or choose another path",
   EISDIR: "pass a file, not a directory",
@@ -53,11 +53,11 @@ const nextByCode: Readonly<Record<string, string>> = {
 };
 
 /** Converts a file system error to a BackupError. */
-export function fileError(what: "read" | "write", file: string, cause: unknown): unknown {
+export function toBackupError(what: "read" | "write", file: string, cause: unknown): unknown {
   if (!(cause instanceof Error) || !("code" in cause) || typeof cause.code !== "string") return cause;
   const isFull = cause.code === "ENOSPC" || cause.code === "EDQUOT";
-  const name = file === standard ? `standard ${what === "read" ? "input" : "output"}` : file;
+  const name = file === stdioFileName ? `standard ${what === "read" ? "input" : "output"}` : file;
   const why = isFull ? "no space left on the device" : cause.message.replace(/^([A-Z]+): ([^,]*), .*$/, "$2");
-  const next = nextByCode[cause.code] ?? "fix the cause, then retry";
+  const next = adviceByCode[cause.code] ?? "fix the cause, then retry";
   return new BackupError(isFull ? "NOSPACE" : "FILE_FAILED", `cannot ${what} ${name}: ${why}`, next, cause);
 }

@@ -5,19 +5,19 @@ import { hasWitness, levelOf } from "@quorate/membership";
 import { type Survey, BackupResolver, mergeStoreRegisters, surveyStores } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
-import { standard } from "./files.ts";
-import type { About, Totals } from "./format/about.ts";
+import { stdioFileName } from "./files.ts";
+import type { BackupMetadata, BackupTotals } from "./format/about.ts";
 import { BackupError } from "./format/problem.ts";
 import { BackupWriter } from "./format/writer.ts";
 import type { BackupTarget } from "./target.ts";
 
 /** A surviving store and the time of its last write. */
-export interface Left extends StoreCopy {
+export interface SurvivingStore extends StoreCopy {
   readonly directory: string;
   readonly writtenAt: Date;
 }
 
-export interface Rescue {
+export interface RescueOptions {
   readonly directories: readonly string[];
   /** The output file. Temporary files are created next to it. */
   readonly out: string;
@@ -27,10 +27,10 @@ export interface Rescue {
   readonly onProgress: (registers: number) => void;
 }
 
-export interface Rescued {
-  readonly about: About;
-  readonly totals: Totals;
-  readonly survey: Survey<Left>;
+export interface RescueResult {
+  readonly about: BackupMetadata;
+  readonly totals: BackupTotals;
+  readonly survey: Survey<SurvivingStore>;
   /** Whether the backup contains every acknowledged write. */
   readonly isWhole: boolean;
 }
@@ -39,62 +39,66 @@ export interface Rescued {
  * Builds a backup offline from the surviving stores of a cluster, without modifying them (R25). Rejects with a
  * StoreError or a BackupError. The caller finishes or abandons the target.
  */
-export async function rescue(wanted: Rescue, target: BackupTarget): Promise<Rescued> {
+export async function rescue(options: RescueOptions, target: BackupTarget): Promise<RescueResult> {
   // `mkdtemp` makes the directory private, and unique even where containers share a PID.
   const scratch = await mkdtemp(
-    wanted.out === standard ? join(tmpdir(), "quorate-") : `${resolve(wanted.out)}.scratch-`,
+    options.out === stdioFileName ? join(tmpdir(), "quorate-") : `${resolve(options.out)}.scratch-`,
   );
-  const stores: Left[] = [];
+  const stores: SurvivingStore[] = [];
   try {
-    for (const [index, directory] of wanted.directories.entries()) {
-      const writtenAt = await lastWriteIn(directory);
+    for (const [index, directory] of options.directories.entries()) {
+      const writtenAt = await lastWriteTime(directory);
       stores.push({ directory, writtenAt, ...(await openStoreCopy(directory, join(scratch, String(index)))) });
     }
     const survey = surveyStores(stores);
     if (typeof survey === "string") {
       throw new BackupError("BACKUPS_APART", survey, "pass data directories of members of the same cluster");
     }
-    return await writeFrom(survey, wanted, target);
+    return await writeRescuedBackup(survey, options, target);
   } finally {
     for (const store of stores) await store.close();
     await rm(scratch, { recursive: true, force: true });
   }
 }
 
-async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTarget): Promise<Rescued> {
+async function writeRescuedBackup(
+  survey: Survey<SurvivingStore>,
+  options: RescueOptions,
+  target: BackupTarget,
+): Promise<RescueResult> {
   const { cluster, configuration } = survey;
-  const members = dataStoresIn(survey);
-  const about: About = {
+  const members = membersWithData(survey);
+  const about: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: new Date(Math.max(...members.map(({ store }) => store.writtenAt.getTime()))).toISOString(),
     cluster,
     epoch: configuration.epoch,
     members: members.map(({ member }) => member.node),
-    writtenBy: wanted.writtenBy,
-    rescued: doubtsOf(survey),
+    writtenBy: options.writtenBy,
+    rescued: describePossibleLosses(survey),
   };
-  const writer = await BackupWriter.begin(target, about, wanted.passphrase, levelOf(configuration));
+  const writer = await BackupWriter.begin(target, about, options.passphrase, levelOf(configuration));
   const settling = new BackupResolver();
   for await (const page of mergeStoreRegisters(members.map(({ store }) => store))) {
     await writer.add(page.flatMap(({ key, content }) => settling.settle(key, content) ?? []).map(withoutPeerKeys));
-    wanted.onProgress(writer.count);
+    options.onProgress(writer.count);
   }
   return { about, totals: await writer.end(), survey, isWhole: about.rescued?.length === 0 };
 }
 
 /** A witness's store only helps to identify the newest configuration. */
-function dataStoresIn({ members }: Survey<Left>): Survey<Left>["members"] {
+function membersWithData({ members }: Survey<SurvivingStore>): Survey<SurvivingStore>["members"] {
   return members.filter(({ member }) => member.role !== "witness");
 }
 
 /** Describes the data that may be missing; empty if the backup is complete. */
-function doubtsOf(survey: Survey<Left>): readonly string[] {
+function describePossibleLosses(survey: Survey<SurvivingStore>): readonly string[] {
   const { missing, isMajority, configuration } = survey;
-  const members = dataStoresIn(survey);
+  const members = membersWithData(survey);
   const damaged = members.filter(({ store }) => store.damage !== undefined);
   if (isMajority && damaged.length === 0) return [];
-  const old = members.filter(({ lostBatches }) => lostBatches > 0);
-  const gone = missing.map(({ node }) => node).join(", ");
+  const rolledBack = members.filter(({ lostBatches }) => lostBatches > 0);
+  const missingNames = missing.map(({ node }) => node).join(", ");
   const why = hasWitness(configuration)
     ? "a witness holds no copy of them"
     : "fewer than a majority of the members survive";
@@ -103,16 +107,16 @@ function doubtsOf(survey: Survey<Left>): readonly string[] {
     ...damaged.map(({ member, store }) => {
       return `unreadable data of ${member.node}: ${store.damage?.message.split(".\n", 1)[0]}`;
     }),
-    ...old.map(({ member, store, lostBatches }) => {
+    ...rolledBack.map(({ member, store, lostBatches }) => {
       return `the last ${lostBatches} write batches of ${member.node}: ${store.directory} is older than the state that its peers saw`;
     }),
-    ...(missing.length === 0 ? [] : [`writes stored only on ${gone}, because ${why}`]),
+    ...(missing.length === 0 ? [] : [`writes stored only on ${missingNames}, because ${why}`]),
     `writes made after the last write to these stores: ${last}`,
     "as a result, keys may have stale values, deleted keys may reappear, and transactions may be partially applied",
   ];
 }
 
-async function lastWriteIn(directory: string): Promise<Date> {
+async function lastWriteTime(directory: string): Promise<Date> {
   const names = await readdir(directory).catch(() => []);
   const logs = names.filter((name) => /\.(log|ldb)$/.test(name));
   const times = await Promise.all(logs.map(async (name) => (await stat(join(directory, name))).mtimeMs));

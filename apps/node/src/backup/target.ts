@@ -1,7 +1,7 @@
 import { type FileHandle, link, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
-import { fileError, standard } from "./files.ts";
+import { toBackupError, stdioFileName } from "./files.ts";
 import { BackupError } from "./format/problem.ts";
 import type { BackupSink } from "./format/writer.ts";
 
@@ -25,28 +25,28 @@ const mode = 0o600;
 
 /** Opens the output before any data is requested. Rejects with a BackupError. */
 export async function openTarget(file: string, { overwrite, stdout }: TargetOptions): Promise<BackupTarget> {
-  if (file === standard) return standardOutput(stdout);
-  const there = await stat(file).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "ENOENT") throw fileError("write", file, error);
+  if (file === stdioFileName) return stdoutTarget(stdout);
+  const existing = await stat(file).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "ENOENT") throw toBackupError("write", file, error);
   });
   // Pipes and devices cannot be renamed into place.
-  if (there !== undefined && !there.isFile() && !there.isDirectory()) return await streamTo(file);
-  if (there?.isDirectory() === true)
-    throw fileError("write", file, Object.assign(new Error("it is a directory"), { code: "EISDIR" }));
-  if (there !== undefined && !overwrite) throw taken(file);
+  if (existing !== undefined && !existing.isFile() && !existing.isDirectory()) return await openStreamTarget(file);
+  if (existing?.isDirectory() === true)
+    throw toBackupError("write", file, Object.assign(new Error("it is a directory"), { code: "EISDIR" }));
+  if (existing !== undefined && !overwrite) throw fileExistsError(file);
   const destination = await followLinks(file);
   const path = `${destination}.${process.pid}.part`;
-  const handle = await opened(path, file);
+  const handle = await openForWriting(path, file);
   return {
-    write: (bytes) => written(handle, bytes, file),
+    write: (bytes) => writeAll(handle, bytes, file),
     finish: async () => {
       try {
         await handle.sync();
         await handle.close();
-        await (overwrite ? rename(path, destination) : place(path, destination));
+        await (overwrite ? rename(path, destination) : moveWithoutOverwrite(path, destination));
         await syncDirectory(dirname(destination));
       } catch (error) {
-        throw fileError("write", file, error);
+        throw toBackupError("write", file, error);
       }
     },
     abandon: async () => {
@@ -56,9 +56,9 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
   };
 }
 
-function standardOutput({ write, sync }: TargetOptions["stdout"]): BackupTarget {
+function stdoutTarget({ write, sync }: TargetOptions["stdout"]): BackupTarget {
   const fail = (error: unknown): never => {
-    throw fileError("write", standard, error);
+    throw toBackupError("write", stdioFileName, error);
   };
   return {
     write: (bytes) => write(bytes).catch(fail),
@@ -75,42 +75,42 @@ async function followLinks(path: string): Promise<string> {
   return next === undefined ? path : await followLinks(resolve(await realpath(dirname(path)), next));
 }
 
-async function streamTo(file: string): Promise<BackupTarget> {
-  const handle = await opened(file, file);
+async function openStreamTarget(file: string): Promise<BackupTarget> {
+  const handle = await openForWriting(file, file);
   const close = (): Promise<void> => handle.close().catch(() => undefined);
-  return { write: (bytes) => written(handle, bytes, file), finish: close, abandon: close };
+  return { write: (bytes) => writeAll(handle, bytes, file), finish: close, abandon: close };
 }
 
-async function opened(path: string, file: string): Promise<FileHandle> {
+async function openForWriting(path: string, file: string): Promise<FileHandle> {
   try {
     return await open(path, "w", mode);
   } catch (error) {
-    throw fileError("write", file, error);
+    throw toBackupError("write", file, error);
   }
 }
 
-async function written(handle: FileHandle, bytes: Uint8Array, file: string): Promise<void> {
+async function writeAll(handle: FileHandle, bytes: Uint8Array, file: string): Promise<void> {
   try {
     for (let at = 0; at < bytes.length; ) at += (await handle.write(bytes, at)).bytesWritten;
   } catch (error) {
-    throw fileError("write", file, error);
+    throw toBackupError("write", file, error);
   }
 }
 
 /** Uses a hard link, so that a file created meanwhile is not overwritten. */
-async function place(path: string, file: string): Promise<void> {
+async function moveWithoutOverwrite(path: string, file: string): Promise<void> {
   try {
     await link(path, file);
     await rm(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === "EEXIST") throw taken(file);
+    if (code === "EEXIST") throw fileExistsError(file);
     // Some file systems do not support hard links.
     await rename(path, file);
   }
 }
 
-function taken(file: string): BackupError {
+function fileExistsError(file: string): BackupError {
   const next = "choose another name, or pass --overwrite";
   return new BackupError("FILE_EXISTS", `${basename(file)} already exists`, next);
 }

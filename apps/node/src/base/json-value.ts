@@ -2,7 +2,7 @@
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Encodes a value for JSON: `value` if the bytes are UTF-8, otherwise `valueBase64`. */
-export function valueInJson(value: Uint8Array): { readonly value: string } | { readonly valueBase64: string } {
+export function encodeValueForJson(value: Uint8Array): { readonly value: string } | { readonly valueBase64: string } {
   try {
     return { value: utf8.decode(value) };
   } catch {

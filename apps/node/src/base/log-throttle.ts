@@ -2,13 +2,13 @@ const repeatIntervalMs = 60_000;
 
 /** Throttles the log of a retry loop: a new message passes immediately, a repeated one once a minute. */
 export class LogThrottle {
-  #said: string | undefined;
-  #atMs = 0;
+  #lastText: string | undefined;
+  #lastLoggedAtMs = 0;
 
-  isNews(text: string, nowMs: number = performance.now()): boolean {
-    if (text === this.#said && nowMs - this.#atMs < repeatIntervalMs) return false;
-    this.#said = text;
-    this.#atMs = nowMs;
+  shouldLog(text: string, nowMs: number = performance.now()): boolean {
+    if (text === this.#lastText && nowMs - this.#lastLoggedAtMs < repeatIntervalMs) return false;
+    this.#lastText = text;
+    this.#lastLoggedAtMs = nowMs;
     return true;
   }
 }

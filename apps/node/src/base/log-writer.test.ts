@@ -8,7 +8,7 @@ import { LogWriter } from "./log-writer.ts";
 const disk = vi.hoisted(() => ({ isFull: false }));
 vi.mock("node:fs", async (original) => {
   const real = await original<typeof fs>();
-  const write = (descriptor: number, bytes: Buffer, done: (error: Error | null, written: number) => void): void => {
+  const write = (descriptor: number, bytes: Buffer, done: (error: Error | null, readLog: number) => void): void => {
     const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
     if (disk.isFull) setImmediate(done, full, 0);
     // Simulate a partial write.
@@ -19,7 +19,7 @@ vi.mock("node:fs", async (original) => {
 
 let folder: string;
 let descriptor: number;
-const written = (): string => readFileSync(join(folder, "log"), "utf8");
+const readLog = (): string => readFileSync(join(folder, "log"), "utf8");
 
 beforeEach(() => {
   disk.isFull = false;
@@ -36,20 +36,20 @@ describe("LogWriter", () => {
     const lines = new LogWriter(descriptor, () => undefined);
     const all = Array.from({ length: 100 }, (_, index) => `line ${index} – ✓\n`);
     for (const line of all) lines.write(line);
-    await lines.settle();
-    expect(written()).toBe(all.join(""));
+    await lines.flush();
+    expect(readLog()).toBe(all.join(""));
   });
 
   it("drops lines while the disk is full and reports their number after the next successful write", async () => {
     const lines = new LogWriter(descriptor, (lost) => lines.write(`${lost} lost\n`));
     disk.isFull = true;
     for (const line of ["a\n", "b\n", "c\n"]) lines.write(line);
-    await lines.settle();
+    await lines.flush();
     disk.isFull = false;
     lines.write("d\n");
-    await lines.settle();
+    await lines.flush();
     lines.write("e\n");
-    await lines.settle();
-    expect(written()).toBe("d\n3 lost\ne\n");
+    await lines.flush();
+    expect(readLog()).toBe("d\n3 lost\ne\n");
   });
 });

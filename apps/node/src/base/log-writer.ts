@@ -1,7 +1,7 @@
 import { write } from "node:fs";
 
 /** The most bytes that are queued for a slow reader of the log. */
-const waitingBytesMax = 1024 * 1024;
+const queuedBytesMax = 1024 * 1024;
 const retryMs = 100;
 /** A write that takes longer is assumed to be blocked by a stalled reader. */
 const stuckMs = 500;
@@ -13,11 +13,11 @@ const stuckMs = 500;
 export class LogWriter {
   readonly #descriptor: number;
   readonly #onLost: (lines: number) => void;
-  #waiting: string[] = [];
-  #waitingBytes = 0;
+  #queue: string[] = [];
+  #queuedBytes = 0;
   #lost = 0;
   #writingSince: number | undefined;
-  #onSettled: (() => void)[] = [];
+  #onFlushed: (() => void)[] = [];
 
   /** `onLost` receives the number of dropped lines after the next successful write. */
   constructor(descriptor: number, onLost: (lines: number) => void) {
@@ -27,56 +27,56 @@ export class LogWriter {
 
   /** Queues one line, including its newline. */
   write(line: string): void {
-    if (this.#waitingBytes + line.length > waitingBytesMax) {
+    if (this.#queuedBytes + line.length > queuedBytesMax) {
       this.#lost++;
       return;
     }
-    this.#waiting.push(line);
-    this.#waitingBytes += line.length;
-    this.#next();
+    this.#queue.push(line);
+    this.#queuedBytes += line.length;
+    this.#writeQueued();
   }
 
   /** Resolves when every line has been written or dropped, or the reader has stalled. */
-  async settle(): Promise<void> {
+  async flush(): Promise<void> {
     if (this.#writingSince === undefined) return;
     await new Promise<void>((resolve) => {
-      this.#onSettled.push(resolve);
+      this.#onFlushed.push(resolve);
       setTimeout(resolve, stuckMs);
     });
   }
 
   /** Flushes at process exit, where Node.js waits for writes that have started. */
-  finish(): void {
+  flushAtExit(): void {
     if (this.#writingSince !== undefined && performance.now() - this.#writingSince >= stuckMs) {
       // The exit would block forever on this write.
       process.kill(process.pid, "SIGKILL");
     }
-    if (this.#waiting.length > 0) write(this.#descriptor, this.#waiting.join(""), () => undefined);
+    if (this.#queue.length > 0) write(this.#descriptor, this.#queue.join(""), () => undefined);
   }
 
-  #next(): void {
+  #writeQueued(): void {
     if (this.#writingSince !== undefined) return;
-    const lines = this.#waiting.length;
+    const lines = this.#queue.length;
     if (lines === 0) {
-      for (const settled of this.#onSettled.splice(0)) settled();
+      for (const settled of this.#onFlushed.splice(0)) settled();
       return;
     }
-    const bytes = Buffer.from(this.#waiting.join(""));
-    this.#waiting = [];
-    this.#waitingBytes = 0;
-    this.#put(bytes, lines);
+    const bytes = Buffer.from(this.#queue.join(""));
+    this.#queue = [];
+    this.#queuedBytes = 0;
+    this.#writeBytes(bytes, lines);
   }
 
-  #put(bytes: Buffer, lines: number): void {
+  #writeBytes(bytes: Buffer, lines: number): void {
     this.#writingSince = performance.now();
     write(this.#descriptor, bytes, (error, written) => {
       // Another process that shares the descriptor may have made it non-blocking.
-      if (error?.code === "EAGAIN") return void setTimeout(() => this.#put(bytes, lines), retryMs);
-      if (error === null && written < bytes.length) return this.#put(bytes.subarray(written), lines);
+      if (error?.code === "EAGAIN") return void setTimeout(() => this.#writeBytes(bytes, lines), retryMs);
+      if (error === null && written < bytes.length) return this.#writeBytes(bytes.subarray(written), lines);
       this.#writingSince = undefined;
       if (error !== null) this.#lost += lines;
       else this.#reportLoss();
-      this.#next();
+      this.#writeQueued();
     });
   }
 

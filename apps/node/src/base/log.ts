@@ -19,7 +19,7 @@ export function createLogger(name: string, level: LogLevel, format: LogFormat): 
     log.warn(`dropped ${lost} log lines because stderr was not writable`),
   ));
   const target: DestinationStream = {
-    write: (line) => lines.write(format === "json" ? line : consoleLine(line)),
+    write: (line) => lines.write(format === "json" ? line : formatConsoleLine(line)),
   };
   const log = pino({ level, base: { node: name }, timestamp: () => `,"time":"${new Date().toISOString()}"` }, target);
   return log;
@@ -27,7 +27,7 @@ export function createLogger(name: string, level: LogLevel, format: LogFormat): 
 
 function openStderr(onLost: (lines: number) => void): LogWriter {
   const lines = new LogWriter(2, onLost);
-  process.on("exit", () => lines.finish());
+  process.on("exit", () => lines.flushAtExit());
   return lines;
 }
 
@@ -40,21 +40,21 @@ export function logProcessWarnings(log: ProcessLogger): void {
 }
 
 /** Resolves when the log is flushed, or cannot be. */
-export async function logSettled(): Promise<void> {
-  await stderr?.settle();
+export async function flushLog(): Promise<void> {
+  await stderr?.flush();
 }
 
 /** Formats a JSON record for the console: time, level, message, then the remaining fields as `key=value`. */
-export function consoleLine(record: string): string {
+export function formatConsoleLine(record: string): string {
   const { level, time, msg, node, err, ...fields } = JSON.parse(record) as Record<string, unknown>;
   const clock = String(time).slice(11, 23);
   const rest = Object.entries(fields)
-    .map(([key, value]) => ` ${key}=${shown(value)}`)
+    .map(([key, value]) => ` ${key}=${formatField(value)}`)
     .join("");
-  return `${clock} ${levelName(level).padEnd(5)} ${shown(node)}: ${text(msg)}${rest}${stackOf(err)}\n`;
+  return `${clock} ${levelName(level).padEnd(5)} ${formatField(node)}: ${messageText(msg)}${rest}${formatStack(err)}\n`;
 }
 
-function text(message: unknown): string {
+function messageText(message: unknown): string {
   return typeof message === "string" ? message : "";
 }
 
@@ -62,11 +62,11 @@ function levelName(level: unknown): string {
   return (pino.levels.labels[Number(level)] ?? String(level)).toUpperCase();
 }
 
-function shown(value: unknown): string {
+function formatField(value: unknown): string {
   return typeof value === "string" && /^[^\s"=]+$/.test(value) ? value : JSON.stringify(value);
 }
 
-function stackOf(error: unknown): string {
+function formatStack(error: unknown): string {
   if (typeof error !== "object" || error === null) return "";
   const { stack, message } = error as { stack?: unknown; message?: unknown };
   return `\n  ${String(stack ?? message).replaceAll("\n", "\n  ")}`;

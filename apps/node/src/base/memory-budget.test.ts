@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { budgetOf, bytesIn, leastMemory } from "./memory-budget.ts";
+import { computeMemoryBudget, totalBudgetBytes, minimumMemoryBytes } from "./memory-budget.ts";
 
 const mebibyte = 1024 ** 2;
 
@@ -12,8 +12,8 @@ describe("memory budget", () => {
     [1_000, true],
   ])("fits all parts and the reserve into %i MiB (machines: %s)", (mebibytes, hasMachines) => {
     const memory = mebibytes * mebibyte;
-    const budget = budgetOf(memory, hasMachines);
-    expect(bytesIn(budget)).toBeLessThanOrEqual(memory);
+    const budget = computeMemoryBudget(memory, hasMachines);
+    expect(totalBudgetBytes(budget)).toBeLessThanOrEqual(memory);
     expect(budget.reserve).toBeGreaterThan(memory / 11);
   });
 
@@ -21,12 +21,14 @@ describe("memory budget", () => {
     [1_024, 64],
     [24_000, 256],
   ])("given %i MiB, allots %i MiB to large values", (mebibytes, values) => {
-    expect(budgetOf(mebibytes * mebibyte, true).values).toBe(values * mebibyte);
+    expect(computeMemoryBudget(mebibytes * mebibyte, true).values).toBe(values * mebibyte);
   });
 
   it("requires more memory for larger values and for state machines", () => {
-    const least = (valueMebibytes: number, hasMachines: boolean) =>
-      leastMemory(valueMebibytes * mebibyte, hasMachines) / mebibyte;
-    expect([least(1, false), least(2, false), least(1, true)]).toEqual([128, 160, 320]);
+    const minimumMebibytes = (valueMebibytes: number, hasMachines: boolean) =>
+      minimumMemoryBytes(valueMebibytes * mebibyte, hasMachines) / mebibyte;
+    expect([minimumMebibytes(1, false), minimumMebibytes(2, false), minimumMebibytes(1, true)]).toEqual([
+      128, 160, 320,
+    ]);
   });
 });

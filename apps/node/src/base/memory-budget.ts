@@ -1,6 +1,6 @@
 const mebibyte = 1024 * 1024;
 /** From this much memory upwards, all budgets fit simultaneously, so large values get their full share. */
-export const plentyBytes: number = 1024 * mebibyte;
+export const ampleMemoryBytes: number = 1024 * mebibyte;
 
 /** The baseline of a node: its code, loaded modules and native libraries. */
 const programBytes = 48 * mebibyte;
@@ -14,15 +14,15 @@ const packedBytesMax = 8 * 1024 * mebibyte;
  * Copies of a large value during a write: network chunks, the message, the payload, the record, the store's batch
  * (which grows by doubling), its memtable, and the frames for two peers.
  */
-const copiesWritten = 8;
+const copiesPerWrite = 8;
 /** Copies during a read: the stored bytes, the record, the message and the socket buffer. */
-const copiesRead = 4;
+const copiesPerRead = 4;
 
 /**
  * How a node divides its memory, in bytes. Below 1 GiB, the parts and the reserve add up to at most the available
  * memory.
  */
-export interface Budget {
+export interface MemoryBudget {
   /** For memory that the kernel charges to the process, such as socket buffers. */
   readonly reserve: number;
   readonly program: number;
@@ -45,7 +45,7 @@ export interface Budget {
   readonly values: number;
 }
 
-export function budgetOf(memory: number, hasMachines: boolean): Budget {
+export function computeMemoryBudget(memory: number, hasMachines: boolean): MemoryBudget {
   const share = (part: number, bytesMax: number): number => shareOf(memory, part, bytesMax);
   const parts = {
     reserve: share(1 / 10, Number.POSITIVE_INFINITY),
@@ -54,32 +54,32 @@ export function budgetOf(memory: number, hasMachines: boolean): Budget {
     young: mebibyte * Math.min(64, 2 ** Math.floor(Math.log2(Math.max(32, memory / mebibyte) / 32))),
     operations: share(1 / 16, 64 * mebibyte),
     cachedRegisters: share(1 / 20, 48 * mebibyte),
-    packedRegisters: Math.min(packedBytesMax, Math.max(0, Math.floor((memory - plentyBytes) / 8))),
+    packedRegisters: Math.min(packedBytesMax, Math.max(0, Math.floor((memory - ampleMemoryBytes) / 8))),
     cachedPromises: share(1 / 32, 32 * mebibyte),
     writeBuffer: share(1 / 32, 32 * mebibyte),
     waiting: share(1 / 16, 64 * mebibyte),
     unused: share(1 / 16, 64 * mebibyte),
   };
   const most = share(1 / 16, 256 * mebibyte);
-  const left = memory - bytesIn({ ...parts, values: 0 });
-  const values = memory >= plentyBytes ? most : Math.min(most, left / (copiesWritten + copiesRead));
+  const left = memory - totalBudgetBytes({ ...parts, values: 0 });
+  const values = memory >= ampleMemoryBytes ? most : Math.min(most, left / (copiesPerWrite + copiesPerRead));
   return { ...parts, values: Math.max(mebibyte, Math.floor(values)) };
 }
 
 /** The total memory when every part is full. */
-export function bytesIn({ young, writeBuffer, values, ...others }: Budget): number {
+export function totalBudgetBytes({ young, writeBuffer, values, ...others }: MemoryBudget): number {
   const once = Object.values(others).reduce((sum, bytes) => sum + bytes, 0);
-  return once + 3 * young + 2 * writeBuffer + (copiesWritten + copiesRead) * values;
+  return once + 3 * young + 2 * writeBuffer + (copiesPerWrite + copiesPerRead) * values;
 }
 
 /** The minimum memory for handling one value of this size at a time. */
-export function leastMemory(valueBytesMax: number, hasMachines: boolean): number {
-  const lacks = (memory: number): boolean => {
-    const budget = budgetOf(memory, hasMachines);
-    return bytesIn({ ...budget, values: Math.max(budget.values, valueBytesMax) }) > memory;
+export function minimumMemoryBytes(valueBytesMax: number, hasMachines: boolean): number {
+  const isTooSmall = (memory: number): boolean => {
+    const budget = computeMemoryBudget(memory, hasMachines);
+    return totalBudgetBytes({ ...budget, values: Math.max(budget.values, valueBytesMax) }) > memory;
   };
   let memory = 32 * mebibyte;
-  while (memory < plentyBytes && lacks(memory)) memory += 32 * mebibyte;
+  while (memory < ampleMemoryBytes && isTooSmall(memory)) memory += 32 * mebibyte;
   return memory;
 }
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { groupLimit } from "./memory-limit.ts";
+import { cgroupMemoryLimit } from "./memory-limit.ts";
 
 let root: string;
 beforeEach(() => {
@@ -41,7 +41,7 @@ describe("cgroupMemoryLimit", () => {
   ])("returns the lowest limit, or Infinity if there is none, %s", (_, groups, files, expected) => {
     write("proc/self/cgroup", `${groups}\n`);
     for (const [file, limit] of Object.entries(files)) write(join("sys/fs/cgroup", file), `${limit}\n`);
-    expect(groupLimit(root)).toBe(expected);
+    expect(cgroupMemoryLimit(root)).toBe(expected);
   });
 });
 

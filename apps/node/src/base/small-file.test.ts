@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
-import { leaveNote, notesIn, removeNotes } from "../start/security/auth-recovery-file.ts";
+import { queueUsersChange, readQueuedChanges, removeQueuedChanges } from "../start/security/auth-recovery-file.ts";
 import { registerMemberToken } from "../start/security/member-token.ts";
 import { saveNewToken } from "../cli/token.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
-import { damageNote, removedNote } from "../start/member-note.ts";
+import { damageFile, removedFile } from "../start/member-note.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 
 let directory: string;
@@ -26,8 +26,8 @@ afterEach(async () => {
 /**
  * Records each fsync and the directory's files at that moment. Only synced state is sure to survive a power failure.
  */
-async function syncs(): Promise<{ readonly synced: string; readonly files: Readonly<Record<string, string>> }[]> {
-  const seen: Awaited<ReturnType<typeof syncs>> = [];
+async function recordSyncs(): Promise<{ readonly synced: string; readonly files: Readonly<Record<string, string>> }[]> {
+  const seen: Awaited<ReturnType<typeof recordSyncs>> = [];
   const handle = await open(directory);
   const proto = Object.getPrototypeOf(handle) as FileHandle;
   await handle.close();
@@ -43,7 +43,7 @@ async function syncs(): Promise<{ readonly synced: string; readonly files: Reado
 it("writeSmallFile syncs a temporary file, renames it over the old file and then syncs the directory", async () => {
   const path = join(directory, "a");
   await writeFile(path, "old");
-  const seen = await syncs();
+  const seen = await recordSyncs();
   await writeSmallFile(path, "new", { mode: 0o600 });
   expect(seen).toEqual([
     { synced: "a.new", files: { a: "old", "a.new": "new" } },
@@ -63,47 +63,47 @@ it("a failed writeSmallFile keeps the old content and leaves no temporary file",
 });
 
 const writers: readonly (readonly [name: string, write: () => Promise<unknown>])[] = [
-  ["quorate-pass", introduced],
-  ["quorate-removed.json", () => removedNote.write(directory, { node: "n1", store: "s1" })],
-  ["quorate-users.json", () => leaveNote(directory, { kind: "disable" })],
+  ["quorate-pass", writeMemberTokenFile],
+  ["quorate-removed.json", () => removedFile.write(directory, { node: "n1", store: "s1" })],
+  ["quorate-users.json", () => queueUsersChange(directory, { kind: "disable" })],
   ["n1.key", () => writeCertificates({ folder: directory, nodes: [{ name: "n1", hosts: [] }], clients: [], days: 1 })],
   ["token", () => saveNewToken(join(directory, "token"), async () => "secret")],
 ];
 
 it.each(writers)("writing %s syncs its directory after the file is complete", async (name, write) => {
   await writeFile(join(directory, "CURRENT"), "");
-  const seen = await syncs();
+  const seen = await recordSyncs();
   await write();
-  const whole = readFileSync(join(directory, name), "utf8");
-  expect(whole).not.toBe("");
-  expect(seen.filter(({ synced }) => synced === basename(directory)).at(-1)?.files[name]).toBe(whole);
+  const content = readFileSync(join(directory, name), "utf8");
+  expect(content).not.toBe("");
+  expect(seen.filter(({ synced }) => synced === basename(directory)).at(-1)?.files[name]).toBe(content);
   // The file is never partially written under its final name, so a power failure cannot truncate it.
-  for (const { files } of seen) if (name !== "token") expect([undefined, whole]).toContain(files[name]);
+  for (const { files } of seen) if (name !== "token") expect([undefined, content]).toContain(files[name]);
 });
 
 it("removing a marker file syncs its directory", async () => {
   await writeFile(join(directory, "CURRENT"), "");
-  await leaveNote(directory, { kind: "disable" });
-  const seen = await syncs();
-  await removeNotes(directory);
-  await damageNote.remove(directory);
+  await queueUsersChange(directory, { kind: "disable" });
+  const seen = await recordSyncs();
+  await removeQueuedChanges(directory);
+  await damageFile.remove(directory);
   expect(seen.map(({ synced }) => synced)).toEqual([basename(directory), basename(directory)]);
 });
 
 it("concurrent appends to the offline user changes file are all kept, and a torn last record is ignored", async () => {
   await writeFile(join(directory, "CURRENT"), "");
   const users = Array.from({ length: 20 }, (_, at) => `user-${at}`);
-  await Promise.all(users.map((user) => leaveNote(directory, { kind: "addUser", user, id: user })));
+  await Promise.all(users.map((user) => queueUsersChange(directory, { kind: "addUser", user, id: user })));
   await appendFile(join(directory, "quorate-users.json"), '{"writ');
-  expect((await notesIn(directory)).changes).toHaveLength(users.length);
-  await leaveNote(directory, { kind: "disable" });
-  const { changes } = await notesIn(directory);
+  expect((await readQueuedChanges(directory)).changes).toHaveLength(users.length);
+  await queueUsersChange(directory, { kind: "disable" });
+  const { changes } = await readQueuedChanges(directory);
   expect(changes.slice(0, -1).map((change) => "user" in change && change.user)).toEqual(expect.arrayContaining(users));
   expect([changes.length, changes.at(-1)]).toEqual([users.length + 1, { kind: "disable" }]);
 });
 
 /** Makes a node write and register its member token, which it does as soon as the cluster has users. */
-async function introduced(): Promise<void> {
+async function writeMemberTokenFile(): Promise<void> {
   const replica = new MemoryReplica();
   const node = memoryNode(replica);
   const token = { id: "1", hash: "", createdMs: 0 };
@@ -113,7 +113,7 @@ async function introduced(): Promise<void> {
   await node.access.ask(node.clock.now() + 50_000);
   node.role.current = "voter";
   registerMemberToken(node, directory);
-  const known = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
-  await expect.poll(known).toContain('"nodes":[');
+  const readAccessRegister = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
+  await expect.poll(readAccessRegister).toContain('"nodes":[');
   node.leaseExpiry.stop();
 }

@@ -15,9 +15,9 @@ export interface SmallFileOptions {
  */
 export async function writeSmallFile(path: string, content: string, options: SmallFileOptions = {}): Promise<void> {
   const { mode = 0o666, owner } = options;
-  const begun = `${path}.new`;
+  const temporaryPath = `${path}.new`;
   try {
-    const file = await open(begun, "w", mode);
+    const file = await open(temporaryPath, "w", mode);
     try {
       if (owner !== undefined) await file.chown(owner.uid, owner.gid);
       await file.writeFile(content);
@@ -25,9 +25,9 @@ export async function writeSmallFile(path: string, content: string, options: Sma
     } finally {
       await file.close();
     }
-    await rename(begun, path);
+    await rename(temporaryPath, path);
   } catch (error) {
-    await rm(begun, { force: true }).catch(() => undefined);
+    await rm(temporaryPath, { force: true }).catch(() => undefined);
     throw error;
   }
   await syncDirectory(dirname(path));

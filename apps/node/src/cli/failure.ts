@@ -1,7 +1,7 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
 import type { BackupError } from "../backup/format/problem.ts";
 import type { WriteOut } from "./arguments.ts";
-import { isAboutTls, isQuorateError } from "../diagnostics/client-errors.ts";
+import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import { writeJson } from "./output.ts";
@@ -175,7 +175,7 @@ function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: strin
 
 /** The next step after a connection failure with this message. */
 export function connectionHint(message: string): string {
-  return isAboutTls(message)
+  return isTlsErrorMessage(message)
     ? "fix the TLS setting named in the message; see `quorate cert --help` to create certificates"
     : "check --endpoints (or QUORATE_ENDPOINTS) and that a node is running there; see `quorate start --help`";
 }

@@ -1,4 +1,4 @@
-import { valueInJson } from "../base/json-value.ts";
+import { encodeValueForJson } from "../base/json-value.ts";
 import type { WriteOut } from "./arguments.ts";
 import type { Sink } from "./shell.ts";
 
@@ -13,7 +13,7 @@ export interface Rows {
  * which.
  */
 export function valueAsJson(value: Uint8Array): { readonly value: string; readonly encoding: "utf8" | "base64" } {
-  const shown = valueInJson(value);
+  const shown = encodeValueForJson(value);
   return "value" in shown ? { ...shown, encoding: "utf8" } : { value: shown.valueBase64, encoding: "base64" };
 }
 

@@ -2,13 +2,13 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import type { TlsOptions } from "@quorate/client";
 import { refuseLeftovers } from "@quorate/store-level";
-import { addressesOf } from "../net/listen-all.ts";
+import { resolveAddresses } from "../net/listen-all.ts";
 import { Listener } from "../net/listener.ts";
-import { listenProblem } from "../net/listen-error.ts";
+import { explainListenError } from "../net/listen-error.ts";
 import { initialAddress } from "../start/joining/address.ts";
 import { createLogger } from "../base/log.ts";
 import { openCertificates } from "../net/tls/open.ts";
-import { sideOfPeers } from "../net/tls/settings.ts";
+import { effectivePeerSettings } from "../net/tls/settings.ts";
 import type { StartOptions } from "../start/settings/options.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 import {
@@ -19,10 +19,10 @@ import {
   isWildcard,
   parseListenUrl,
 } from "@quorate/services/values";
-import { certificateFacts } from "../diagnostics/certificates.ts";
+import { describeCertificates } from "../diagnostics/certificates.ts";
 import { type Finding, Findings, certificateFindings, hostFindings } from "../diagnostics/finding.ts";
 import { examineHost } from "../diagnostics/host.ts";
-import { securityFindings, trustFacts } from "../diagnostics/security.ts";
+import { securityFindings, describeTrust } from "../diagnostics/security.ts";
 
 /**
  * Checks the conditions that `quorate start` would meet with these options, without changing anything. `timeoutMs`
@@ -55,7 +55,7 @@ export function initialPeerUrlsOf({ bootstrapMode, name }: StartOptions): readon
 
 /** The TLS options with which the node would contact its peers. Undefined if it has no TLS settings. */
 export function tlsOfNode({ tls }: StartOptions): TlsOptions | undefined {
-  const { certFile: cert, keyFile: key, trustedCaFile: ca, auto } = sideOfPeers(tls);
+  const { certFile: cert, keyFile: key, trustedCaFile: ca, auto } = effectivePeerSettings(tls);
   if (cert === undefined && ca === undefined && !auto) return undefined;
   return { cert, key, ca, insecureSkipVerify: auto && ca === undefined };
 }
@@ -65,11 +65,11 @@ async function checkCertificates(findings: Findings, options: StartOptions): Pro
   try {
     const certificates = await openCertificates(options, createLogger(options.name, "silent", "json"));
     return [
-      ...certificateFindings(options.name, certificateFacts(certificates, initialAddress(options)), Date.now()),
-      ...securityFindings(options.name, trustFacts(certificates, Date.now()).security),
+      ...certificateFindings(options.name, describeCertificates(certificates, initialAddress(options)), Date.now()),
+      ...securityFindings(options.name, describeTrust(certificates, Date.now()).security),
     ];
   } catch (error) {
-    findings.must(
+    findings.actionRequired(
       "certificate",
       messageOf(error),
       "fix the file, or create new certificates; see `quorate cert --help`",
@@ -84,7 +84,7 @@ function checkBootstrapFlags(findings: Findings, options: StartOptions): void {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {
     if (options.bootstrapMode.kind === "none") findings.note("flags", messageOf(error));
-    else findings.must("flags", messageOf(error), "fix the flags");
+    else findings.actionRequired("flags", messageOf(error), "fix the flags");
   }
 }
 
@@ -97,7 +97,7 @@ function checkDataDirectory(findings: Findings, { dataDirectory }: StartOptions)
     refuseLeftovers(dataDirectory, names);
     reportOk("is empty");
   } catch (error) {
-    findings.must("directory", messageOf(error), "use an empty or different --data-dir");
+    findings.actionRequired("directory", messageOf(error), "use an empty or different --data-dir");
   }
 }
 
@@ -109,8 +109,8 @@ async function checkPort(findings: Findings, flag: string, url: NodeUrl, timeout
     await listener.listen(url);
     findings.ok("port", `${flag} ${formatUrl(url)} is free`);
   } catch (error) {
-    const todo = `${listenProblem(error)}; if this node is already running, use \`quorate doctor --endpoints URL\``;
-    findings.must("port", `cannot listen on ${flag} ${formatUrl(url)}`, todo);
+    const todo = `${explainListenError(error)}; if this node is already running, use \`quorate doctor --endpoints URL\``;
+    findings.actionRequired("port", `cannot listen on ${flag} ${formatUrl(url)}`, todo);
   } finally {
     listener.close();
   }
@@ -123,13 +123,13 @@ async function checkAdvertisedAddress(findings: Findings, options: StartOptions,
   const url = parseListenUrl(address);
   const advertise = "set an --advertise-url that the other hosts can reach";
   if (isWildcard(url))
-    return findings.must(
+    return findings.actionRequired(
       "address",
       `the node would advertise the wildcard address ${address}, which other nodes cannot connect to`,
       advertise,
     );
   if (isLoopback(url) && others.some((other) => !isLoopback(other))) {
-    return findings.must(
+    return findings.actionRequired(
       "address",
       `the node would advertise the loopback URL ${address}, which nodes on other hosts cannot reach`,
       advertise,
@@ -139,7 +139,7 @@ async function checkAdvertisedAddress(findings: Findings, options: StartOptions,
     await resolveHost(url, timeoutMs);
     findings.ok("address", `the node will advertise ${address}`);
   } catch (error) {
-    findings.must(
+    findings.actionRequired(
       "address",
       `${url.host} does not resolve: ${messageOf(error)}`,
       "fix the host name or its DNS record",
@@ -154,7 +154,7 @@ async function resolveHost({ host }: NodeUrl, timeoutMs: number): Promise<void> 
     timer = setTimeout(() => reject(new Error(`no DNS response within ${formatDurationMs(timeoutMs)}`)), timeoutMs);
   });
   try {
-    await Promise.race([addressesOf(host), timeout]);
+    await Promise.race([resolveAddresses(host), timeout]);
   } finally {
     clearTimeout(timer);
   }

@@ -8,15 +8,15 @@ import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { type ProcessLogger, createLogger } from "../base/log.ts";
 import { ReloadableMachines } from "../dev/reloadable-machines.ts";
-import { type LoadResult, keepLoaded } from "../dev/reloader.ts";
-import { absent, stampOf } from "../sandbox/file-stamp.ts";
+import { type LoadResult, loadAndWatch } from "../dev/reloader.ts";
+import { absentStamp, fileStampOf } from "../sandbox/file-stamp.ts";
 import { stopOnSignals } from "../start/daemon.ts";
-import { live } from "../start/live.ts";
-import { letYoungGrow } from "../start/memory/heap.ts";
+import { runLifecycle } from "../start/live.ts";
+import { setYoungGenerationGrowth } from "../start/memory/heap.ts";
 import { watchMemory } from "../start/memory/watch-memory.ts";
-import { assemble, openNode } from "../start/open.ts";
+import { assembleNode, openNode } from "../start/open.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
-import { type CommandLine, UsageError, gather } from "../start/settings/sources.ts";
+import { type CommandLine, UsageError, mergeFlagSources } from "../start/settings/sources.ts";
 import { exitAfterStartError, handleUncaughtErrors } from "./run-node.ts";
 
 // Re-exported because the bundled CLI has its own copy of this class, and `dev` throws this one.
@@ -40,7 +40,7 @@ export async function dev(files: readonly string[], commandLine: CommandLine): P
 }
 
 function buildDevOptions(files: readonly string[], commandLine: CommandLine): StartOptions {
-  const missing = files.find((file) => stampOf(file) === absent);
+  const missing = files.find((file) => fileStampOf(file) === absentStamp);
   if (missing !== undefined) throw new UsageError(`${missing}: no such file`);
   for (const flag of ["listen-url", "listen-http-url"]) {
     const url = commandLine[flag];
@@ -59,7 +59,7 @@ function buildDevOptions(files: readonly string[], commandLine: CommandLine): St
     "log-level": commandLine["log-level"] ?? "warn",
     "log-format": "console",
   };
-  return readOptions(gather(flags, {}));
+  return readOptions(mergeFlagSources(flags, {}));
 }
 
 function isExposed(url: string): boolean {
@@ -80,7 +80,7 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
     log,
     failureLog,
   });
-  const parts = await assemble(options, {
+  const parts = await assembleNode(options, {
     host: {
       failed: () => process.exit(ExitCode.error),
       ended: (error) => process.exit(error === undefined ? ExitCode.ok : ExitCode.error),
@@ -91,13 +91,13 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
     reloadable: { machines: code.machines, failureLog },
   });
   stopOnSignals(parts.exits, systemClock, log);
-  await keepLoaded(code, parts.exits.stopping, (result) => {
+  await loadAndWatch(code, parts.exits.stopping, (result) => {
     if (result.kind === "loaded") retryPendingWork(parts.node);
     printResult(result);
   });
   const node = await openNode(parts, options, () => Promise.resolve());
-  letYoungGrow(true);
-  await live(node, parts, log, () => {
+  setYoungGenerationGrowth(true);
+  await runLifecycle(node, parts, log, () => {
     const lines = [
       `gRPC:  ${node.address}`,
       `REST:  ${node.httpUrl}`,

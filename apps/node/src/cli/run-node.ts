@@ -3,21 +3,21 @@ import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { resolveToken } from "./token.ts";
-import { type ProcessLogger, createLogger, logProcessWarnings, logSettled } from "../base/log.ts";
+import { type ProcessLogger, createLogger, logProcessWarnings, flushLog } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
-import type { Parts } from "../start/compose.ts";
+import type { NodeComponents } from "../start/compose.ts";
 import { daemonHost, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
-import { live } from "../start/live.ts";
-import { letYoungGrow } from "../start/memory/heap.ts";
-import { type RunningNode, assemble, openNode } from "../start/open.ts";
+import { runLifecycle } from "../start/live.ts";
+import { setYoungGenerationGrowth } from "../start/memory/heap.ts";
+import { type RunningNode, assembleNode, openNode } from "../start/open.ts";
 import { watchMemory } from "../start/memory/watch-memory.ts";
 import { readOptions } from "../start/settings/options.ts";
 import { restoreFailpoint } from "../start/joining/restoring.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type CommandLine, type Environment, UsageError, gather } from "../start/settings/sources.ts";
-import { isEmpty, requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
+import { type CommandLine, type Environment, UsageError, mergeFlagSources } from "../start/settings/sources.ts";
+import { isEmptyDirectory, requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 
 // Re-exported because the bundled CLI has its own copy of this class, and `start` throws this one.
 export { UsageError };
@@ -33,14 +33,14 @@ export async function start(commandLine: CommandLine, environment: Environment):
     process.stdout.write(failpoints.map((name) => `${name}\n`).join(""));
     return;
   }
-  const flags = gather(commandLine, environment);
+  const flags = mergeFlagSources(commandLine, environment);
   const given = readOptions(flags);
   // Only joining needs the token, and its file is often deleted afterwards.
   let tokenError: UsageError | undefined;
   const token = await resolveToken(() => undefined, { env: environment, stdin: process.stdin }).catch(
     (error: Error) => {
       tokenError = new UsageError(error.message);
-      if (isEmpty(given.dataDirectory)) throw tokenError;
+      if (isEmptyDirectory(given.dataDirectory)) throw tokenError;
       return undefined;
     },
   );
@@ -62,7 +62,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
   watchMemory(options, log);
   const tracing = await openTracing(environment, options.name, log);
   try {
-    const parts = await assemble(options, {
+    const parts = await assembleNode(options, {
       host: daemonHost(log, tracing),
       log,
       clock: systemClock,
@@ -75,13 +75,13 @@ export async function start(commandLine: CommandLine, environment: Environment):
       if (mustJoin(node)) throw tokenError;
       log.warn(`${tokenError.message}; starting without it, because a token is only needed to join`);
     }
-    letYoungGrow(true);
+    setYoungGenerationGrowth(true);
     // The web UI is available before the node has joined a cluster.
     log.info({ url: `${node.httpUrl}/ui/` }, "serving the web UI");
     const waitsForOthers = node.options.bootstrapMode.kind === "standby";
     if (waitsForOthers) printReady(node, parts);
     // The listeners keep the process alive until the node stops.
-    await live(node, parts, log, () => {
+    await runLifecycle(node, parts, log, () => {
       if (!waitsForOthers) printReady(node, parts);
     });
   } catch (error) {
@@ -103,7 +103,7 @@ export async function exitAfterStartError(subcommand: string, error: unknown, lo
   // A signal arrived during startup, and its handler exits the process.
   if (error instanceof DOMException && error.name === "AbortError") return;
   // Flush the log so that the error below is the last output.
-  await logSettled();
+  await flushLog();
   if (error instanceof UsageError) {
     // Exit here: the listeners are open by now and would keep the process alive.
     process.stderr.write(`error: ${error.message}\n`);
@@ -120,7 +120,7 @@ function mustJoin({ replica, options }: RunningNode): boolean {
 }
 
 /** Prints the one line on stdout that tells a script that the node is ready. */
-function printReady({ replica, options, address, httpUrl }: RunningNode, { node }: Parts): void {
+function printReady({ replica, options, address, httpUrl }: RunningNode, { node }: NodeComponents): void {
   const { cluster, store } = replica.status();
   const line = {
     ready: true,

@@ -29,10 +29,10 @@ export class Project {
   }
 
   /** Starts `quorate dev` on free ports, and waits until it is ready. */
-  async dev(...words: readonly string[]): Promise<DevProcess> {
-    const dev = new DevProcess(this.directory, ["dev", ...words, ...freePorts]);
-    await dev.next("Press Ctrl-C");
-    return dev;
+  async startDev(...args: readonly string[]): Promise<DevProcess> {
+    const startDev = new DevProcess(this.directory, ["dev", ...args, ...freePorts]);
+    await startDev.waitForOutput("Press Ctrl-C");
+    return startDev;
   }
 }
 
@@ -45,9 +45,9 @@ export class DevProcess {
   #consumed = 0;
   #client: Client | undefined;
 
-  constructor(cwd: string, words: readonly string[]) {
+  constructor(cwd: string, args: readonly string[]) {
     // Run it in its own process group, as a terminal does.
-    this.#child = spawn(process.execPath, ["--conditions=@quorate/source", main, ...words], { cwd, detached: true });
+    this.#child = spawn(process.execPath, ["--conditions=@quorate/source", main, ...args], { cwd, detached: true });
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => (this.output += text));
     }
@@ -60,35 +60,35 @@ export class DevProcess {
   }
 
   get client(): Client {
-    return (this.#client ??= connect({ endpoints: [this.printed("gRPC")] }));
+    return (this.#client ??= connect({ endpoints: [this.bannerValue("gRPC")] }));
   }
 
   /** Returns a value from the startup banner. */
-  printed(label: "gRPC" | "REST" | "Live" | "Data"): string {
+  bannerValue(label: "gRPC" | "REST" | "Live" | "Data"): string {
     return new RegExp(`^${label}: +(\\S+)`, "m").exec(this.output)?.[1] ?? "";
   }
 
   /** Waits for this text in the output after the previous match. */
-  async next(text: string): Promise<void> {
+  async waitForOutput(text: string): Promise<void> {
     await expect.poll(() => this.output.slice(this.#consumed)).toContain(text);
     this.#consumed = this.output.indexOf(text, this.#consumed) + text.length;
   }
 
   /** Sends one REST request, without retries, and returns the body of the response. */
-  async rest(path: string, body?: object): Promise<Record<string, unknown>> {
+  async restRequest(path: string, body?: object): Promise<Record<string, unknown>> {
     const request = body === undefined ? {} : { method: "POST", body: JSON.stringify(body) };
-    const text = await (await fetch(`${this.printed("REST")}/v1/${path}`, request)).text();
+    const text = await (await fetch(`${this.bannerValue("REST")}/v1/${path}`, request)).text();
     return JSON.parse(text || "{}") as Record<string, unknown>;
   }
 
   /** Runs a transition of the instance "MACHINE/ID", and returns its output or the reason for the error. */
   async execute(instance: string, transition: string): Promise<unknown> {
-    const { output, reason } = await this.rest(`machines/${instance}/execute`, { transition });
+    const { output, reason } = await this.restRequest(`machines/${instance}/execute`, { transition });
     return reason ?? output;
   }
 
   /** The process IDs of the machine processes. */
-  children(): readonly number[] {
+  childPids(): readonly number[] {
     const { pid } = this.#child;
     return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number);
   }

@@ -1,4 +1,4 @@
-import { absent, stampOf } from "../sandbox/file-stamp.ts";
+import { absentStamp, fileStampOf } from "../sandbox/file-stamp.ts";
 
 /** The polling interval. A change is reported once the files have been unchanged for one interval. */
 const pollMs = 100;
@@ -34,12 +34,12 @@ export class FileWatcher {
 
   #poll(): void {
     const changed = [...this.#stamps.keys()]
-      .map((path) => [path, stampOf(path)] as const)
+      .map((path) => [path, fileStampOf(path)] as const)
       .filter(([path, stamp]) => stamp !== this.#stamps.get(path));
     const differences = JSON.stringify(changed);
     this.#stablePolls = differences === this.#differences ? this.#stablePolls + 1 : 0;
     this.#differences = differences;
-    const requiredPolls = changed.some(([, stamp]) => stamp === absent) ? deletionPolls : 1;
+    const requiredPolls = changed.some(([, stamp]) => stamp === absentStamp) ? deletionPolls : 1;
     if (changed.length === 0 || this.#stablePolls < requiredPolls) return;
     this.close();
     this.#onChange();

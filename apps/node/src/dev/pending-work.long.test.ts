@@ -6,30 +6,33 @@ import { type DevProcess, Project } from "./dev-process.test-support.ts";
  * Returns the source of a machine whose state lists the transitions that ran. Its `start` transition also returns
  * `work`.
  */
-function machine(name: string, transitions: readonly string[], work = ""): string {
+function machineSource(name: string, transitions: readonly string[], work = ""): string {
   const recording = transitions.map((each) => `${each}: { apply: (state) => ({ state: [...state, "${each}"] }) }`);
   return `export const ${name} = defineMachine({ name: "${name}", initial: [], transitions: {
     start: { apply: (state) => ({ state, ${work} }) }, ${recording.join(", ")} } });`;
 }
 
-const file = (...machines: readonly string[]): string =>
+const moduleSource = (...machines: readonly string[]): string =>
   `import { defineMachine } from "@quorate/machine";\n${machines.join("\n")}`;
 const stateOf = async (dev: DevProcess, instance: string): Promise<unknown> =>
-  (await dev.rest(`machines/${instance}`))["state"];
-const failuresOf = async (dev: DevProcess): Promise<unknown> => (await dev.rest("failures"))["failures"];
+  (await dev.restRequest(`machines/${instance}`))["state"];
+const failuresOf = async (dev: DevProcess): Promise<unknown> => (await dev.restRequest("failures"))["failures"];
 const send = 'send: [{ machine: "b", id: "1", transition: "receive" }]';
 /** A timeout well below the 10 s interval at which work that waits for code is retried without a reload. */
 const promptly = { timeout: 3_000 };
 
 /** Leaves a failed message of a/1 for the machine b, and then removes b. A retry makes the message wait for b. */
-async function withFailedMessage(work: string): Promise<readonly [Project, DevProcess]> {
-  const rejecting = machine("b", ["receive"]).replace(/receive: .*/, "receive: { apply: () => null.field } } });");
-  const project = new Project({ "m.ts": file(machine("a", ["ring"], work), rejecting) });
-  const dev = await project.dev("m.ts");
+async function startWithFailedMessage(work: string): Promise<readonly [Project, DevProcess]> {
+  const rejecting = machineSource("b", ["receive"]).replace(
+    /receive: .*/,
+    "receive: { apply: () => null.field } } });",
+  );
+  const project = new Project({ "m.ts": moduleSource(machineSource("a", ["ring"], work), rejecting) });
+  const dev = await project.startDev("m.ts");
   await dev.execute("a/1", "start");
   await expect.poll(() => failuresOf(dev)).toHaveLength(1);
-  project.write("m.ts", file(machine("a", ["ring"])));
-  await dev.next("loaded a\n");
+  project.write("m.ts", moduleSource(machineSource("a", ["ring"])));
+  await dev.waitForOutput("loaded a\n");
   return [project, dev];
 }
 
@@ -39,57 +42,60 @@ async function retryFailures({ client }: DevProcess): Promise<void> {
 
 describe("pending work under quorate dev", { timeout: 120_000 }, () => {
   it("survives a reload", async () => {
-    const [project, dev] = await withFailedMessage(
+    const [project, dev] = await startWithFailedMessage(
       `${send}, alarms: { later: { afterMs: 3_600_000, transition: "ring" } }, effects: { mail: { type: "email" } }`,
     );
     await retryFailures(dev);
-    const pending = await dev.rest("machines/a/1/pending");
+    const pending = await dev.restRequest("machines/a/1/pending");
     expect(pending).toMatchObject({
       alarms: [{ name: "later" }],
       messages: [{ machine: "b" }],
       effects: [{ name: "mail" }],
     });
-    project.write("m.ts", file(machine("a", ["ring", "other"])));
-    await dev.next("loaded a\n");
-    expect(await dev.rest("machines/a/1/pending")).toEqual(pending);
+    project.write("m.ts", moduleSource(machineSource("a", ["ring", "other"])));
+    await dev.waitForOutput("loaded a\n");
+    expect(await dev.restRequest("machines/a/1/pending")).toEqual(pending);
   });
 
   it("delivers a waiting message as soon as its receiver is loaded", async () => {
-    const [project, dev] = await withFailedMessage(send);
+    const [project, dev] = await startWithFailedMessage(send);
     // The message starts to wait just before the load ends, so its next retry is 10 s away however slow the load is.
     const gate = `import { existsSync } from "node:fs";
       console.log("loading");
       while (!existsSync(${JSON.stringify(project.path("gate"))})) await new Promise((done) => setTimeout(done, 20));`;
-    project.write("m.ts", file(machine("a", ["ring"]), machine("b", ["receive"]), gate));
-    await dev.next("loading");
+    project.write("m.ts", moduleSource(machineSource("a", ["ring"]), machineSource("b", ["receive"]), gate));
+    await dev.waitForOutput("loading");
     await retryFailures(dev);
-    expect(await dev.rest("machines/a/1/pending")).toMatchObject({ messages: [{ machine: "b" }] });
+    expect(await dev.restRequest("machines/a/1/pending")).toMatchObject({ messages: [{ machine: "b" }] });
     project.write("gate", "");
-    await dev.next("loaded a, b");
+    await dev.waitForOutput("loaded a, b");
     await expect.poll(() => stateOf(dev, "b/1"), promptly).toEqual(["receive"]);
   });
 
   it("fires an overdue alarm as soon as a file that was broken at startup is fixed", async () => {
     // The alarm repeats, so that it is pending however long the first node takes to stop.
-    const ticking = (label: string): string =>
-      file(`export default defineMachine({ name: "a", initial: "", transitions: {
+    const tickingMachineSource = (label: string): string =>
+      moduleSource(`export default defineMachine({ name: "a", initial: "", transitions: {
         tick: { apply: () => ({ state: "${label}", alarms: { next: { afterMs: 100, transition: "tick" } } }) } } });`);
-    const project = new Project({ "m.ts": ticking("first") });
-    const first = await project.dev("m.ts", "--data-dir", "data");
+    const project = new Project({ "m.ts": tickingMachineSource("first") });
+    const first = await project.startDev("m.ts", "--data-dir", "data");
     await first.execute("a/1", "tick");
     await first.interrupt();
     project.write("m.ts", "{");
-    const dev = await project.dev("m.ts", "--data-dir", "data");
+    const dev = await project.startDev("m.ts", "--data-dir", "data");
     // A slow load gives the node time to postpone the alarm.
-    project.write("m.ts", `${ticking("fixed")}\nawait new Promise((resolve) => setTimeout(resolve, 2_000));`);
-    await dev.next("loaded a");
+    project.write(
+      "m.ts",
+      `${tickingMachineSource("fixed")}\nawait new Promise((resolve) => setTimeout(resolve, 2_000));`,
+    );
+    await dev.waitForOutput("loaded a");
     await expect.poll(() => stateOf(dev, "a/1"), promptly).toBe("fixed");
   });
 
   it("keeps a worker connected, and applies the result of a running effect with the new code", async () => {
     const work = 'effects: { mail: { type: "email", onDone: "mailed" } }';
-    const project = new Project({ "m.ts": file(machine("a", ["mailed"], work)) });
-    const dev = await project.dev("m.ts");
+    const project = new Project({ "m.ts": moduleSource(machineSource("a", ["mailed"], work)) });
+    const dev = await project.startDev("m.ts");
     const attempts: (() => void)[] = [];
     const errors: unknown[] = [];
     const handlers = { email: () => new Promise<void>((resolve) => attempts.push(resolve)) };
@@ -104,14 +110,14 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     for (const id of ["1", "2"]) await dev.execute(`a/${id}`, "start");
     await expect.poll(() => attempts.length).toBe(2);
 
-    project.write("m.ts", file(machine("a", ["mailed"], work).replace('"mailed"]', '"new code"]')));
-    await dev.next("loaded a");
+    project.write("m.ts", moduleSource(machineSource("a", ["mailed"], work).replace('"mailed"]', '"new code"]')));
+    await dev.waitForOutput("loaded a");
     attempts.shift()?.();
     const states = () => Promise.all(["a/1", "a/2"].map((instance) => stateOf(dev, instance)));
     await expect.poll(states).toContainEqual(["new code"]);
 
-    project.write("m.ts", file(machine("a", [], 'effects: { mail: { type: "email" } }')));
-    await dev.next("loaded a");
+    project.write("m.ts", moduleSource(machineSource("a", [], 'effects: { mail: { type: "email" } }')));
+    await dev.waitForOutput("loaded a");
     attempts.shift()?.();
     await expect.poll(() => failuresOf(dev)).toMatchObject([{ kind: "effect", reason: "UNKNOWN_TRANSITION" }]);
     await dev.execute("a/3", "start");
@@ -121,13 +127,16 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
   });
 
   it("reports work whose transition was removed as a failure, which can be retried after another reload", async () => {
-    const [project, dev] = await withFailedMessage(send);
+    const [project, dev] = await startWithFailedMessage(send);
     await retryFailures(dev);
-    project.write("m.ts", file(machine("a", []), machine("b", ["renamed"])));
-    await dev.next("failed with UNKNOWN_TRANSITION");
+    project.write("m.ts", moduleSource(machineSource("a", []), machineSource("b", ["renamed"])));
+    await dev.waitForOutput("failed with UNKNOWN_TRANSITION");
     await expect.poll(() => failuresOf(dev)).toMatchObject([{ kind: "message", reason: "UNKNOWN_TRANSITION" }]);
-    project.write("m.ts", file(machine("b", ["receive"]), machine("a", []), machine("c", [])));
-    await dev.next("loaded a, b, c");
+    project.write(
+      "m.ts",
+      moduleSource(machineSource("b", ["receive"]), machineSource("a", []), machineSource("c", [])),
+    );
+    await dev.waitForOutput("loaded a, b, c");
     await retryFailures(dev);
     await expect.poll(() => stateOf(dev, "b/1")).toEqual(["receive"]);
   });

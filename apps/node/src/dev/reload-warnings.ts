@@ -15,7 +15,7 @@ export function reloadWarnings(before: readonly Facts[], after: readonly Facts[]
         `the version of ${name} was lowered from ${old.version} to ${next.version}. A migration cannot be rolled back, so instances written by version ${old.version} fail with MACHINE_OUTDATED. Restore the version, or restart with empty data`,
       ];
     }
-    const changes = next.version === old.version ? shapeChanges(old.initial, next.initial, "state") : [];
+    const changes = next.version === old.version ? describeShapeChanges(old.initial, next.initial, "state") : [];
     if (changes.length === 0) return [];
     return [
       `the initial state of ${name} has a new shape (${changes.join(", ")}), but stored instances keep the old one. Set version: ${next.version + 1} and add migrate, or restart with empty data`,
@@ -23,7 +23,7 @@ export function reloadWarnings(before: readonly Facts[], after: readonly Facts[]
   });
 }
 
-function shapeChanges(before: unknown, after: unknown, path: string): readonly string[] {
+function describeShapeChanges(before: unknown, after: unknown, path: string): readonly string[] {
   // Null is the usual initial value of an optional field of any type.
   if (before === null || after === null) return [];
   const [from, to] = [typeOf(before), typeOf(after)];
@@ -33,7 +33,7 @@ function shapeChanges(before: unknown, after: unknown, path: string): readonly s
   return [...new Set([...old.keys(), ...next.keys()])].flatMap((key) => {
     if (!old.has(key)) return [`${path}.${key} was added`];
     if (!next.has(key)) return [`${path}.${key} was removed`];
-    return shapeChanges(old.get(key), next.get(key), `${path}.${key}`);
+    return describeShapeChanges(old.get(key), next.get(key), `${path}.${key}`);
   });
 }
 

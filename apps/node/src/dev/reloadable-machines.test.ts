@@ -3,7 +3,7 @@ import type { Current } from "@quorate/replica";
 import { type HostedMachine, inlineMachines } from "@quorate/services/internal";
 import { stepOf } from "@quorate/services/runner";
 import { expect, it } from "vitest";
-import { replaceable } from "./reloadable-machines.ts";
+import { withUpgradeOnReload } from "./reloadable-machines.ts";
 
 function hostedVersion(version: number): HostedMachine {
   const transitions = { run: { apply: (state: number) => ({ state: state + 1, output: version }) } };
@@ -19,7 +19,10 @@ it.each([
   "after a reload to version 3, a pending version 2 operation on a state of version %i returns %j",
   (version, output) => {
     const machines = new Map<string, HostedMachine>();
-    const change = replaceable(hostedVersion(2), machines).change("1", stepOf("run", undefined, { now: 1, seed: 1 }));
+    const change = withUpgradeOnReload(hostedVersion(2), machines).change(
+      "1",
+      stepOf("run", undefined, { now: 1, seed: 1 }),
+    );
     machines.set("m", hostedVersion(3));
     const current: Current = { payload: Buffer.from("0"), revision: "r", version: 1, tag: JSON.stringify({ version }) };
     expect(change(current)).toMatchObject({ output });

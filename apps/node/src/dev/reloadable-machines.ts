@@ -1,6 +1,6 @@
 import { PendingDecision } from "@quorate/replica";
 import { type HostedMachine, type Machines, parseMachineVersion } from "@quorate/services/internal";
-import { hosted } from "../sandbox/hosted-machines.ts";
+import { createHostedMachine } from "../sandbox/hosted-machines.ts";
 import { loadMs } from "../sandbox/load.ts";
 import type { LoadSupervisor } from "../sandbox/machine-process.ts";
 import { Runner, type RunnerOptions } from "../sandbox/runner.ts";
@@ -35,7 +35,7 @@ export class ReloadableMachines {
     this.#runner = runner;
     this.#machines.clear();
     for (const facts of runner.machines)
-      this.#machines.set(facts.name, replaceable(hosted(facts, runner), this.#machines));
+      this.#machines.set(facts.name, withUpgradeOnReload(createHostedMachine(facts, runner), this.#machines));
   }
 
   #retire(runner: Runner): void {
@@ -50,7 +50,7 @@ export class ReloadableMachines {
  * A later operation can overtake one that began before a reload, and migrate the instance to a newer version. The earlier
  * operation then runs the newer code, because no other node exists to retry it after MACHINE_OUTDATED.
  */
-export function replaceable(machine: HostedMachine, machines: Machines): HostedMachine {
+export function withUpgradeOnReload(machine: HostedMachine, machines: Machines): HostedMachine {
   return {
     ...machine,
     change(...call) {

@@ -15,7 +15,7 @@ export type LoadResult = { readonly names: readonly string[] } & (
  * Loads the machines now and after every change of their files, until `stopping` aborts. A change cancels the load in
  * progress, which reports no result. Resolves after the first result.
  */
-export function keepLoaded(
+export function loadAndWatch(
   code: ReloadableMachines,
   stopping: AbortSignal,
   report: (result: LoadResult) => void,

@@ -8,19 +8,19 @@ import { parseListenUrl } from "@quorate/services/values";
 /**
  * Describes the certificates that a node presents to clients and peers, and checks them against its advertised address.
  */
-export function certificateFacts(
+export function describeCertificates(
   { now: { clients, peers } }: Pick<Certificates, "now">,
   address: string | undefined,
 ): readonly CertificateFacts[] {
   const { host = "", secure = false } = address === undefined ? {} : parseListenUrl(address);
-  const shown = [clients, peers].flatMap(({ credentials }) => {
+  const presented = [clients, peers].flatMap(({ credentials }) => {
     const { own, verifies } = credentials;
     // Host names matter only if certificates are verified.
     const isNamed =
-      own === undefined || !verifies || !secure || names(own.certificate, host.replace(/^\[(.*)\]$/, "$1"));
+      own === undefined || !verifies || !secure || isValidForHost(own.certificate, host.replace(/^\[(.*)\]$/, "$1"));
     return own === undefined ? [] : [{ own, unnamed: isNamed ? "" : host }];
   });
-  const files = new Map(shown.map((each) => [each.own.origin, each]));
+  const files = new Map(presented.map((each) => [each.own.origin, each]));
   return [...files.values()].map(({ own: { certificate, origin }, unnamed }) => ({
     name: named(certificate, origin),
     fromMs: Date.parse(certificate.validFrom),
@@ -29,7 +29,7 @@ export function certificateFacts(
   }));
 }
 
-function names(certificate: X509Certificate, host: string): boolean {
+function isValidForHost(certificate: X509Certificate, host: string): boolean {
   return (
     (isIP(host) === 0 ? certificate.checkHost(host, { subject: "never" }) : certificate.checkIP(host)) !== undefined
   );

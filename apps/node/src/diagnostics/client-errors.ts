@@ -6,6 +6,6 @@ export function isQuorateError(error: unknown): error is QuorateError {
 }
 
 /** Whether the message of a failed connection attempt reports a TLS problem. */
-export function isAboutTls(message: string): boolean {
+export function isTlsErrorMessage(message: string): boolean {
   return /certificate|\bTLS\b/.test(message);
 }

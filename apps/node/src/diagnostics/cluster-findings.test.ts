@@ -12,7 +12,7 @@ const member = (name: string): Member => ({
 });
 const three = ["n1", "n2", "n3"].map(member);
 
-function report(name: string, more: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport {
+function report(name: string, overrides: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport {
   const { storeId } = member(name);
   const shared = { clusterId: "c1", member: name, epoch: 3, storeId, stage: "member", joint: false };
   return {
@@ -29,7 +29,7 @@ function report(name: string, more: Partial<NodeReport> = {}, status: Partial<No
     isServing: true,
     aheadMs: 0,
     unsureMs: 1,
-    ...more,
+    ...overrides,
     status: {
       ...shared,
       members: 3,
@@ -66,8 +66,11 @@ const problems = (...given: Parameters<typeof clusterFindings>): readonly string
     .map(({ urgency, about, check, found }) => `${urgency} ${about} ${check}: ${found}`);
 
 const healthy = ["n1", "n2", "n3"].map((name) => report(name));
-const but = (name: string, more: Partial<NodeReport>, status?: Partial<NodeStatus>): readonly NodeReport[] =>
-  healthy.map((each) => (each.member === name ? report(name, more, status) : each));
+const healthyExcept = (
+  name: string,
+  overrides: Partial<NodeReport>,
+  status?: Partial<NodeStatus>,
+): readonly NodeReport[] => healthy.map((each) => (each.member === name ? report(name, overrides, status) : each));
 
 describe("clusterFindings", () => {
   it("reports no problems for a healthy cluster", () => {
@@ -96,20 +99,20 @@ describe("clusterFindings", () => {
   });
 
   it("advises replacing a member only while the others can still change the membership", () => {
-    const todos = (...given: Parameters<typeof surveyOf>) =>
+    const adviceFor = (...given: Parameters<typeof surveyOf>) =>
       clusterFindings(surveyOf(...given))
         .map(({ todo }) => todo)
         .join("\n");
-    expect(todos([report("n1"), report("n2")], { n3: "DEADLINE" })).toContain("`quorate member replace n3 NEW");
-    expect(todos([report("n1"), report("n2")], { n3: "NOT_READY" })).toContain(
+    expect(adviceFor([report("n1"), report("n2")], { n3: "DEADLINE" })).toContain("`quorate member replace n3 NEW");
+    expect(adviceFor([report("n1"), report("n2")], { n3: "NOT_READY" })).toContain(
       "`quorate member replace n3 n3 --peer-urls http://10.0.0.3:4270`",
     );
-    expect(todos([report("n1"), report("n2", { room: "low" })], { n3: "DEADLINE" })).toMatch(
+    expect(adviceFor([report("n1"), report("n2", { room: "low" })], { n3: "DEADLINE" })).toMatch(
       /free up disk space on n2, then .*member replace n3/,
     );
     const roles = ["voter", "suspended", "witness"] as const;
     for (const members of [three, three.map((each, index) => ({ ...each, role: roles[index] ?? "voter" }))]) {
-      const alone = todos([report("n1", { members })], { n2: "DEADLINE", n3: "DEADLINE" });
+      const alone = adviceFor([report("n1", { members })], { n2: "DEADLINE", n3: "DEADLINE" });
       expect(alone).not.toContain("member replace");
       expect(alone).toMatch(/quorate rescue .* data directories of n1,/);
     }
@@ -133,9 +136,9 @@ describe("clusterFindings", () => {
   it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
     "reports no lost quorum if the other members are running but the request to them fails with %s",
     (reason) => {
-      const said = problems(surveyOf([report("n1")], { n2: reason, n3: reason }));
-      expect(said).toHaveLength(2);
-      expect(said.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
+      const lines = problems(surveyOf([report("n1")], { n2: reason, n3: reason }));
+      expect(lines).toHaveLength(2);
+      expect(lines.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
       const joint = report("n1", { joint: true, joining: three });
       expect(problems(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must"))).toEqual(
         [],
@@ -153,19 +156,19 @@ describe("clusterFindings", () => {
   });
 
   it("reports a network partition between two running members", () => {
-    expect(problems(surveyOf(but("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
       "must n2 peers: the node cannot reach n3 at http://10.0.0.3:4270",
     ]);
   });
 
   it("reports clock skew from the median only if it exceeds the measurement uncertainty", () => {
-    expect(problems(surveyOf(but("n2", { aheadMs: 5_000 })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n2", { aheadMs: 5_000 })))).toEqual([
       "must cluster clocks: the clock of n2 is 5 s ahead of that of n3",
     ]);
-    expect(problems(surveyOf(but("n2", { aheadMs: -500 })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n2", { aheadMs: -500 })))).toEqual([
       "note cluster clocks: the clock of n2 is 0.5 s behind that of n1",
     ]);
-    expect(problems(surveyOf(but("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
+    expect(problems(surveyOf(healthyExcept("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
     const ahead = healthy.map((each) => ({ ...each, aheadMs: 60_000 }));
     expect(problems(surveyOf(ahead))).toEqual([]);
     expect(problems(surveyOf(ahead), "n4")).toEqual(["must cluster clocks: the clock of n4 is 60 s behind that of n2"]);
@@ -180,28 +183,32 @@ describe("clusterFindings", () => {
     expect(problems(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
       "must cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4, and n4 did not respond",
     );
-    expect(problems(surveyOf(but("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
       "must cluster formats: a format upgrade was started on n1 but not completed",
     ]);
   });
 
   it("reports a node that lags, is full, has no quorum, lacks TLS, or differs in machines, version or cluster ID", () => {
     const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
-    expect(problems(surveyOf(but("n1", {}, { standings })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n1", {}, { standings })))).toEqual([
       expect.stringMatching(/^must n1 behind: .*7 keys/),
     ]);
-    expect(problems(surveyOf(but("n1", { room: "low" })))).toEqual([expect.stringMatching(/^must n1 space: .*full/)]);
-    expect(problems(surveyOf(but("n1", { isServing: false })))).toEqual([expect.stringMatching(/^must n1 quorum: /)]);
-    expect(problems(surveyOf(but("n1", {}, { machines: [] })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n1", { room: "low" })))).toEqual([
+      expect.stringMatching(/^must n1 space: .*full/),
+    ]);
+    expect(problems(surveyOf(healthyExcept("n1", { isServing: false })))).toEqual([
+      expect.stringMatching(/^must n1 quorum: /),
+    ]);
+    expect(problems(surveyOf(healthyExcept("n1", {}, { machines: [] })))).toEqual([
       expect.stringMatching(/^must cluster machines: .*icbm.*n1/),
     ]);
-    expect(problems(surveyOf(but("n1", {}, { version: "2.0.0" })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n1", {}, { version: "2.0.0" })))).toEqual([
       "note cluster versions: n1: 2.0.0; n2, n3: 1.0.0",
     ]);
-    expect(problems(surveyOf(but("n1", {}, { insecure: true })))).toEqual([
+    expect(problems(surveyOf(healthyExcept("n1", {}, { insecure: true })))).toEqual([
       expect.stringMatching(/^note n1 encryption: .*TLS/),
     ]);
-    expect(problems(surveyOf(but("n2", { clusterId: "c2" })))).toContain(
+    expect(problems(surveyOf(healthyExcept("n2", { clusterId: "c2" })))).toContain(
       "must n2 cluster: the node belongs to cluster c2, but n1 belongs to c1",
     );
   });
@@ -217,8 +224,8 @@ describe("clusterFindings", () => {
 
 describe("clusterFindings with witnesses and standbys", () => {
   const standby: Member = { ...member("n4"), role: "standby" };
-  const standbyReport = (more: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport =>
-    report("n4", { stage: "blank", ...more }, { role: "standby", ...status });
+  const standbyReport = (overrides: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport =>
+    report("n4", { stage: "blank", ...overrides }, { role: "standby", ...status });
 
   it("does not expect state machines on a witness, and shows each node's role and zone", () => {
     const members = three.map((each): Member => ({ ...each, role: each.name === "n3" ? "witness" : "voter" }));
@@ -252,7 +259,8 @@ describe("clusterFindings with witnesses and standbys", () => {
 
 it("reports blocked garbage collection only while the member that blocked it is down", () => {
   const blocked = report("n1", {}, { collection: { waiting: 1, blockedBy: ["n3"], collected: 0 } });
-  const reported = (survey: Survey<NodeReport>) => JSON.stringify(clusterFindings(survey)).includes("tombstones");
-  expect(reported(surveyOf([blocked, report("n2")], { n3: "UNREACHABLE" }))).toBe(true);
-  expect(reported(surveyOf([blocked, report("n2"), report("n3")]))).toBe(false);
+  const reportsTombstones = (survey: Survey<NodeReport>) =>
+    JSON.stringify(clusterFindings(survey)).includes("tombstones");
+  expect(reportsTombstones(surveyOf([blocked, report("n2")], { n3: "UNREACHABLE" }))).toBe(true);
+  expect(reportsTombstones(surveyOf([blocked, report("n2"), report("n3")]))).toBe(false);
 });

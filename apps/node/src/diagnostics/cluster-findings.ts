@@ -2,7 +2,7 @@ import type { AutopilotStatus, Examined, Member, NodeStatus } from "@quorate/cli
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
 import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
-import { type Condition, canReconfigure, isVoter, memberAdvice } from "./recovery-advice.ts";
+import { type ClusterCondition, canReconfigure, isVoter, memberAdvice } from "./recovery-advice.ts";
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
@@ -27,49 +27,49 @@ export interface ClusterReport extends Survey<NodeReport> {
 const badCertificate = /was issued by|has an issuer|expired on|is not valid until/;
 
 /** The clock skew at which a finding requires action, and the lower skew at which it is informational. */
-const aheadMsMax = 1_000;
-const aheadMsNoted = 200;
+const skewMsMax = 1_000;
+const skewMsNoted = 200;
 
 /**
  * Derives findings from the nodes' reports, most urgent first, without side effects. `localNodeName` names a node that
  * will be started on this host, so that the local clock is compared too.
  */
-export function clusterFindings(survey: ClusterReport, here?: string): readonly Finding[] {
+export function clusterFindings(survey: ClusterReport, localNodeName?: string): readonly Finding[] {
   const reports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
-  const own = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
-  const alive = aliveIn(survey, own);
+  const clusterReports = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
+  const alive = runningStoreIds(survey, clusterReports);
   const { newest, standbys = [], autopilot } = survey;
-  const full = new Set(own.filter(isFull).map(({ storeId }) => storeId));
+  const full = new Set(clusterReports.filter(isDiskFull).map(({ storeId }) => storeId));
   const condition = { members: newest.members, alive, full };
   // The clock of a standby does not vote (R24), but it will after a promotion.
   const otherClocks = [
-    ...own.filter(isStandby),
-    ...(here === undefined ? [] : [{ member: here, aheadMs: 0, unsureMs: 0 }]),
+    ...clusterReports.filter(isStandby),
+    ...(localNodeName === undefined ? [] : [{ member: localNodeName, aheadMs: 0, unsureMs: 0 }]),
   ];
   const all = [
-    ...memberFindings(survey, own, condition),
+    ...memberFindings(survey, clusterReports, condition),
     ...quorumFindings(newest, alive, full),
     ...zoneFindings(newest.joint ? newest.joining : newest.members),
     ...standbyFindings(standbys, alive),
     ...(autopilot === undefined
       ? []
       : autopilot instanceof Error
-        ? [unknownAutopilot(autopilot)]
+        ? [autopilotUnavailableFinding(autopilot)]
         : autopilotFindings(autopilot)),
-    ...changeFindings(newest, own, condition),
+    ...pendingChangeFindings(newest, clusterReports, condition),
     ...clockFindings(
-      own.filter((report) => !isStandby(report)),
+      clusterReports.filter((report) => !isStandby(report)),
       otherClocks,
     ),
-    ...uniformityFindings(own),
-    ...reports.flatMap((report) => nodeFindings(report, newest, own)),
+    ...uniformityFindings(clusterReports),
+    ...reports.flatMap((report) => nodeFindings(report, newest, clusterReports)),
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
 }
 
 /** The disk check fails a moment before the store notices that another program has filled the disk. */
-function isFull({ room, host }: NodeReport): boolean {
+function isDiskFull({ room, host }: NodeReport): boolean {
   return room !== "ample" || host?.problem?.includes("ENOSPC") === true;
 }
 
@@ -77,7 +77,7 @@ function isStandby({ status }: NodeReport): boolean {
   return status.role === "standby";
 }
 
-function unknownAutopilot({ message }: Error): Finding {
+function autopilotUnavailableFinding({ message }: Error): Finding {
   const found = `the status of autopilot is unavailable: ${message}`;
   return { urgency: "note", about: "cluster", check: "autopilot", found, todo: "run `quorate autopilot status`" };
 }
@@ -86,26 +86,29 @@ function unknownAutopilot({ message }: Error): Finding {
  * The stores that are running: those that responded, those that only their peers can reach, and those of an older
  * release.
  */
-function aliveIn({ newest, silent }: Survey<NodeReport>, own: readonly NodeReport[]): ReadonlySet<string> {
+function runningStoreIds(
+  { newest, silent }: Survey<NodeReport>,
+  clusterReports: readonly NodeReport[],
+): ReadonlySet<string> {
   // A standby has no peer connections, so it cannot vouch for a member.
-  const members = own.filter((report) => !isStandby(report));
-  const unheard = everyone(newest).filter(({ peerUrl }) => {
+  const members = clusterReports.filter((report) => !isStandby(report));
+  const presumedRunning = allMembers(newest).filter(({ peerUrl }) => {
     const reason = silent.find(({ endpoint }) => endpoint === peerUrl)?.error.reason;
     const isReached = members.length > 0 && members.every(({ unreached }) => !unreached.includes(peerUrl));
     return reason === "UNIMPLEMENTED" || (reason === "UNREACHABLE" && isReached);
   });
-  return new Set([...own, ...unheard].map(({ storeId }) => storeId));
+  return new Set([...clusterReports, ...presumedRunning].map(({ storeId }) => storeId));
 }
 
 function memberFindings(
   { newest, answers, silent, standbys = [] }: ClusterReport,
-  own: readonly NodeReport[],
-  condition: Condition,
+  clusterReports: readonly NodeReport[],
+  condition: ClusterCondition,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
-  const members = everyone(newest);
-  const heard = new Set(own.map(({ storeId }) => storeId));
-  for (const member of members.filter(({ storeId }) => !heard.has(storeId))) {
+  const members = allMembers(newest);
+  const responded = new Set(clusterReports.map(({ storeId }) => storeId));
+  for (const member of members.filter(({ storeId }) => !responded.has(storeId))) {
     const { name, peerUrl, storeId } = member;
     const error = silent.find(({ endpoint }) => endpoint === peerUrl)?.error;
     const other = answers.find(({ endpoint }) => endpoint === peerUrl)?.answer;
@@ -118,14 +121,14 @@ function memberFindings(
       const todo = newest.members.includes(member)
         ? memberAdvice(member, other !== undefined || error?.reason === "NOT_READY", condition)
         : "restart it, or wait until the membership change is aborted";
-      findings.must("members", `${name} did not respond: ${why}`, todo);
+      findings.actionRequired("members", `${name} did not respond: ${why}`, todo);
     } else if (error?.reason === "UNIMPLEMENTED") {
       findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
       // The others still reach it only because their connections are older than its certificate.
       const todo =
         "renew its certificate with a trusted CA before any node restarts, or add its CA to --cacert and to every node";
-      findings.must("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
+      findings.actionRequired("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
     } else {
       const todo = "run doctor from a host that can reach the member, or add a reachable URL for it to --endpoints";
       findings.note("members", `${name} is reachable from the other members, but not from here: ${why}`, todo);
@@ -133,29 +136,42 @@ function memberFindings(
   }
   for (const { endpoint, error } of silent) {
     if ([...members, ...standbys].some(({ peerUrl }) => peerUrl === endpoint)) continue;
-    findings.must("endpoints", `${endpoint}: ${error.message}`, "fix --endpoints, or start the node");
+    findings.actionRequired("endpoints", `${endpoint}: ${error.message}`, "fix --endpoints, or start the node");
   }
   return findings.all;
 }
 
-function changeFindings(newest: NodeReport, own: readonly NodeReport[], condition: Condition): readonly Finding[] {
+function pendingChangeFindings(
+  newest: NodeReport,
+  clusterReports: readonly NodeReport[],
+  condition: ClusterCondition,
+): readonly Finding[] {
   const findings = new Findings("cluster");
   const { joint, epoch, members, joining } = newest;
   if (joint) {
     const to = joining.map(({ name }) => name).join(", ");
-    const missing = everyone(newest).filter(({ storeId }) => !condition.alive.has(storeId));
+    const missing = allMembers(newest).filter(({ storeId }) => !condition.alive.has(storeId));
     const found = `the membership is changing from ${members.map(({ name }) => name).join(", ")} to ${to}`;
-    const look = canReconfigure(condition)
+    const advice = canReconfigure(condition)
       ? "check `quorate reconfig status`, or roll back with `quorate reconfig abort`"
       : "restart the members that are down; without them the change can neither finish nor be aborted";
-    if (missing.length === 0) findings.note("change", found, look);
-    else findings.must("change", `${found}, and ${missing.map(({ name }) => name).join(", ")} did not respond`, look);
+    if (missing.length === 0) findings.note("change", found, advice);
+    else
+      findings.actionRequired(
+        "change",
+        `${found}, and ${missing.map(({ name }) => name).join(", ")} did not respond`,
+        advice,
+      );
   } else findings.ok("change", `no membership change is in progress, epoch ${epoch}`);
-  const levels = own.map(({ status }) => status);
-  const begun = levels.filter(({ level, storeLevel }) => storeLevel > level && level > 0);
-  if (begun.length > 0) {
-    const who = begun.map(({ member }) => member).join(", ");
-    findings.must("formats", `a format upgrade was started on ${who} but not completed`, "run `quorate upgrade` again");
+  const levels = clusterReports.map(({ status }) => status);
+  const upgrading = levels.filter(({ level, storeLevel }) => storeLevel > level && level > 0);
+  if (upgrading.length > 0) {
+    const who = upgrading.map(({ member }) => member).join(", ");
+    findings.actionRequired(
+      "formats",
+      `a format upgrade was started on ${who} but not completed`,
+      "run `quorate upgrade` again",
+    );
   } else findings.ok("formats", `the cluster uses format level ${newest.status.level}`);
   return findings.all;
 }
@@ -163,19 +179,19 @@ function changeFindings(newest: NodeReport, own: readonly NodeReport[], conditio
 type Clock = Pick<NodeReport, "member" | "aheadMs" | "unsureMs">;
 
 /** Compares every clock with the median of the members' clocks. */
-function clockFindings(own: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
+function clockFindings(clusterReports: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
   const findings = new Findings("cluster");
-  const middle = own.toSorted((a, b) => a.aheadMs - b.aheadMs)[Math.floor((own.length - 1) / 2)];
-  const compared = [...own, ...others].filter((clock) => clock !== middle);
-  if (middle === undefined || compared.length === 0) return [];
+  const median = clusterReports.toSorted((a, b) => a.aheadMs - b.aheadMs)[Math.floor((clusterReports.length - 1) / 2)];
+  const compared = [...clusterReports, ...others].filter((clock) => clock !== median);
+  if (median === undefined || compared.length === 0) return [];
   const todo =
     "synchronize the clocks with NTP, for example with chrony: an alarm fires once a majority of the clocks has passed its time";
   for (const { member, aheadMs, unsureMs } of compared) {
-    const differsMs = aheadMs - middle.aheadMs;
-    const surelyMs = Math.abs(differsMs) - unsureMs - middle.unsureMs;
-    if (surelyMs < aheadMsNoted) continue;
-    const found = `the clock of ${member} is ${seconds(differsMs)} ${differsMs > 0 ? "ahead of" : "behind"} that of ${middle.member}`;
-    if (surelyMs >= aheadMsMax) findings.must("clocks", found, todo);
+    const skewMs = aheadMs - median.aheadMs;
+    const minimumSkewMs = Math.abs(skewMs) - unsureMs - median.unsureMs;
+    if (minimumSkewMs < skewMsNoted) continue;
+    const found = `the clock of ${member} is ${formatSeconds(skewMs)} ${skewMs > 0 ? "ahead of" : "behind"} that of ${median.member}`;
+    if (minimumSkewMs >= skewMsMax) findings.actionRequired("clocks", found, todo);
     else findings.note("clocks", found, todo);
   }
   if (findings.all.length === 0) findings.ok("clocks", "the members' clocks are in sync");
@@ -183,58 +199,67 @@ function clockFindings(own: readonly Clock[], others: readonly Clock[]): readonl
 }
 
 /** Checks that all members run the same version and the same state machines. */
-function uniformityFindings(own: readonly NodeReport[]): readonly Finding[] {
+function uniformityFindings(clusterReports: readonly NodeReport[]): readonly Finding[] {
   const findings = new Findings("cluster");
-  const versions = grouped(own, ({ status }) => status.version);
+  const versions = groupMemberNames(clusterReports, ({ status }) => status.version);
   if (versions.size > 1) {
     findings.note(
       "versions",
-      listed(versions),
+      formatGroups(versions),
       "complete the rolling upgrade: `quorate upgrade` requires the new release on every member",
     );
   } else findings.ok("versions", `all members run ${[...versions.keys()].join()}`);
-  const machines = new Set(own.flatMap(({ status }) => status.machines));
+  const machines = new Set(clusterReports.flatMap(({ status }) => status.machines));
   for (const machine of machines) {
     // A witness runs no transitions, and a standby runs none until it is promoted (G2).
-    const without = own.filter(({ status }) => status.role !== "witness" && !status.machines.includes(machine));
+    const without = clusterReports.filter(
+      ({ status }) => status.role !== "witness" && !status.machines.includes(machine),
+    );
     if (without.length === 0) continue;
     const found = `state machine ${machine} is not loaded on ${without.map(({ member }) => member).join(", ")}`;
     const todo = "start every node with the same --machines";
     if (without.every(isStandby)) findings.note("machines", `${found}, which autopilot therefore cannot promote`, todo);
-    else findings.must("machines", found, todo);
+    else findings.actionRequired("machines", found, todo);
   }
   return findings.all;
 }
 
-function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly NodeReport[]): readonly Finding[] {
+function nodeFindings(
+  report: NodeReport,
+  newest: NodeReport,
+  clusterReports: readonly NodeReport[],
+): readonly Finding[] {
   const { member, clusterId, status, host, stage, isServing, room } = report;
   const findings = new Findings(member);
   if (clusterId !== newest.clusterId) {
     const found = `the node belongs to cluster ${clusterId}, but ${newest.member} belongs to ${newest.clusterId}`;
-    findings.must("cluster", found, "fix --endpoints: they belong to different clusters");
+    findings.actionRequired("cluster", found, "fix --endpoints: they belong to different clusters");
   }
   if (stage === "retired")
-    findings.must(
+    findings.actionRequired(
       "member",
       "the node was removed from its cluster",
       "stop the node, and pass a current member in --endpoints",
     );
   else if (!isServing) {
-    findings.must(
+    findings.actionRequired(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",
       "restart the members that are down, and check the network between the nodes",
     );
   } else findings.ok("quorum", "the node can reach a quorum");
-  if (!isStandby(report)) reachFindings(findings, report, everyone(newest), own);
-  if (status.role !== undefined && (status.zone !== undefined || !own.every((each) => isVoter(each.status)))) {
+  if (!isStandby(report)) addConnectivityFindings(findings, report, allMembers(newest), clusterReports);
+  if (
+    status.role !== undefined &&
+    (status.zone !== undefined || !clusterReports.every((each) => isVoter(each.status)))
+  ) {
     findings.ok("role", `${status.role}${status.zone === undefined ? "" : ` in zone ${status.zone}`}`);
   }
   const standing = status.standings.find(({ storeId }) => storeId === status.storeId);
   if (standing?.state === "catching up") {
     const todo =
       "do not stop another member until this one has caught up; if it makes no progress, check its disk and network";
-    findings.must(
+    findings.actionRequired(
       "behind",
       `the node is catching up${standing.missing > 0 ? `, with at least ${standing.missing} keys remaining` : ""}`,
       todo,
@@ -242,7 +267,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
   }
   const { waiting, blockedBy } = status.collection;
   // Until its next garbage collection attempt, the node keeps reporting a member that has since recovered.
-  const down = blockedBy.filter((name) => !own.some((each) => each.member === name));
+  const down = blockedBy.filter((name) => !clusterReports.some((each) => each.member === name));
   const suspended = newest.members.find(({ role }) => role === "suspended");
   if (blockedBy.length > 0 && suspended !== undefined) {
     findings.note(
@@ -259,7 +284,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
   if (room !== "ample") {
     // Deletes reach only voters.
     const todo = isVoter(status) ? "delete keys or free up disk space" : "free up disk space";
-    findings.must("space", "the disk is full, so the node rejects new data", todo);
+    findings.actionRequired("space", "the disk is full, so the node rejects new data", todo);
   }
   if (status.insecure)
     findings.note(
@@ -268,7 +293,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
       "enable TLS, or restrict access to the cluster's network",
     );
   const shown = certificateFindings(member, report.certificates, report.wallMs);
-  const security = [...securityFindings(member, report.security), ...mutualTrustFindings(report, own)];
+  const security = [...securityFindings(member, report.security), ...mutualTrustFindings(report, clusterReports)];
   return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : hostFindings(member, host))];
 }
 
@@ -276,17 +301,17 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
  * Checks a node's connectivity to the running members, and its advertised URL. Members that are down are reported
  * elsewhere.
  */
-function reachFindings(
+function addConnectivityFindings(
   findings: Findings,
   { unreached, storeId }: NodeReport,
   members: readonly Member[],
-  own: readonly NodeReport[],
+  clusterReports: readonly NodeReport[],
 ): void {
-  const alive = members.filter((member) => own.some((report) => report.storeId === member.storeId));
+  const alive = members.filter((member) => clusterReports.some((report) => report.storeId === member.storeId));
   const missed = alive.filter(({ peerUrl }) => unreached.includes(peerUrl));
   if (missed.length > 0) {
     const whom = missed.map(({ name, peerUrl }) => `${name} at ${peerUrl}`).join(", ");
-    findings.must(
+    findings.actionRequired(
       "peers",
       `the node cannot reach ${whom}`,
       "check the firewall between the nodes, and the --advertise-url of the unreachable one",
@@ -296,32 +321,32 @@ function reachFindings(
   const isLocal = ({ peerUrl }: Member): boolean => isLoopback(parseListenUrl(peerUrl));
   if (self === undefined || !isLocal(self) || members.every(isLocal)) return;
   const todo = "restart the node with an --advertise-url that the other hosts can reach";
-  findings.must(
+  findings.actionRequired(
     "address",
     `the node advertises the loopback URL ${self.peerUrl}, which members on other hosts cannot reach`,
     todo,
   );
 }
 
-function everyone({ members, joining }: Examined): readonly Member[] {
+function allMembers({ members, joining }: Examined): readonly Member[] {
   const present = new Set(members.map(({ storeId }) => storeId));
   return [...members, ...joining.filter(({ storeId }) => !present.has(storeId))];
 }
 
-function grouped(
-  own: readonly NodeReport[],
+function groupMemberNames(
+  clusterReports: readonly NodeReport[],
   key: (report: NodeReport) => string,
 ): ReadonlyMap<string, readonly string[]> {
   const groups = new Map<string, string[]>();
-  for (const report of own) groups.set(key(report), [...(groups.get(key(report)) ?? []), report.member]);
+  for (const report of clusterReports) groups.set(key(report), [...(groups.get(key(report)) ?? []), report.member]);
   return groups;
 }
 
-function listed(groups: ReadonlyMap<string, readonly string[]>): string {
+function formatGroups(groups: ReadonlyMap<string, readonly string[]>): string {
   return [...groups].map(([value, names]) => `${names.join(", ")}: ${value}`).join("; ");
 }
 
-function seconds(ms: number): string {
+function formatSeconds(ms: number): string {
   const count = Math.abs(ms) / 1_000;
   return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} s`;
 }

@@ -28,7 +28,7 @@ export interface MemberResponse {
  * that no visible quorum accepted. `behind`: it lacks the latest value. `empty`: no member has a value. `silent`: it
  * did not respond. `nonvoting`: it is a witness or a suspended voter, whose copy does not count (W1).
  */
-export type Standing = "chosen" | "unconfirmed" | "behind" | "empty" | "silent" | "nonvoting";
+export type CopyStatus = "chosen" | "unconfirmed" | "behind" | "empty" | "silent" | "nonvoting";
 
 /** The analysis of all members' copies of one register. */
 export interface Explanation {
@@ -36,7 +36,7 @@ export interface Explanation {
    * The highest ballot that a quorum reports as accepted, and the members that report it. Undefined if there is none.
    */
   readonly chosen: { readonly ballot: string; readonly members: readonly string[] } | undefined;
-  readonly standings: readonly Standing[];
+  readonly standings: readonly CopyStatus[];
   /** The copy with the highest accepted ballot. */
   readonly newest: StoredRegister | undefined;
   /** A sentence that predicts the next read or write. */
@@ -64,22 +64,22 @@ export function explainRegister(
   const quorum = quorumOf(...sets.map((set) => set.map(({ storeId }) => storeId as StoreId)));
   const votes = responses.filter(isCounted).flatMap(voteOf);
   const highest = votes.reduce((found, { accepted }) => maxBallot(found, accepted), zeroBallot);
-  const chosen = chosenIn(quorum, votes);
+  const chosen = findChosenBallot(quorum, votes);
   const newest = votes.find(({ accepted }) => sameBallot(accepted, highest))?.register;
   return {
     chosen: chosen && {
       ballot: votes.find(({ accepted }) => sameBallot(accepted, chosen))?.register?.accepted ?? "",
-      members: namesOf(votes, chosen),
+      members: namesThatAccepted(votes, chosen),
     },
     standings: responses.map((response) =>
-      isCounted(response) ? standingOf(voteOf(response)[0], highest, chosen) : "nonvoting",
+      isCounted(response) ? copyStatusOf(voteOf(response)[0], highest, chosen) : "nonvoting",
     ),
     newest,
-    next: nextStep({ quorum, epoch, sets, votes, highest, chosen, newest }),
+    next: describeNextOperation({ quorum, epoch, sets, votes, highest, chosen, newest }),
   };
 }
 
-function standingOf(vote: Vote | undefined, highest: Ballot, chosen: Ballot | undefined): Standing {
+function copyStatusOf(vote: Vote | undefined, highest: Ballot, chosen: Ballot | undefined): CopyStatus {
   if (vote === undefined) return "silent";
   if (isZeroBallot(highest)) return "empty";
   const difference = compareBallots(vote.accepted, chosen ?? highest);
@@ -87,7 +87,7 @@ function standingOf(vote: Vote | undefined, highest: Ballot, chosen: Ballot | un
   return difference === 0 && chosen !== undefined ? "chosen" : "unconfirmed";
 }
 
-interface Situation {
+interface RegisterAnalysis {
   readonly quorum: Quorum;
   readonly epoch: number;
   readonly sets: readonly (readonly Member[])[];
@@ -97,12 +97,12 @@ interface Situation {
   readonly newest: StoredRegister | undefined;
 }
 
-function nextStep(situation: Situation): string {
-  const { quorum, epoch, votes, highest, chosen, newest } = situation;
-  if (!isQuorum(quorum, storesIn(votes))) return lackOfQuorum(situation);
+function describeNextOperation(analysis: RegisterAnalysis): string {
+  const { quorum, epoch, votes, highest, chosen, newest } = analysis;
+  if (!isQuorum(quorum, storeIdsOf(votes))) return describeMissingQuorum(analysis);
   if (newest?.hold !== undefined) {
-    const { transaction, home } = newest.hold;
-    return `the register is locked by transaction ${transaction}; the next read or write looks up its outcome in ${registerName(home)}, and waits for it or resolves it`;
+    const { transaction, home: primaryKey } = newest.hold;
+    return `the register is locked by transaction ${transaction}; the next read or write looks up its outcome in ${formatRegisterName(primaryKey)}, and waits for it or resolves it`;
   }
   const answers = votes.map(({ store, accepted, register }) => {
     const value = register?.accepted === undefined ? undefined : new Uint8Array();
@@ -116,13 +116,13 @@ function nextStep(situation: Situation): string {
   if (chosen !== undefined && sameBallot(chosen, highest)) {
     return `the next read ${found} after rewriting the register, because the configuration has changed (epoch ${highest.epoch}, now ${epoch})`;
   }
-  const few = namesOf(votes, highest).join(" and ");
+  const few = namesThatAccepted(votes, highest).join(" and ");
   const otherwise =
     chosen === undefined ? "the latest value that the other members report" : "the value that the quorum accepted";
   return `only ${few} accepted the latest write; the next read or write adopts it if it hears from ${few} in time, and otherwise uses ${otherwise}`;
 }
 
-function lackOfQuorum({ sets, votes }: Situation): string {
+function describeMissingQuorum({ sets, votes }: RegisterAnalysis): string {
   const needs = sets.map((set) => `${majority(set.length)} of ${set.map(({ name }) => name).join(", ")}`);
   const names = votes.map(({ name }) => name);
   const who = names.length === 0 ? "none of them responded" : `only ${names.join(" and ")} responded`;
@@ -135,19 +135,19 @@ function describeNextWrite(quorum: Quorum, votes: readonly Vote[]): string {
   const promising = votes.filter((vote) => sameBallot(vote.promised, promised));
   const isOpen = promising.every(({ accepted }) => compareBallots(accepted, promised) < 0);
   const holder = votes.find(({ process }) => process === promised.proposer);
-  if (!isOpen || holder === undefined || !isQuorum(quorum, storesIn(promising))) {
+  if (!isOpen || holder === undefined || !isQuorum(quorum, storeIdsOf(promising))) {
     return "takes two round trips, a prepare and an accept";
   }
   return `takes one round trip through ${holder.name}, which already holds a promise from a quorum`;
 }
 
 /** The highest ballot that a quorum reports as accepted. */
-function chosenIn(quorum: Quorum, votes: readonly Vote[]): Ballot | undefined {
+function findChosenBallot(quorum: Quorum, votes: readonly Vote[]): Ballot | undefined {
   const accepted = votes.filter(({ register }) => register?.accepted !== undefined).map((vote) => vote.accepted);
   const newestFirst = accepted.toSorted((a, b) => compareBallots(b, a));
   return newestFirst.find((ballot) => {
     const agreeing = votes.filter((vote) => sameBallot(vote.accepted, ballot));
-    return isQuorum(quorum, storesIn(agreeing));
+    return isQuorum(quorum, storeIdsOf(agreeing));
   });
 }
 
@@ -155,28 +155,28 @@ function chosenIn(quorum: Quorum, votes: readonly Vote[]): Ballot | undefined {
 function voteOf({ member: { name, storeId }, answer }: MemberResponse): readonly Vote[] {
   if (answer === undefined || answer.storeId !== storeId) return [];
   const { register, process } = answer;
-  const promised = ballotIn(register?.promised);
-  return [{ name, store: storeId as StoreId, process, promised, accepted: ballotIn(register?.accepted), register }];
+  const promised = parseBallot(register?.promised);
+  return [{ name, store: storeId as StoreId, process, promised, accepted: parseBallot(register?.accepted), register }];
 }
 
 /** Parses a ballot in the form `EPOCH.COUNTER.PROCESS`. */
-function ballotIn(text: string | undefined): Ballot {
+function parseBallot(text: string | undefined): Ballot {
   const [, epoch, counter, proposer] = /^(\d+)\.(\d+)\.(.*)$/.exec(text ?? "") ?? [];
   if (proposer === undefined) return zeroBallot;
   return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
 }
 
 /** Formats a register name for users: as a key, or as a machine with an instance ID. */
-export function registerName(register: string): string {
+export function formatRegisterName(register: string): string {
   const [, machine, id] = /^machine\/([^/]*)\/(.*)$/s.exec(register) ?? [];
   if (machine !== undefined) return `machine ${JSON.stringify(machine)}, id ${JSON.stringify(id)}`;
   return register.startsWith("kv/") ? `key ${JSON.stringify(register.slice("kv/".length))}` : JSON.stringify(register);
 }
 
-function namesOf(votes: readonly Vote[], ballot: Ballot): readonly string[] {
+function namesThatAccepted(votes: readonly Vote[], ballot: Ballot): readonly string[] {
   return votes.filter(({ accepted }) => sameBallot(accepted, ballot)).map(({ name }) => name);
 }
 
-function storesIn(votes: readonly Vote[]): readonly StoreId[] {
+function storeIdsOf(votes: readonly Vote[]): readonly StoreId[] {
   return votes.map(({ store }) => store);
 }

@@ -1,5 +1,5 @@
 import type { CertificateFacts, HostFacts } from "@quorate/client";
-import { endsSoon } from "../net/tls/expiry.ts";
+import { expiresSoon } from "../net/tls/expiry.ts";
 
 /** The result of one check. With urgency `must`, action is required and `todo` describes it. */
 export interface Finding {
@@ -20,7 +20,7 @@ export class Findings {
     this.#about = about;
   }
 
-  must(check: string, found: string, todo: string): void {
+  actionRequired(check: string, found: string, todo: string): void {
     this.all.push({ urgency: "must", about: this.#about, check, found, todo });
   }
 
@@ -40,34 +40,35 @@ const gibibyte = 1024 ** 3;
  * The sync latencies at which a finding is informational and at which it requires action. Every write waits for a sync.
  */
 const slowSyncUs = 20_000;
-const lateSyncUs = 100_000;
+const criticalSyncUs = 100_000;
 
 /** Below this much free space, a node is close to rejecting writes (docs/operations/sizing.md). */
 const lowSpaceBytes = gibibyte;
-const usualFiles = 1_024;
+const recommendedFilesMax = 1_024;
 /** The fraction of a limit above which usage is reported. */
-const nearly = 0.9;
+const usageWarningRatio = 0.9;
 
 /** Checks a host's disk, file descriptor limit and memory. */
 export function hostFindings(about: string, facts: HostFacts): readonly Finding[] {
   const findings = new Findings(about);
-  diskFindings(findings, facts);
+  addDiskFindings(findings, facts);
   const { filesOpen, filesMax, memoryBytes, memoryBytesMax, memoryBytesNeeded } = facts;
   const files = `${filesOpen === 0 ? "" : `${filesOpen} open, `}file descriptor limit: ${filesMax === 0 ? "none" : filesMax}`;
   const raise = "raise `ulimit -n`, or the service's LimitNOFILE, to at least 1024, and restart the node";
-  if (filesMax > 0 && filesOpen > nearly * filesMax)
-    findings.must("files", `${files}; new connections will soon be refused`, raise);
-  else if (filesMax > 0 && filesMax < usualFiles) findings.note("files", `${files}; each connection needs one`, raise);
+  if (filesMax > 0 && filesOpen > usageWarningRatio * filesMax)
+    findings.actionRequired("files", `${files}; new connections will soon be refused`, raise);
+  else if (filesMax > 0 && filesMax < recommendedFilesMax)
+    findings.note("files", `${files}; each connection needs one`, raise);
   else findings.ok("files", files);
   const memory = `${memoryBytes === 0 ? "" : `${formatBytes(memoryBytes)} used of `}${formatBytes(memoryBytesMax)}`;
   if (memoryBytesMax < memoryBytesNeeded) {
     const needs = `the node needs ${formatBytes(memoryBytesNeeded)}`;
-    findings.must(
+    findings.actionRequired(
       "memory",
       `${memory}: ${needs}`,
       "raise the memory limit or lower --max-value-bytes, and restart the node",
     );
-  } else if (memoryBytes > nearly * memoryBytesMax) {
+  } else if (memoryBytes > usageWarningRatio * memoryBytesMax) {
     findings.note(
       "memory",
       `${memory}: the node risks being killed for lack of memory`,
@@ -87,38 +88,41 @@ export function certificateFindings(
   for (const { name, fromMs, untilMs, unnamed } of certificates) {
     const end = new Date(untilMs).toISOString().slice(0, 10);
     const renew = "renew the certificate; the node reloads it automatically";
-    if (nowMs > untilMs) findings.must("certificate", `${name} expired on ${end}`, renew);
+    if (nowMs > untilMs) findings.actionRequired("certificate", `${name} expired on ${end}`, renew);
     else if (nowMs < fromMs)
-      findings.must(
+      findings.actionRequired(
         "certificate",
         `${name} is not valid yet`,
         "check the clocks of this node and of the host that issued the certificate",
       );
-    else if (endsSoon(fromMs, untilMs, nowMs)) {
-      findings.must("certificate", `${name} expires on ${end}`, renew);
+    else if (expiresSoon(fromMs, untilMs, nowMs)) {
+      findings.actionRequired("certificate", `${name} expires on ${end}`, renew);
     } else if (unnamed === "") findings.ok("certificate", `${name} is valid until ${end}`);
     if (unnamed !== "") {
       const todo = `issue a certificate for ${unnamed} (see \`quorate cert --help\`), or change --advertise-url`;
-      findings.must("certificate", `${name} is not valid for the node's advertised host ${unnamed}`, todo);
+      findings.actionRequired("certificate", `${name} is not valid for the node's advertised host ${unnamed}`, todo);
     }
   }
   return findings.all;
 }
 
-function diskFindings(findings: Findings, { directory, syncUs, syncUsMax = 0, problem, freeBytes }: HostFacts): void {
+function addDiskFindings(
+  findings: Findings,
+  { directory, syncUs, syncUsMax = 0, problem, freeBytes }: HostFacts,
+): void {
   const free = `${formatBytes(freeBytes)} free in ${directory}`;
   if (syncUs === undefined) {
-    findings.must(
+    findings.actionRequired(
       "disk",
       `cannot write to ${directory}: ${problem}`,
       "make the directory writable for the node's user, and check its free space",
     );
     return;
   }
-  const sync = `sync latency is ${milliseconds(syncUs)} (median), ${milliseconds(syncUsMax)} (max)`;
-  const who = "reduce other I/O on this disk, or use a faster one: every write waits for a sync";
-  if (syncUs >= lateSyncUs) findings.must("disk", sync, who);
-  else if (syncUs >= slowSyncUs) findings.note("disk", sync, who);
+  const sync = `sync latency is ${formatMilliseconds(syncUs)} (median), ${formatMilliseconds(syncUsMax)} (max)`;
+  const advice = "reduce other I/O on this disk, or use a faster one: every write waits for a sync";
+  if (syncUs >= criticalSyncUs) findings.actionRequired("disk", sync, advice);
+  else if (syncUs >= slowSyncUs) findings.note("disk", sync, advice);
   else findings.ok("disk", sync);
   if (freeBytes < lowSpaceBytes)
     findings.note("space", free, "free up disk space; the node rejects new data when the disk is nearly full");
@@ -132,6 +136,6 @@ function formatBytes(bytes: number): string {
   return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} ${unit}`;
 }
 
-function milliseconds(us: number): string {
+function formatMilliseconds(us: number): string {
   return `${us < 10_000 ? Number((us / 1_000).toFixed(1)) : Math.round(us / 1_000)} ms`;
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { hostFindings } from "./finding.ts";
-import { examineHost, onceAtATime } from "./host.ts";
+import { examineHost, coalesceConcurrentCalls } from "./host.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
 const needs = { directory, valueBytesMax: 1024 ** 2, hasMachines: false };
@@ -28,9 +28,9 @@ describe("host diagnostics", () => {
 
   it("shares one measurement between concurrent callers", async () => {
     let runs = 0;
-    const ask = onceAtATime(async () => ({ ...hostFacts, filesOpen: ++runs }));
-    expect((await Promise.all([ask(), ask()])).map(({ filesOpen }) => filesOpen)).toEqual([1, 1]);
-    expect((await ask()).filesOpen).toBe(2);
+    const measure = coalesceConcurrentCalls(async () => ({ ...hostFacts, filesOpen: ++runs }));
+    expect((await Promise.all([measure(), measure()])).map(({ filesOpen }) => filesOpen)).toEqual([1, 1]);
+    expect((await measure()).filesOpen).toBe(2);
   });
 
   it.each([
@@ -41,9 +41,9 @@ describe("host diagnostics", () => {
     [{ filesMax: 256 }, "note files"],
     [{ memoryBytesMax: 1e8 }, "must memory"],
     [{ memoryBytes: 2e9 }, "note memory"],
-  ])("reports exactly one problem, with advice, for %j", (facts, judgement) => {
+  ])("reports exactly one problem, with advice, for %j", (facts, expected) => {
     const problems = hostFindings("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
-    expect(problems.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([judgement]);
+    expect(problems.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([expected]);
     expect(problems[0]?.todo).toBeTruthy();
   });
 });

@@ -3,12 +3,12 @@ import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { HostFacts } from "@quorate/client";
 import { descriptorsMax } from "../net/descriptors.ts";
-import { leastMemory } from "../base/memory-budget.ts";
+import { minimumMemoryBytes } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
 import type { HostDiagnostics, HostReport } from "@quorate/services/internal";
 
 /** Makes concurrent callers share one measurement. */
-export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
+export function coalesceConcurrentCalls(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
   let running: Promise<HostReport> | undefined;
   return () => {
     running ??= host().finally(() => {
@@ -19,21 +19,21 @@ export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["hos
 }
 
 /** The settings that determine a node's resource needs. */
-export interface Needs {
+export interface ResourceSettings {
   readonly directory: string;
   readonly valueBytesMax: number;
   readonly hasMachines: boolean;
 }
 
 /** The store tolerates a leftover file with this name, in case the process dies before removing it. */
-const trialName = "quorate-trial.json.new";
-const trialBytes = 4_096;
+const probeFileName = "quorate-trial.json.new";
+const probeBytes = 4_096;
 const syncsMax = 50;
-const trialMsMax = 500;
+const probeMsMax = 500;
 
 /** Measures the disk and reads this process's limits. Takes up to a second, and never rejects. */
-export async function examineHost({ directory, valueBytesMax, hasMachines }: Needs): Promise<HostFacts> {
-  const disk = await trySyncs(directory);
+export async function examineHost({ directory, valueBytesMax, hasMachines }: ResourceSettings): Promise<HostFacts> {
+  const disk = await measureSyncLatency(directory);
   const free = await statfs(directory).then(
     ({ bavail, bsize }) => bavail * bsize,
     () => 0,
@@ -43,31 +43,31 @@ export async function examineHost({ directory, valueBytesMax, hasMachines }: Nee
     directory,
     ...disk,
     freeBytes: free,
-    filesOpen: filesOpen(),
+    filesOpen: countOpenFiles(),
     filesMax: Number.isFinite(filesMax) ? filesMax : 0,
-    memoryBytes: ownMemory(),
+    memoryBytes: anonymousMemoryBytes(),
     memoryBytesMax: memoryBytes(),
-    memoryBytesNeeded: leastMemory(valueBytesMax, hasMachines),
+    memoryBytesNeeded: minimumMemoryBytes(valueBytesMax, hasMachines),
   };
 }
 
 /** Measures small synced appends, which is how the store writes. */
-async function trySyncs(directory: string): Promise<Pick<HostFacts, "syncUs" | "syncUsMax" | "problem">> {
-  const path = join(directory, trialName);
+async function measureSyncLatency(directory: string): Promise<Pick<HostFacts, "syncUs" | "syncUsMax" | "problem">> {
+  const path = join(directory, probeFileName);
   try {
     const file = await open(path, "w");
     try {
-      const took: number[] = [];
+      const latenciesUs: number[] = [];
       const beganAt = performance.now();
-      while (took.length < syncsMax && performance.now() - beganAt < trialMsMax) {
+      while (latenciesUs.length < syncsMax && performance.now() - beganAt < probeMsMax) {
         const startedAt = performance.now();
-        await file.write(new Uint8Array(trialBytes));
+        await file.write(new Uint8Array(probeBytes));
         await file.datasync();
-        took.push(Math.round((performance.now() - startedAt) * 1_000));
+        latenciesUs.push(Math.round((performance.now() - startedAt) * 1_000));
       }
       // The first sync also creates the file, so it is not representative.
-      const usual = (took.length > 1 ? took.slice(1) : took).toSorted((a, b) => a - b);
-      return { syncUs: usual[Math.floor(usual.length / 2)], syncUsMax: usual.at(-1), problem: "" };
+      const sorted = (latenciesUs.length > 1 ? latenciesUs.slice(1) : latenciesUs).toSorted((a, b) => a - b);
+      return { syncUs: sorted[Math.floor(sorted.length / 2)], syncUsMax: sorted.at(-1), problem: "" };
     } finally {
       await file.close();
       await rm(path, { force: true });
@@ -77,7 +77,7 @@ async function trySyncs(directory: string): Promise<Pick<HostFacts, "syncUs" | "
   }
 }
 
-function filesOpen(): number {
+function countOpenFiles(): number {
   try {
     return readdirSync("/proc/self/fd").length;
   } catch {
@@ -86,7 +86,7 @@ function filesOpen(): number {
 }
 
 /** The resident memory without file mappings, which the kernel can reclaim. */
-function ownMemory(): number {
+function anonymousMemoryBytes(): number {
   try {
     const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
     if (kibibytes !== undefined) return Number(kibibytes) * 1_024;

@@ -9,10 +9,14 @@ const member = (name: string, role: MemberRole = "voter"): Member => ({
   peerUrl: `http://${name}`,
   role,
 });
-const lines = (findings: readonly Finding[]): readonly string[] =>
+const formatFindings = (findings: readonly Finding[]): readonly string[] =>
   findings.map(({ urgency, check, found }) => `${urgency} ${check}: ${found}`);
 
-function quorum(members: readonly Member[], alive: string, joining: readonly Member[] = []): readonly Finding[] {
+function quorumFindingsFor(
+  members: readonly Member[],
+  alive: string,
+  joining: readonly Member[] = [],
+): readonly Finding[] {
   const view = { clusterId: "c", epoch: 3, storeId: "a", joint: joining.length > 0, members, joining };
   return quorumFindings(view, new Set(alive));
 }
@@ -23,33 +27,43 @@ const degraded = [a, member("b", "suspended"), w];
 describe("quorumFindings", () => {
   it("reports how many more failures the running members tolerate", () => {
     const five = ["a", "b", "c", "d", "e"].map((name) => member(name));
-    expect(lines(quorum(five, "abcde"))).toEqual([expect.stringMatching(/^ok spare: .*tolerates 2 more failures$/)]);
-    expect(lines(quorum(five, "abcd"))).toEqual([expect.stringMatching(/^ok spare: .*tolerates 1 more failure$/)]);
+    expect(formatFindings(quorumFindingsFor(five, "abcde"))).toEqual([
+      expect.stringMatching(/^ok spare: .*tolerates 2 more failures$/),
+    ]);
+    expect(formatFindings(quorumFindingsFor(five, "abcd"))).toEqual([
+      expect.stringMatching(/^ok spare: .*tolerates 1 more failure$/),
+    ]);
   });
 
   it("treats any two of two voters and a witness as a quorum", () => {
-    expect(lines(quorum([a, b, w], "abw"))).toEqual([expect.stringMatching(/^ok spare: .*1 more failure$/)]);
-    expect(lines(quorum([a, b, w], "aw"))).toEqual([expect.stringMatching(/^ok spare: .*0 more failures$/)]);
-    expect(lines(quorum([a, b, w], "a"))).toEqual([expect.stringMatching(/^must quorum/)]);
+    expect(formatFindings(quorumFindingsFor([a, b, w], "abw"))).toEqual([
+      expect.stringMatching(/^ok spare: .*1 more failure$/),
+    ]);
+    expect(formatFindings(quorumFindingsFor([a, b, w], "aw"))).toEqual([
+      expect.stringMatching(/^ok spare: .*0 more failures$/),
+    ]);
+    expect(formatFindings(quorumFindingsFor([a, b, w], "a"))).toEqual([expect.stringMatching(/^must quorum/)]);
   });
 
   it("requires action while a voter is suspended, even if it responds", () => {
-    expect(quorum(degraded, "abw")).toMatchObject([
+    expect(quorumFindingsFor(degraded, "abw")).toMatchObject([
       { urgency: "must", check: "suspended", todo: expect.stringMatching(/^do not stop a; b returns automatically/) },
     ]);
-    expect(quorum(degraded, "aw")).toMatchObject([{ todo: "do not stop a; restart b or replace it" }]);
+    expect(quorumFindingsFor(degraded, "aw")).toMatchObject([{ todo: "do not stop a; restart b or replace it" }]);
   });
 
   it("does not count a suspended voter and a witness as a quorum", () => {
-    expect(lines(quorum(degraded, "bw"))).toEqual([expect.stringMatching(/^must quorum: the only voter, a, /)]);
+    expect(formatFindings(quorumFindingsFor(degraded, "bw"))).toEqual([
+      expect.stringMatching(/^must quorum: the only voter, a, /),
+    ]);
   });
 
   it("advises export and rescue if only the sole voter runs, and restoring a backup if only the witness runs", () => {
     for (const members of [degraded, [a, w]]) {
-      expect(quorum(members, "a")).toMatchObject([
+      expect(quorumFindingsFor(members, "a")).toMatchObject([
         { urgency: "must", todo: expect.stringMatching(/quorate export .*quorate rescue /) },
       ]);
-      const [{ todo } = expect.unreachable()] = quorum(members, "w");
+      const [{ todo } = expect.unreachable()] = quorumFindingsFor(members, "w");
       expect(todo).toContain("restore a backup");
       expect(todo).not.toContain("rescue");
     }
@@ -57,7 +71,7 @@ describe("quorumFindings", () => {
 
   it("does not count a member with a full disk toward the quorum", () => {
     const view = { clusterId: "c", epoch: 3, storeId: "a", joint: false, members: [a, b, w], joining: [] };
-    expect(lines(quorumFindings(view, new Set("abw"), new Set("w")))).toEqual([
+    expect(formatFindings(quorumFindings(view, new Set("abw"), new Set("w")))).toEqual([
       "ok spare: 3 of 3 members responded, 1 with a full disk; a quorum is 2, so the cluster tolerates 0 more failures",
     ]);
     expect(quorumFindings(view, new Set("aw"), new Set("w"))).toMatchObject([
@@ -66,41 +80,47 @@ describe("quorumFindings", () => {
   });
 
   it("does not count the witness during a membership change", () => {
-    expect(lines(quorum([a, b, w], "acw", [a, b, member("c")]))).toContain(
+    expect(formatFindings(quorumFindingsFor([a, b, w], "acw", [a, b, member("c")]))).toContain(
       "must quorum: 1 of 2 voters responded, but a quorum is 2: reads and writes fail",
     );
   });
 
   it("advises adding a second voter to a cluster of one voter and a witness", () => {
-    expect(quorum([a, w], "aw")).toMatchObject([{ urgency: "note", todo: expect.stringContaining("second voter") }]);
+    expect(quorumFindingsFor([a, w], "aw")).toMatchObject([
+      { urgency: "note", todo: expect.stringContaining("second voter") },
+    ]);
   });
 });
 
 describe("zoneFindings", () => {
-  const placed = (...zones: readonly string[]): readonly string[] =>
-    lines(zoneFindings(zones.map((zone, index) => ({ ...member(`n${index + 1}`), ...(zone !== "" && { zone }) }))));
+  const zoneFindingsFor = (...zones: readonly string[]): readonly string[] =>
+    formatFindings(
+      zoneFindings(zones.map((zone, index) => ({ ...member(`n${index + 1}`), ...(zone !== "" && { zone }) }))),
+    );
 
-  it("reports nothing if no member has a zone", () => expect(placed("", "", "")).toEqual([]));
+  it("reports nothing if no member has a zone", () => expect(zoneFindingsFor("", "", "")).toEqual([]));
 
   it("accepts a layout that survives the loss of any zone", () => {
-    expect(placed("x", "y", "z")).toEqual([expect.stringMatching(/^ok zones: .*3 zones/)]);
-    expect(placed("x", "x", "y", "y", "z")).toEqual([expect.stringMatching(/^ok zones/)]);
+    expect(zoneFindingsFor("x", "y", "z")).toEqual([expect.stringMatching(/^ok zones: .*3 zones/)]);
+    expect(zoneFindingsFor("x", "x", "y", "y", "z")).toEqual([expect.stringMatching(/^ok zones/)]);
   });
 
   it("reports each zone whose loss leaves no majority", () => {
-    expect(placed("x", "x", "x")).toEqual([expect.stringMatching(/^note zones: all members .* zone x/)]);
-    expect(placed("x", "y", "x")).toEqual([expect.stringMatching(/^note zones: 2 of 3 members \(n1, n3\) .* zone x/)]);
-    expect(placed("x", "x", "y", "z")).toEqual([expect.stringMatching(/^note zones: 2 of 4 members/)]);
+    expect(zoneFindingsFor("x", "x", "x")).toEqual([expect.stringMatching(/^note zones: all members .* zone x/)]);
+    expect(zoneFindingsFor("x", "y", "x")).toEqual([
+      expect.stringMatching(/^note zones: 2 of 3 members \(n1, n3\) .* zone x/),
+    ]);
+    expect(zoneFindingsFor("x", "x", "y", "z")).toEqual([expect.stringMatching(/^note zones: 2 of 4 members/)]);
   });
 
   it("reports members that have no zone", () => {
-    expect(placed("x", "y", "")).toEqual(["note zones: no zone is set for n3"]);
+    expect(zoneFindingsFor("x", "y", "")).toEqual(["note zones: no zone is set for n3"]);
   });
 });
 
 describe("standbyFindings", () => {
   it("requires no action for a standby that is down", () => {
-    expect(lines(standbyFindings([member("s", "standby"), member("t", "standby")], new Set("s")))).toEqual([
+    expect(formatFindings(standbyFindings([member("s", "standby"), member("t", "standby")], new Set("s")))).toEqual([
       "note standbys: standby t did not respond at http://t",
       "ok standbys: 1 standby responded: s",
     ]);
@@ -114,7 +134,7 @@ describe("autopilotFindings", () => {
 
   it("reports nothing while autopilot is off, and ok while it has a standby", () => {
     expect(findingsOf({ state: "off", nodes: [] })).toEqual([]);
-    expect(lines(findingsOf({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
+    expect(formatFindings(findingsOf({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
   });
 
   it("advises a next step if autopilot is paused or blocked", () => {
@@ -131,8 +151,10 @@ describe("autopilotFindings", () => {
   });
 
   it("warns, with the reason, if no standby could be promoted", () => {
-    expect(lines(findingsOf({ nodes: [] }))[1]).toMatch(/^note autopilot: autopilot has no standby/);
-    expect(lines(findingsOf({ nodes: [{ ...standby, note: "lacks a machine" }] }))[1]).toMatch(/; s: lacks a machine$/);
+    expect(formatFindings(findingsOf({ nodes: [] }))[1]).toMatch(/^note autopilot: autopilot has no standby/);
+    expect(formatFindings(findingsOf({ nodes: [{ ...standby, note: "lacks a machine" }] }))[1]).toMatch(
+      /; s: lacks a machine$/,
+    );
     expect(findingsOf({ nodes: [{ ...standby, health: "unknown", note: "not probed yet" }] })).toHaveLength(1);
   });
 

@@ -1,7 +1,7 @@
 import type { AutopilotStatus, Member } from "@quorate/client";
 import { majority } from "@quorate/synod";
 import { type Finding, Findings } from "./finding.ts";
-import { type Condition, canReconfigure, disasterAdvice, isVoter, namesOf } from "./recovery-advice.ts";
+import { type ClusterCondition, canReconfigure, disasterAdvice, isVoter, namesOf } from "./recovery-advice.ts";
 import type { ConfigurationView } from "./survey.ts";
 
 /** Checks whether the running members form a quorum, and how many more failures the cluster tolerates. */
@@ -15,14 +15,14 @@ export function quorumFindings(
   const voters = members.filter(isVoter);
   const [survivor] = voters;
   if (survivor !== undefined && voters.length === 1 && members.length > 1) {
-    soleVoterFindings(findings, survivor, condition);
+    addSoleVoterFindings(findings, survivor, condition);
   } else if (!joint && voters.length === 2 && members.length === 3) {
     // Any two of the three can serve: both voters, or one voter that fails over with the witness (W2).
-    majorityFindings(findings, members, condition, { noun: "member", suffix: "" });
-  } else majorityFindings(findings, voters, condition, { noun: nounFor(members), suffix: "" });
+    addMajorityFindings(findings, members, condition, { noun: "member", suffix: "" });
+  } else addMajorityFindings(findings, voters, condition, { noun: nounFor(members), suffix: "" });
   if (joint) {
     const suffix = " of the new configuration";
-    majorityFindings(findings, joining.filter(isVoter), condition, { noun: nounFor(joining), suffix });
+    addMajorityFindings(findings, joining.filter(isVoter), condition, { noun: nounFor(joining), suffix });
   }
   return findings.all;
 }
@@ -31,65 +31,65 @@ function nounFor(members: readonly Member[]): "member" | "voter" {
   return members.every(isVoter) ? "member" : "voter";
 }
 
-function majorityFindings(
+function addMajorityFindings(
   findings: Findings,
   members: readonly Member[],
-  condition: Condition,
+  condition: ClusterCondition,
   { noun, suffix }: { readonly noun: "member" | "voter"; readonly suffix: string },
 ): void {
   const count = members.length;
   const needed = majority(count);
-  const answering = members.filter(({ storeId }) => condition.alive.has(storeId));
-  const full = answering.filter(({ storeId }) => condition.full.has(storeId));
-  const spare = answering.length - full.length - needed;
-  const said = `${answering.length} of ${counted(count, noun)}${suffix} responded`;
+  const responding = members.filter(({ storeId }) => condition.alive.has(storeId));
+  const full = responding.filter(({ storeId }) => condition.full.has(storeId));
+  const spare = responding.length - full.length - needed;
+  const summary = `${responding.length} of ${pluralize(count, noun)}${suffix} responded`;
   const butFull = full.length === 0 ? "" : `, ${full.length} with a full disk`;
-  if (answering.length < needed) {
-    const down = members.filter((member) => !answering.includes(member));
+  if (responding.length < needed) {
+    const down = members.filter((member) => !responding.includes(member));
     // Only a membership change can lack a quorum while the current members could still decide one.
     const todo = canReconfigure(condition)
       ? `restart ${namesOf(down)}, or roll back with \`quorate reconfig abort\``
       : disasterAdvice(condition);
-    findings.must("quorum", `${said}, but a quorum is ${needed}: reads and writes fail`, todo);
+    findings.actionRequired("quorum", `${summary}, but a quorum is ${needed}: reads and writes fail`, todo);
   } else if (spare < 0) {
-    const found = `${said}${butFull}, but a quorum is ${needed}: writes fail`;
-    findings.must("quorum", found, `free up disk space on ${namesOf(full)}`);
+    const found = `${summary}${butFull}, but a quorum is ${needed}: writes fail`;
+    findings.actionRequired("quorum", found, `free up disk space on ${namesOf(full)}`);
   } else if (needed < count) {
-    const tolerated = counted(spare, "more failure");
-    findings.ok("spare", `${said}${butFull}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
+    const tolerated = pluralize(spare, "more failure");
+    findings.ok("spare", `${summary}${butFull}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
   } else {
     const withWitness =
       count === 1 ? "add a second voter with `quorate member add`" : "let the membership change finish";
     findings.note(
       "spare",
-      `${said}; the cluster cannot tolerate the failure of any ${noun}`,
+      `${summary}; the cluster cannot tolerate the failure of any ${noun}`,
       noun === "voter" ? withWitness : "grow the cluster to three members with `quorate member add`",
     );
   }
 }
 
 /** One voter has the current data (W3). It serves alone, but needs another member to change the configuration. */
-function soleVoterFindings(findings: Findings, voter: Member, condition: Condition): void {
+function addSoleVoterFindings(findings: Findings, voter: Member, condition: ClusterCondition): void {
   const { members, alive, full } = condition;
   const suspended = members.find(({ role }) => role === "suspended");
   if (!alive.has(voter.storeId)) {
     const stale = suspended === undefined ? "" : `, and the data of ${suspended.name} is stale`;
     const found = `the only voter, ${voter.name}, did not respond${stale}: reads and writes fail`;
-    findings.must("quorum", found, disasterAdvice(condition));
+    findings.actionRequired("quorum", found, disasterAdvice(condition));
   } else if (!canReconfigure(condition)) {
-    findings.must(
+    findings.actionRequired(
       "quorum",
       `only ${voter.name} responded: membership changes and backups fail, and it will not serve again after a restart`,
       `while ${voter.name} serves, save its keys with \`quorate export FILE\`; ${disasterAdvice(condition)}`,
     );
   } else if (suspended === undefined) {
-    majorityFindings(findings, [voter], condition, { noun: "voter", suffix: "" });
+    addMajorityFindings(findings, [voter], condition, { noun: "voter", suffix: "" });
   } else {
     const { name, storeId } = suspended;
     const returns = full.has(storeId)
       ? `${name} returns once its disk has free space`
       : `${name} returns automatically; if \`quorate reconfig status\` shows no progress, check its disk and network`;
-    findings.must(
+    findings.actionRequired(
       "suspended",
       `${name} is suspended: ${voter.name} has the only current copy of the data, so the cluster tolerates 0 more failures`,
       `do not stop ${voter.name}; ${alive.has(storeId) ? returns : `restart ${name} or replace it`}`,
@@ -101,7 +101,7 @@ function soleVoterFindings(findings: Findings, voter: Member, condition: Conditi
 export function zoneFindings(members: readonly Member[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const zones = Map.groupBy(members, ({ zone }) => zone);
-  const unplaced = zones.get(undefined);
+  const withoutZone = zones.get(undefined);
   zones.delete(undefined);
   // A smaller cluster tolerates no failure, wherever its members are.
   if (zones.size === 0 || members.length < 3) return [];
@@ -114,8 +114,8 @@ export function zoneFindings(members: readonly Member[]): readonly Finding[] {
       "spread the members over three zones with `quorate member replace`, or start standbys in other zones for autopilot",
     );
   }
-  if (unplaced !== undefined) {
-    findings.note("zones", `no zone is set for ${namesOf(unplaced)}`, "restart each of these members with --zone");
+  if (withoutZone !== undefined) {
+    findings.note("zones", `no zone is set for ${namesOf(withoutZone)}`, "restart each of these members with --zone");
   }
   if (findings.all.length === 0) {
     findings.ok("zones", `the members are in ${zones.size} zones; the cluster tolerates the loss of any one`);
@@ -124,15 +124,15 @@ export function zoneFindings(members: readonly Member[]): readonly Finding[] {
 }
 
 /** Reports the registered standbys. A standby that is down affects only its own clients, so it requires no action. */
-export function standbyFindings(standbys: readonly Member[], answered: ReadonlySet<string>): readonly Finding[] {
+export function standbyFindings(standbys: readonly Member[], responded: ReadonlySet<string>): readonly Finding[] {
   const findings = new Findings("cluster");
-  const running = standbys.filter(({ storeId }) => answered.has(storeId));
+  const running = standbys.filter(({ storeId }) => responded.has(storeId));
   for (const { name, peerUrl } of standbys.filter((standby) => !running.includes(standby))) {
     const todo = `check that it is running and reachable from here, or unregister it with \`quorate member remove ${name}\``;
     findings.note("standbys", `standby ${name} did not respond at ${peerUrl}`, todo);
   }
   if (running.length > 0)
-    findings.ok("standbys", `${counted(running.length, "standby")} responded: ${namesOf(running)}`);
+    findings.ok("standbys", `${pluralize(running.length, "standby")} responded: ${namesOf(running)}`);
   return findings.all;
 }
 
@@ -149,7 +149,7 @@ export function autopilotFindings({ state, reason, explanation, nodes, history }
   if (state === "off") return [];
   if (state === "blocked") {
     const todo = blockedAdvice[reason] ?? startStandby;
-    findings.must("autopilot", `autopilot is blocked: ${explanation}`, todo);
+    findings.actionRequired("autopilot", `autopilot is blocked: ${explanation}`, todo);
     return findings.all;
   }
   if (state === "paused") {
@@ -171,6 +171,6 @@ export function autopilotFindings({ state, reason, explanation, nodes, history }
   return findings.all;
 }
 
-function counted(count: number, noun: string): string {
+function pluralize(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -5,7 +5,7 @@ import { majority } from "@quorate/synod";
 // still do.
 
 /** The state of a cluster's members, by store ID. */
-export interface Condition {
+export interface ClusterCondition {
   readonly members: readonly Member[];
   readonly alive: ReadonlySet<string>;
   /** The running members whose disk is full. */
@@ -18,13 +18,13 @@ export function isVoter({ role = "voter" }: Pick<Member, "role">): boolean {
 }
 
 /** Whether the running members can decide a membership change or take a backup, after a failover if one is due (W2). */
-export function canReconfigure({ members, alive }: Omit<Condition, "full">): boolean {
+export function canReconfigure({ members, alive }: Omit<ClusterCondition, "full">): boolean {
   const running = members.filter(({ storeId }) => alive.has(storeId));
   return running.length >= majority(members.length) && running.some(isVoter);
 }
 
 /** Whether the running members can serve reads, after a failover if one is due. A sole voter needs no other member. */
-export function canServe(condition: Omit<Condition, "full">): boolean {
+export function canServe(condition: Omit<ClusterCondition, "full">): boolean {
   const voters = condition.members.filter(isVoter);
   const running = voters.filter(({ storeId }) => condition.alive.has(storeId));
   return running.length >= majority(voters.length) || canReconfigure(condition);
@@ -33,7 +33,7 @@ export function canServe(condition: Omit<Condition, "full">): boolean {
 /**
  * Returns the advice for a member that is down. `isEmpty` means that a node with a different store responds at its URL.
  */
-export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, condition: Condition): string {
+export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, condition: ClusterCondition): string {
   const restart = isEmpty ? "restart it on its own data directory" : "restart it";
   if (!canReconfigure(condition)) {
     const why =
@@ -56,7 +56,7 @@ export function memberAdvice({ name, role, peerUrl }: Member, isEmpty: boolean, 
 }
 
 /** The advice for a cluster that cannot replace the members that are down. */
-export function disasterAdvice({ members, alive }: Omit<Condition, "full">): string {
+export function disasterAdvice({ members, alive }: Omit<ClusterCondition, "full">): string {
   const running = members.filter(({ storeId }) => alive.has(storeId));
   const down = members.filter((member) => !running.includes(member));
   const restart = `restart ${namesOf(down)}; if the data there is permanently lost, stop all nodes`;

@@ -4,19 +4,28 @@ import { connect } from "@quorate/client";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
 import { testNodes } from "../embedded/cluster.test-support.ts";
-import { tlsOf } from "../start/settings/tls.ts";
+import { tlsSettingsFromFlags } from "../start/settings/tls.ts";
 import { Certificates } from "../net/tls/certificates.ts";
 import { type TestCertificate, testPki } from "../net/tls/pki.test-support.ts";
 import { clusterFindings } from "./cluster-findings.ts";
-import { survey } from "./survey.ts";
-import { type TrustFacts, mutualTrustFindings, trustFacts } from "./security.ts";
+import { surveyCluster } from "./survey.ts";
+import { type TrustFacts, mutualTrustFindings, describeTrust } from "./security.ts";
 
 const hourMs = 3_600_000;
 const named = { "peer-cert-allowed-cn": ["n1"] };
 
-function factsOf(own: TestCertificate, caFile: string, flags: Parameters<typeof tlsOf>[0] = named): TrustFacts {
-  const settings = tlsOf({ "cert-file": own.certFile, "key-file": own.keyFile, "trusted-ca-file": caFile, ...flags });
-  return trustFacts(new Certificates(settings, undefined, pino({ level: "silent" })), Date.now());
+function factsOf(
+  own: TestCertificate,
+  caFile: string,
+  flags: Parameters<typeof tlsSettingsFromFlags>[0] = named,
+): TrustFacts {
+  const settings = tlsSettingsFromFlags({
+    "cert-file": own.certFile,
+    "key-file": own.keyFile,
+    "trusted-ca-file": caFile,
+    ...flags,
+  });
+  return describeTrust(new Certificates(settings, undefined, pino({ level: "silent" })), Date.now());
 }
 
 function finding(urgent: boolean, found: RegExp): unknown {
@@ -83,7 +92,7 @@ it("diagnostics require action if a running node's certificate was renewed by an
   const problems = async (insecureSkipVerify: boolean) => {
     const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });
     onTestFinished(() => client.close());
-    const surveyed = await survey([n1.url], async (endpoint) => {
+    const surveyed = await surveyCluster([n1.url], async (endpoint) => {
       const [examined, status] = await Promise.all([client.examine(endpoint), client.status(endpoint)]);
       return { ...examined, status, isServing: true, aheadMs: 0, unsureMs: 0 };
     });

@@ -2,17 +2,17 @@ import type { Examined, SecurityFinding } from "@quorate/client";
 import { moment, named, untimely } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { authoritiesInUse, issuersOf, missingUsage, parseCertificates, sharesAuthority } from "../net/tls/chain.ts";
-import { authorityEndsSoon } from "../net/tls/expiry.ts";
+import { authorityExpiresSoon } from "../net/tls/expiry.ts";
 import { type Finding, Findings } from "./finding.ts";
 
 /** What a node reports about its TLS setup, apart from its own certificates. */
 export type TrustFacts = Required<Pick<Examined, "security" | "peerChain" | "peerAuthorities">>;
 
-export function trustFacts({ now, settings }: Pick<Certificates, "now" | "settings">, nowMs: number): TrustFacts {
+export function describeTrust({ now, settings }: Pick<Certificates, "now" | "settings">, nowMs: number): TrustFacts {
   const security: SecurityFinding[] = [];
   for (const { certificate, origin } of authoritiesInUse(now)) {
     const [fromMs, untilMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
-    const isSoon = authorityEndsSoon(fromMs, untilMs, nowMs);
+    const isSoon = authorityExpiresSoon(fromMs, untilMs, nowMs);
     const why =
       untimely(certificate, new Date(nowMs)) ?? (isSoon ? `expires on ${moment(new Date(untilMs))}` : undefined);
     if (why === undefined) continue;
@@ -29,7 +29,7 @@ export function trustFacts({ now, settings }: Pick<Certificates, "now" | "settin
   if (own === undefined || authorities === undefined) return { security, peerChain: "", peerAuthorities: "" };
   if (!isTrusted(own.chain, authorities.text)) {
     const found = `${named(own.certificate, own.origin)} was not issued by a CA in ${authorities.origin}`;
-    security.push({ urgent: true, check: "certificate", found, todo: trustIt });
+    security.push({ urgent: true, check: "certificate", found, todo: untrustedCaAdvice });
   }
   if (settings.peers.allowedNames === undefined && sharesAuthority(now)) {
     security.push({
@@ -42,7 +42,7 @@ export function trustFacts({ now, settings }: Pick<Certificates, "now" | "settin
   return { security, peerChain: own.chain, peerAuthorities: authorities.text };
 }
 
-const trustIt =
+const untrustedCaAdvice =
   "renew the certificate with a trusted CA, or add its CA to every node's trusted CA file; open connections keep working, but new ones fail";
 
 export function securityFindings(about: string, security: readonly SecurityFinding[] = []): readonly Finding[] {
@@ -64,7 +64,11 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   });
   if (distrusting.length > 0) {
     const names = distrusting.map((other) => other.member).join(", ");
-    findings.must("certificate", `the CA of the node's peer certificate is not trusted by ${names}`, trustIt);
+    findings.actionRequired(
+      "certificate",
+      `the CA of the node's peer certificate is not trusted by ${names}`,
+      untrustedCaAdvice,
+    );
   }
   const missing = all
     .filter((other) => other.member !== member)
@@ -73,7 +77,11 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   if (missing !== undefined) {
     const todo =
       "renew the certificate with serverAuth and clientAuth, from a CA that allows both; open connections keep working, but new ones fail";
-    findings.must("certificate", `other members reject the node's peer certificate, because ${missing}`, todo);
+    findings.actionRequired(
+      "certificate",
+      `other members reject the node's peer certificate, because ${missing}`,
+      todo,
+    );
   }
   return findings.all;
 }

@@ -1,5 +1,5 @@
 import type { Member, QuorateError } from "@quorate/client";
-import { isAboutTls, isQuorateError } from "./client-errors.ts";
+import { isTlsErrorMessage, isQuorateError } from "./client-errors.ts";
 
 /** The cluster configuration that every diagnostic response includes. */
 export interface ConfigurationView {
@@ -12,18 +12,18 @@ export interface ConfigurationView {
 }
 
 /** An endpoint that did not respond, or that rejected the request. */
-export interface Silent {
+export interface FailedEndpoint {
   readonly endpoint: string;
   readonly error: QuorateError;
 }
 
 /** The responses of all nodes that could be discovered. */
-export interface Survey<Answer extends ConfigurationView> {
+export interface Survey<Report extends ConfigurationView> {
   /** One response per store. */
-  readonly answers: readonly { readonly endpoint: string; readonly answer: Answer }[];
-  readonly silent: readonly Silent[];
+  readonly answers: readonly { readonly endpoint: string; readonly answer: Report }[];
+  readonly silent: readonly FailedEndpoint[];
   /** The response with the highest configuration epoch. */
-  readonly newest: Answer;
+  readonly newest: Report;
 }
 
 /** This limit exceeds the size of any cluster. It bounds the work that a faulty response can cause. */
@@ -33,18 +33,18 @@ const endpointsMax = 128;
  * Queries the endpoints and every member that they report, concurrently and once each. Needs no quorum. Rejects if no
  * cluster member responds.
  */
-export async function survey<Answer extends ConfigurationView>(
+export async function surveyCluster<Report extends ConfigurationView>(
   endpoints: readonly string[],
-  ask: (endpoint: string) => Promise<Answer>,
-): Promise<Survey<Answer>> {
-  const asked = new Set<string>();
-  const answers = new Map<string, { readonly endpoint: string; readonly answer: Answer }>();
-  const silent: Silent[] = [];
+  request: (endpoint: string) => Promise<Report>,
+): Promise<Survey<Report>> {
+  const visited = new Set<string>();
+  const answers = new Map<string, { readonly endpoint: string; readonly answer: Report }>();
+  const silent: FailedEndpoint[] = [];
   const visit = async (endpoint: string): Promise<void> => {
-    if (asked.has(endpoint) || asked.size >= endpointsMax) return;
-    asked.add(endpoint);
+    if (visited.has(endpoint) || visited.size >= endpointsMax) return;
+    visited.add(endpoint);
     try {
-      const answer = await ask(endpoint);
+      const answer = await request(endpoint);
       if (!answers.has(answer.storeId)) answers.set(answer.storeId, { endpoint, answer });
       await Promise.all([...answer.members, ...answer.joining].map(({ peerUrl }) => visit(peerUrl)));
     } catch (error) {
@@ -55,16 +55,16 @@ export async function survey<Answer extends ConfigurationView>(
   await Promise.all(endpoints.map(visit));
   const found = [...answers.values()];
   const [newest] = found.map(({ answer }) => answer).toSorted((a, b) => b.epoch - a.epoch);
-  if (newest === undefined) throw mostInformative(silent.map(({ error }) => error));
+  if (newest === undefined) throw mostInformativeError(silent.map(({ error }) => error));
   return { answers: found, silent, newest };
 }
 
 /** Picks the most informative error: a rejection, then a TLS failure, then any other. */
-function mostInformative(errors: readonly QuorateError[]): Error {
-  const refusal = errors.find(({ reason }) => reason !== "UNREACHABLE" && reason !== "DEADLINE");
+function mostInformativeError(errors: readonly QuorateError[]): Error {
+  const rejection = errors.find(({ reason }) => reason !== "UNREACHABLE" && reason !== "DEADLINE");
   return (
-    refusal ??
-    errors.find(({ message }) => isAboutTls(message)) ??
+    rejection ??
+    errors.find(({ message }) => isTlsErrorMessage(message)) ??
     errors[0] ??
     new Error("internal error: no endpoint was contacted")
   );

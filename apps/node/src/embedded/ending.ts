@@ -1,9 +1,9 @@
 import type { Host } from "../start/host.ts";
 
 /** The host of an embedded node. It reports how the node ended instead of exiting the process. */
-export class Ending implements Host {
+export class EmbeddedHost implements Host {
   /** Resolves when the node has released all resources, with its failure if it failed. */
-  readonly over: Promise<{ readonly error: unknown } | undefined>;
+  readonly stopped: Promise<{ readonly error: unknown } | undefined>;
   /** Set as soon as the node fails. */
   failure: { readonly error: unknown } | undefined;
   begun: Promise<void> | undefined;
@@ -13,7 +13,7 @@ export class Ending implements Host {
 
   constructor() {
     const { promise, resolve } = Promise.withResolvers<{ readonly error: unknown } | undefined>();
-    this.over = promise;
+    this.stopped = promise;
     this.#settle = resolve;
   }
 

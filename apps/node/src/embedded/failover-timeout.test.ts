@@ -3,7 +3,7 @@ import { replicaLimits } from "../start/settings/limits.ts";
 import { readOpenOptions } from "./options.ts";
 
 const limitsOf = (failoverTimeoutMs?: number) =>
-  replicaLimits(readOpenOptions({ name: "a", failoverTimeoutMs }).wanted);
+  replicaLimits(readOpenOptions({ name: "a", failoverTimeoutMs }).startOptions);
 
 it("open() passes failoverTimeoutMs to the replica without changing the round timeout", () => {
   expect(limitsOf(5_000)).toMatchObject({ roundMs: 1_000, failover: { timeoutMs: 5_000, returnAfterMs: 10_000 } });

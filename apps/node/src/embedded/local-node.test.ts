@@ -8,23 +8,24 @@ const operationsMax = 4_096;
 
 describe("an embedded node at its concurrency limit", () => {
   it("fails a queued operation with OVERLOADED at its timeout, and runs one with a longer timeout once a slot is free", async () => {
-    let answer = (): void => undefined;
-    const held = new Promise<void>((resolve) => {
-      answer = resolve;
+    let unblock = (): void => undefined;
+    const unblocked = new Promise<void>((resolve) => {
+      unblock = resolve;
     });
-    class Held extends MemoryReplica {
+    class BlockedReplica extends MemoryReplica {
       override async change<Output>(key: string, change: Change<Output>, deadline: number) {
-        await held;
+        await unblocked;
         return await super.change(key, change, deadline);
       }
     }
-    const replica = new Held();
+    const replica = new BlockedReplica();
     const node = localNode(memoryNode(replica), "here");
-    const put = (key: string, limitMs: number) => node.operate({ kind: "put", key, value: new Uint8Array(1) }, limitMs);
+    const put = (key: string, timeoutMs: number) =>
+      node.operate({ kind: "put", key, value: new Uint8Array(1) }, timeoutMs);
     const running = Array.from({ length: operationsMax }, (_, index) => put(`k${index}`, 60_000));
     const patient = put("patient", 60_000);
     await expect(put("hasty", 30)).resolves.toMatchObject({ reason: "OVERLOADED" });
-    answer();
+    unblock();
     await Promise.all([...running, patient]);
     expect(replica.registers.has("kv/patient")).toBe(true);
     expect(replica.registers.has("kv/hasty")).toBe(false);

@@ -23,9 +23,9 @@ export function localNode(context: RequestContext, url: string): LocalNode & Wat
   return {
     url,
     watch: (target, after) => localWatch(context, target, after),
-    async operate(request, limitMs) {
-      const endBy = clock.now() + limitMs;
-      const slot = slots.take(1, endBy)?.then(
+    async operate(request, timeoutMs) {
+      const deadline = clock.now() + timeoutMs;
+      const slot = slots.take(1, deadline)?.then(
         () => true,
         () => false,
       );
@@ -36,7 +36,7 @@ export function localNode(context: RequestContext, url: string): LocalNode & Wat
       try {
         const call = {
           name: request.kind,
-          deadline: deadlineOf(clock, requestTimeoutMs, endBy - clock.now()),
+          deadline: deadlineOf(clock, requestTimeoutMs, deadline - clock.now()),
           isClosed,
         };
         return await pipeline.invoke(context, operationFor(request), request, call, requestSizeOf(request));

@@ -7,7 +7,7 @@ import {
   startAuthorizedWatch,
 } from "@quorate/services/internal";
 
-const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
+const emptyEventFields = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
 
 /** A watch for a client in the same process. It delivers the events of a watch stream without encoding them. */
@@ -18,9 +18,9 @@ export function localWatch(node: RequestContext, target: Target, after: string):
     progress: () => subscription?.progress(),
     next: async () => {
       try {
-        subscription ??= startAuthorizedWatch(node, { ...wanted(target), keysOnly: false, after });
+        subscription ??= startAuthorizedWatch(node, { ...targetToQuery(target), keysOnly: false, after });
         const events = await subscription.next();
-        return events?.map(localEventOf);
+        return events?.map(toLocalEvent);
       } catch (error) {
         return toWireError(node, "watch", error);
       }
@@ -28,18 +28,18 @@ export function localWatch(node: RequestContext, target: Target, after: string):
   };
 }
 
-function wanted(target: Target): { machine: string | undefined; name: string | undefined; prefix: string } {
+function targetToQuery(target: Target): { machine: string | undefined; name: string | undefined; prefix: string } {
   if ("key" in target) return { machine: undefined, name: target.key, prefix: "" };
   if ("prefix" in target) return { machine: undefined, name: undefined, prefix: target.prefix };
   const { name: machine, id: name, prefix = "" } = target.machine;
   return { machine, name, prefix };
 }
 
-function localEventOf(event: WatchNotification): LocalEvent {
+function toLocalEvent(event: WatchNotification): LocalEvent {
   const { kind, position } = event;
-  if (event.kind !== "put" && event.kind !== "delete") return { ...nothing, kind: kinds[kind], position };
+  if (event.kind !== "put" && event.kind !== "delete") return { ...emptyEventFields, kind: kinds[kind], position };
   const more = event.more && { more: true };
-  if (event.kind === "delete") return { ...nothing, kind: "DELETE", key: event.name, position, ...more };
-  const { name: key, value = nothing.value, revision, version } = event;
+  if (event.kind === "delete") return { ...emptyEventFields, kind: "DELETE", key: event.name, position, ...more };
+  const { name: key, value = emptyEventFields.value, revision, version } = event;
   return { kind: "PUT", key, value, revision, version, position, ...more };
 }

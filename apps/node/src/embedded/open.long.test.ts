@@ -36,14 +36,14 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function openIn(name: string, options: OpenOptions = {}): Promise<OpenNode> {
+async function openTestNode(name: string, options: OpenOptions = {}): Promise<OpenNode> {
   const node = await open({ name, dir: join(folder, name), listen, machines: [counter], ...options });
   opened.push(node);
   return node;
 }
 
 /** Returns the public fields of the error with which the task rejects. */
-async function errorOf(task: Promise<unknown>): Promise<object> {
+async function rejectionFieldsOf(task: Promise<unknown>): Promise<object> {
   const error: unknown = await task.then(
     () => new Error("it was done"),
     (error: unknown) => error,
@@ -68,7 +68,7 @@ const lottery = defineMachine({
 
 describe("an embedded node", () => {
   it("commits a transaction with the same time and random numbers that its callback observed", async () => {
-    const node = await openIn("a", { machines: [lottery] });
+    const node = await openTestNode("a", { machines: [lottery] });
     const seen = await node.transaction(async (tx) => {
       const drawn = tx.machine(lottery, "a");
       await drawn.execute("draw");
@@ -80,7 +80,7 @@ describe("an embedded node", () => {
   });
 
   it("returns the same results and errors to local calls as to a remote client", async () => {
-    const node = await openIn("a", { timeoutMs: 5_000, http: listen });
+    const node = await openTestNode("a", { timeoutMs: 5_000, http: listen });
     const client = connect({ endpoints: [node.url], timeoutMs: 5_000 });
     const { revision } = await node.put("greeting", "hello");
     expect(await client.get("greeting")).toEqual({
@@ -96,7 +96,7 @@ describe("an embedded node", () => {
     expect((await node.machine("counter", "c1").get()).state).toBe(2);
     expect((await node.members()).members).toMatchObject([{ name: "a", peerUrl: node.url }]);
     expect((await node.status()).machines).toEqual(["counter"]);
-    const wrong: ((from: Client) => Promise<unknown>)[] = [
+    const invalidCalls: ((from: Client) => Promise<unknown>)[] = [
       (from) => from.put("", "no key"),
       (from) => from.put("large", Buffer.alloc(1024 ** 2 + 1)),
       (from) => from.compareAndSet("greeting", { absent: true }, "late"),
@@ -107,12 +107,13 @@ describe("an embedded node", () => {
       (from) => from.machine("nothing", "c1").execute("add"),
       (from) => from.put("late", "for nobody", { signal: AbortSignal.abort() }),
     ];
-    for (const ask of wrong) expect(await errorOf(ask(node))).toEqual(await errorOf(ask(client)));
+    for (const call of invalidCalls)
+      expect(await rejectionFieldsOf(call(node))).toEqual(await rejectionFieldsOf(call(client)));
     client.close();
   });
 
   it("queues operations beyond its concurrency limit and completes them all", async () => {
-    const node = await openIn("a", { timeoutMs: 60_000 });
+    const node = await openTestNode("a", { timeoutMs: 60_000 });
     const keys = Array.from({ length: 9_000 }, (_, index) => `key-${index}`);
     await Promise.all(keys.map((key) => node.put(key, key)));
     expect((await node.status()).registers).toBeGreaterThanOrEqual(keys.length);
@@ -121,44 +122,44 @@ describe("an embedded node", () => {
   it("completes running operations on close, keeps its data across a reopen, and leaves no process listeners", async () => {
     const listeners = (): unknown => process.eventNames().map((name) => [name, process.listenerCount(name)]);
     const before = listeners();
-    const node = await openIn("a");
+    const node = await openTestNode("a");
     const writes = Array.from({ length: 100 }, (_, index) => node.put(`key-${index}`, "hello"));
     writes.push(node.put("greeting", "hello"), node.put("large", Buffer.alloc(1024 ** 2)));
-    const questions = Promise.all([node.get("nothing"), node.members()]);
+    const reads = Promise.all([node.get("nothing"), node.members()]);
     await Promise.all([node.close(), node.close()]);
     // Operations that started before the close complete, even if they had not reached the store yet.
     expect((await Promise.all(writes)).every(({ created }) => created)).toBe(true);
-    expect(await questions).toMatchObject([undefined, { members: [{ name: "a" }] }]);
+    expect(await reads).toMatchObject([undefined, { members: [{ name: "a" }] }]);
     expect(await node.closed).toEqual({ reason: "closed" });
-    expect(await errorOf(node.put("greeting", "late"))).toMatchObject({
+    expect(await rejectionFieldsOf(node.put("greeting", "late"))).toMatchObject({
       reason: "CLIENT_CLOSED",
       outcome: "not-applied",
     });
-    expect(Buffer.from((await (await openIn("a")).get("greeting"))?.value ?? []).toString()).toBe("hello");
+    expect(Buffer.from((await (await openTestNode("a")).get("greeting"))?.value ?? []).toString()).toBe("hello");
     expect(listeners()).toEqual(before);
   });
 
   it("rejects a used port, a locked directory and invalid options, and releases its resources", async () => {
-    const node = await openIn("a");
-    await expect(openIn("b", { listen: node.url })).rejects.toMatchObject({
+    const node = await openTestNode("a");
+    await expect(openTestNode("b", { listen: node.url })).rejects.toMatchObject({
       name: "QuorateError",
       reason: "CANNOT_LISTEN",
     });
-    await expect(openIn("a")).rejects.toMatchObject({ name: "QuorateError", reason: "LOCKED" });
-    await expect(openIn("b", { peers: { a: "http://127.0.0.1:1" } })).rejects.toThrow(
+    await expect(openTestNode("a")).rejects.toMatchObject({ name: "QuorateError", reason: "LOCKED" });
+    await expect(openTestNode("b", { peers: { a: "http://127.0.0.1:1" } })).rejects.toThrow(
       new TypeError("peers must include this node, b, got a; set name to one of them"),
     );
-    await expect(openIn("b", { listen: "http://0.0.0.0:0" })).rejects.toThrow(
+    await expect(openTestNode("b", { listen: "http://0.0.0.0:0" })).rejects.toThrow(
       /^listening on a non-loopback address requires TLS .* or insecure/,
     );
-    await expect(openIn("b", { nam: "b" } as object)).rejects.toThrow(/^unknown option nam;/);
-    await expect(openIn("b", { signal: {} as AbortSignal })).rejects.toThrow(/`signal` must be an AbortSignal/);
-    await expect(openIn("b", { join: [node.url], standby: true })).rejects.toThrow(
+    await expect(openTestNode("b", { nam: "b" } as object)).rejects.toThrow(/^unknown option nam;/);
+    await expect(openTestNode("b", { signal: {} as AbortSignal })).rejects.toThrow(/`signal` must be an AbortSignal/);
+    await expect(openTestNode("b", { join: [node.url], standby: true })).rejects.toThrow(
       "join and standby cannot be combined",
     );
     const { url } = node;
     await node.close();
-    expect((await openIn("b", { listen: url })).url).toBe(url);
+    expect((await openTestNode("b", { listen: url })).url).toBe(url);
   });
 
   it("stops waiting for its peers when the signal aborts", async () => {
@@ -170,17 +171,17 @@ describe("an embedded node", () => {
       entries.push(entry);
       if (entry.message.startsWith("waiting for b")) deadlines.abort(reason);
     };
-    await expect(openIn("a", { peers, log, signal: deadlines.signal })).rejects.toBe(reason);
+    await expect(openTestNode("a", { peers, log, signal: deadlines.signal })).rejects.toBe(reason);
     expect(entries).toContainEqual(
       expect.objectContaining({ level: "info", node: "a", message: expect.stringContaining("waiting for b") }),
     );
     // The aborted call released the data directory and all other resources.
-    await openIn("a");
+    await openTestNode("a");
   });
 
   it("joins a cluster, and resolves `closed` with the reason `removed` when it is removed", async () => {
-    const node = await openIn("a");
-    const other = await openIn("b", { join: [node.url] });
+    const node = await openTestNode("a");
+    const other = await openTestNode("b", { join: [node.url] });
     await other.put("greeting", "hello");
     expect((await node.members()).members.map(({ name }) => name)).toEqual(["a", "b"]);
     await node.removeMember("b");
@@ -189,24 +190,24 @@ describe("an embedded node", () => {
   });
 
   it("waits to be added to a cluster if `standby` is set", async () => {
-    const node = await openIn("a");
-    const before = await openIn("before");
+    const node = await openTestNode("a");
+    const before = await openTestNode("before");
     await before.close();
     const adding = Promise.withResolvers<unknown>();
-    let isAsked = false;
+    let isAddRequested = false;
     const log = ({ message }: LogEntry): void => {
       // This message shows that the node is listening but is not a member yet.
-      if (isAsked || message !== "readiness check failed") return;
-      isAsked = true;
+      if (isAddRequested || message !== "readiness check failed") return;
+      isAddRequested = true;
       adding.resolve(node.addMember("b", before.url));
     };
-    const other = await openIn("b", { standby: true, listen: before.url, log, logLevel: "debug" });
+    const other = await openTestNode("b", { standby: true, listen: before.url, log, logLevel: "debug" });
     expect(await adding.promise).toMatchObject({ phase: "DONE" });
     expect((await other.members()).members.map(({ name }) => name)).toEqual(["a", "b"]);
   });
 
   it("rejects all operations after its store fails, without exiting the process", async () => {
-    const node = await openIn("a");
+    const node = await openTestNode("a");
     await node.put("greeting", "hello");
     rmSync(join(folder, "a"), { recursive: true });
     const end = await node.closed;
@@ -222,9 +223,9 @@ describe("an embedded node", () => {
   });
 
   it("replaces a damaged store when it is reopened", async () => {
-    const node = await openIn("a");
-    await openIn("b", { join: [node.url] });
-    const damaged = await openIn("c", { join: [node.url] });
+    const node = await openTestNode("a");
+    await openTestNode("b", { join: [node.url] });
+    const damaged = await openTestNode("c", { join: [node.url] });
     await node.put("greeting", "hello");
     const { storeId } = await damaged.status();
     await damaged.close();
@@ -232,7 +233,7 @@ describe("an embedded node", () => {
     const log = join(directory, readdirSync(directory).find((file) => file.endsWith(".log")) ?? "");
     const bytes = readFileSync(log);
     writeFileSync(log, bytes.fill(7, bytes.length >> 1, (bytes.length >> 1) + 100));
-    const again = await openIn("c", { listen: damaged.url });
+    const again = await openTestNode("c", { listen: damaged.url });
     expect((await again.status()).storeId).not.toBe(storeId);
     expect(readdirSync(directory).some((file) => file.startsWith("damaged-"))).toBe(true);
     expect(await again.get("greeting")).toMatchObject({ version: 1 });

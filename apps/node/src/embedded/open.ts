@@ -5,15 +5,15 @@ import type { Logger } from "../base/log.ts";
 import { guardedClock } from "../base/guarded-clock.ts";
 import { checkReady, readyMsMax, system, withCaller } from "@quorate/services/internal";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
-import type { Parts } from "../start/compose.ts";
-import { live } from "../start/live.ts";
-import { type RunningNode, assemble, openNode } from "../start/open.ts";
-import { Ending } from "./ending.ts";
+import type { NodeComponents } from "../start/compose.ts";
+import { runLifecycle } from "../start/live.ts";
+import { type RunningNode, assembleNode, openNode } from "../start/open.ts";
+import { EmbeddedHost } from "./ending.ts";
 import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
-import { typeOf } from "./object.ts";
-import { type OpenOptions, type Opening, readOpenOptions } from "./options.ts";
-import { openErrorOf } from "./open-error.ts";
+import { describeType } from "./object.ts";
+import { type OpenOptions, type OpenSettings, readOpenOptions } from "./options.ts";
+import { toOpenError } from "./open-error.ts";
 import { embeddedTransport } from "./transport.ts";
 import { systemClock } from "@quorate/transport-grpc/system";
 
@@ -63,48 +63,50 @@ const pollMs = 50;
  * cannot start, or the reason of `options.signal`.
  */
 export async function open(options: OpenOptions = {}): Promise<OpenNode> {
-  const opening = checked(options);
-  const { wanted, definitions, signal } = opening;
-  const log = embeddedLogger(wanted.name, opening);
-  const ending = new Ending();
+  const settings = validateOptions(options);
+  const { startOptions, definitions, signal } = settings;
+  const log = embeddedLogger(startOptions.name, settings);
+  const host = new EmbeddedHost();
   const clock = guardedClock(systemClock, (error) => parts.exits.fail(error));
-  const parts: Parts = await assemble(wanted, { host: ending, log, clock, definitions }).catch((error: unknown) => {
-    throw openErrorOf(error);
-  });
-  const giveUp = (): void => void parts.exits.halt();
-  signal?.addEventListener("abort", giveUp);
+  const parts: NodeComponents = await assembleNode(startOptions, { host, log, clock, definitions }).catch(
+    (error: unknown) => {
+      throw toOpenError(error);
+    },
+  );
+  const onAbort = (): void => void parts.exits.halt();
+  signal?.addEventListener("abort", onAbort);
   try {
     signal?.throwIfAborted();
-    const node = await openNode(parts, wanted, () => Promise.resolve());
+    const node = await openNode(parts, startOptions, () => Promise.resolve());
     await waitUntilReady(node, parts, log);
-    return clientOf(node, parts, ending, opening);
+    return createEmbeddedClient(node, parts, host, settings);
   } catch (error) {
     await parts.exits.halt();
-    throw signal?.aborted === true ? signal.reason : openErrorOf(ending.failure?.error ?? error);
+    throw signal?.aborted === true ? signal.reason : toOpenError(host.failure?.error ?? error);
   } finally {
-    signal?.removeEventListener("abort", giveUp);
+    signal?.removeEventListener("abort", onAbort);
   }
 }
 
-function checked(options: OpenOptions): Opening {
+function validateOptions(options: OpenOptions): OpenSettings {
   try {
     return readOpenOptions(options);
   } catch (error) {
-    throw openErrorOf(error);
+    throw toOpenError(error);
   }
 }
 
 /** Resolves when the node is a member and reaches a quorum. Its membership tasks continue in the background. */
-async function waitUntilReady(node: RunningNode, parts: Parts, log: Logger): Promise<void> {
+async function waitUntilReady(node: RunningNode, parts: NodeComponents, log: Logger): Promise<void> {
   const { exits, node: shared } = parts;
   await new Promise<void>((resolve, reject) => {
     let isMember = false;
-    const joined = (): void => {
+    const onJoined = (): void => {
       isMember = true;
       resolve();
     };
-    const failed = (error: Error): void => (isMember ? exits.fail(error) : reject(error));
-    live(node, parts, log, joined).then(() => reject(node.stopping.reason as Error), failed);
+    const onFailed = (error: Error): void => (isMember ? exits.fail(error) : reject(error));
+    runLifecycle(node, parts, log, onJoined).then(() => reject(node.stopping.reason as Error), onFailed);
   });
   const isReady = (): Promise<boolean> =>
     checkReady(shared, shared.clock.now() + readyMsMax).then(
@@ -114,27 +116,32 @@ async function waitUntilReady(node: RunningNode, parts: Parts, log: Logger): Pro
   while (!(await isReady())) await sleep(pollMs, undefined, { signal: node.stopping });
 }
 
-function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }: Opening): OpenNode {
+function createEmbeddedClient(
+  node: RunningNode,
+  parts: NodeComponents,
+  host: EmbeddedHost,
+  { timeoutMs }: OpenSettings,
+): OpenNode {
   const { exits, node: shared } = parts;
   const { replica, address, httpUrl, options } = node;
   // With TLS, the certificate is issued for the advertised address.
-  const own = options.listen.secure === true ? address : formatUrl(reachable(options.listen));
-  const transport = embeddedTransport(parts, [own, address]);
-  const connection = connectLocally(localNode(withCaller(shared, system), own), timeoutMs, undefined, transport);
+  const ownUrl = options.listen.secure === true ? address : formatUrl(toConnectableUrl(options.listen));
+  const transport = embeddedTransport(parts, [ownUrl, address]);
+  const connection = connectLocally(localNode(withCaller(shared, system), ownUrl), timeoutMs, undefined, transport);
   const { client } = connection;
-  ending.onFailure = (error) => connection.close(error);
-  const closed = ending.over.then((failure): End => {
+  host.onFailure = (error) => connection.close(error);
+  const closed = host.stopped.then((failure): End => {
     connection.close(failure?.error);
     if (failure !== undefined) return { reason: "failed", ...failure };
     const { stage } = replica.status();
     return { reason: stage.kind === "retired" && stage.removed ? "removed" : "closed" };
   });
   const close = async (given?: CloseOptions): Promise<void> => {
-    const isLeaving = leaves(given);
+    const isLeaving = readLeaveOption(given);
     // Workers need the node to return their claims. Without any, new calls are rejected before this function yields.
     const workers = connection.closeWorkers();
     if (workers !== undefined) await workers;
-    ending.begun = connection.drain();
+    host.begun = connection.drain();
     exits.stop(isLeaving);
     await closed;
   };
@@ -147,22 +154,22 @@ function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }
     url: address,
     httpUrl,
     closed,
-    status: (endpoint = own, given) => client.status(endpoint, given),
-    health: (endpoint = own, given) => client.health(endpoint, given),
+    status: (endpoint = ownUrl, given) => client.status(endpoint, given),
+    health: (endpoint = ownUrl, given) => client.health(endpoint, given),
     close,
     [Symbol.asyncDispose]: () => close(),
   };
 }
 
 /** `close` is often passed as a listener, so arguments without the field are not an error. */
-function leaves(options: CloseOptions | undefined): boolean {
+function readLeaveOption(options: CloseOptions | undefined): boolean {
   const leave: unknown = options?.leave ?? false;
-  if (typeof leave !== "boolean") throw new TypeError(`\`leave\` must be a boolean, got ${typeOf(leave)}`);
+  if (typeof leave !== "boolean") throw new TypeError(`\`leave\` must be a boolean, got ${describeType(leave)}`);
   return leave;
 }
 
 /** Replaces a wildcard address, which cannot be connected to, with loopback. */
-function reachable({ host, port }: NodeUrl): NodeUrl {
+function toConnectableUrl({ host, port }: NodeUrl): NodeUrl {
   if (!isWildcard({ host, port })) return { host, port };
   return { host: host === "0.0.0.0" ? "127.0.0.1" : "[::1]", port };
 }

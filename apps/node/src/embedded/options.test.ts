@@ -1,7 +1,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { inOptions, type OpenOptions } from "./options.ts";
+import { replaceFlagsWithOptions, type OpenOptions } from "./options.ts";
 import { open } from "./open.ts";
 
 const dir = join(tmpdir(), "quorate-never-opened");
@@ -31,10 +31,10 @@ it.each([[null], [true], [5], ["a"], [[]], [new Map()]])("open() rejects %o as i
 });
 
 it("replaceFlagsWithOptions rewrites command-line flags in a message as options of open()", () => {
-  const told = inOptions(
+  const message = replaceFlagsWithOptions(
     "make a new cluster in an empty --data-dir with --form, or name another --listen-url or --machines",
   );
-  expect(told).toBe(
+  expect(message).toBe(
     "make a new cluster in an empty dir with neither peers, join nor standby, or name another listen or machines",
   );
 });

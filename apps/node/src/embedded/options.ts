@@ -2,10 +2,10 @@ import { checkTimeout, checkToken } from "@quorate/client/local";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
 import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
-import { type Given, UsageError } from "../start/settings/sources.ts";
+import { type FlagValue, UsageError } from "../start/settings/sources.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
-import { isObject, typeOf } from "./object.ts";
-import { type OpenTls, tlsGiven, tlsOptionOf } from "./tls.ts";
+import { isOptionsObject, describeType } from "./object.ts";
+import { type OpenTls, tlsOptionsToFlags, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
 import type { LogLevel } from "../base/log.ts";
 
@@ -67,15 +67,15 @@ export interface OpenOptions {
 }
 
 /** The validated options. */
-export interface Opening extends LogOptions {
-  readonly wanted: StartOptions;
+export interface OpenSettings extends LogOptions {
+  readonly startOptions: StartOptions;
   readonly definitions: readonly AnyMachine[];
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
 /** The options that map to a flag of `quorate start`. */
-const flagOf = {
+const flagByOption = {
   name: "name",
   dir: "data-dir",
   peers: "initial-cluster",
@@ -93,7 +93,7 @@ const flagOf = {
   logLevel: "log-level",
 } as const satisfies Partial<Record<keyof OpenOptions, FlagName>>;
 
-const others = [
+const optionsWithoutFlag = [
   "machines",
   "tls",
   "token",
@@ -101,15 +101,15 @@ const others = [
   "log",
   "signal",
 ] as const satisfies readonly (keyof OpenOptions)[];
-const known: readonly string[] = [...Object.keys(flagOf), ...others];
+const knownOptions: readonly string[] = [...Object.keys(flagByOption), ...optionsWithoutFlag];
 
 /** Validates the options of `open()`. Throws a {@link UsageError}. */
-export function readOpenOptions(options: OpenOptions): Opening {
-  if (!isObject(options))
-    throw new UsageError(`options must be an object such as { name: "a" }, got ${typeOf(options)}`);
+export function readOpenOptions(options: OpenOptions): OpenSettings {
+  if (!isOptionsObject(options))
+    throw new UsageError(`options must be an object such as { name: "a" }, got ${describeType(options)}`);
   for (const [name, value] of Object.entries(options)) {
-    if (value !== undefined && !known.includes(name)) {
-      throw new UsageError(`unknown option ${name}; the options are ${known.join(", ")}`);
+    if (value !== undefined && !knownOptions.includes(name)) {
+      throw new UsageError(`unknown option ${name}; the options are ${knownOptions.join(", ")}`);
     }
   }
   const { name, peers, join, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
@@ -117,69 +117,76 @@ export function readOpenOptions(options: OpenOptions): Opening {
     ([, mode]) => mode !== undefined,
   );
   if (bootstrap.length > 1) throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} cannot be combined`);
-  const given = new Map<FlagName, Given>();
-  for (const [option, flag] of Object.entries(flagOf) as [keyof typeof flagOf, FlagName][]) {
+  const given = new Map<FlagName, FlagValue>();
+  for (const [option, flag] of Object.entries(flagByOption) as [keyof typeof flagByOption, FlagName][]) {
     const value = options[option];
     const isDuration = option === "failoverTimeoutMs" && typeof value === "number";
     if (value !== undefined) given.set(flag, { value: isDuration ? `${value}ms` : value, origin: option });
   }
   if (peers !== undefined) {
-    given.set("initial-cluster", { value: listOf(peers), origin: "peers" });
+    given.set("initial-cluster", { value: formatPeerList(peers), origin: "peers" });
     const own = name === undefined ? undefined : peers[name];
     if (listen === undefined && own !== undefined) given.set("listen-url", { value: own, origin: "peers" });
   }
-  for (const [flag, value, origin] of tlsGiven(options.tls)) given.set(flag, { value, origin });
+  for (const [flag, value, origin] of tlsOptionsToFlags(options.tls)) given.set(flag, { value, origin });
   if (bootstrap.length === 0 && (options.role === "standby" || options.role === "witness")) {
     throw new UsageError(`role "${options.role}" requires \`join\` with the URL of a running node of the cluster`);
   }
   if (bootstrap.length === 0) given.set("form", { value: true, origin: "peers" });
   if (log !== undefined && typeof log !== "function")
-    throw new UsageError(`\`log\` must be a function, got ${typeOf(log)}`);
+    throw new UsageError(`\`log\` must be a function, got ${describeType(log)}`);
   if (signal !== undefined && !(signal instanceof AbortSignal))
-    throw new UsageError(`\`signal\` must be an AbortSignal, got ${typeOf(signal)}`);
+    throw new UsageError(`\`signal\` must be an AbortSignal, got ${describeType(signal)}`);
   const read = readOptions(given);
   // An empty token usually comes from an unset environment variable.
-  const wanted = {
+  const startOptions = {
     ...read,
     token: token === "" ? undefined : checkToken(token),
     ...(http === undefined && { listenHttp: undefined }),
   };
-  requireBootstrapModeIfEmpty(wanted);
-  return { wanted, definitions: machinesIn(options), timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
+  requireBootstrapModeIfEmpty(startOptions);
+  return {
+    startOptions,
+    definitions: validateMachines(options),
+    timeoutMs: checkTimeout(timeoutMs),
+    signal,
+    log,
+    logLevel,
+  };
 }
 
-function listOf(peers: unknown): readonly string[] {
+function formatPeerList(peers: unknown): readonly string[] {
   if (typeof peers !== "object" || peers === null || Array.isArray(peers)) {
     throw new UsageError(
-      `\`peers\` must be an object that maps node names to URLs, such as { a: "http://10.0.0.1:4270" }, got ${typeOf(peers)}`,
+      `\`peers\` must be an object that maps node names to URLs, such as { a: "http://10.0.0.1:4270" }, got ${describeType(peers)}`,
     );
   }
   return Object.entries(peers).map(([name, url]) => `${name}=${String(url)}`);
 }
 
-function machinesIn({ machines = [] }: OpenOptions): readonly AnyMachine[] {
+function validateMachines({ machines = [] }: OpenOptions): readonly AnyMachine[] {
   if (!Array.isArray(machines) || !machines.every(isMachineDefinition)) {
     throw new UsageError("`machines` must be an array of state machines created by defineMachine()");
   }
   const names = machines.map(({ name }) => name);
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new UsageError(`state machines must have unique names, got ${twice} twice`);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate !== undefined) throw new UsageError(`state machines must have unique names, got ${duplicate} twice`);
   return machines;
 }
 
-const optionOf: ReadonlyMap<string, string> = new Map([
-  ...Object.entries(flagOf).map(([option, flag]) => [flag, option] as const),
+const optionByFlag: ReadonlyMap<string, string> = new Map([
+  ...Object.entries(flagByOption).map(([option, flag]) => [flag, option] as const),
   ["machines", "machines"],
   // This flag has no option: it is implied if `peers`, `join` and `standby` are all absent.
   ["form", "neither peers, join nor standby"],
 ]);
 
 /** Rewrites a message about flags in terms of the options of `open()`. */
-export function inOptions(message: string): string {
+export function replaceFlagsWithOptions(message: string): string {
   return message
     .replaceAll(/^ {2}quorate start .*$/gm, "  open({ standby: true, … }), with the other options unchanged")
     .replaceAll(
       /(?<!^ {2}quorate .*)--([a-z-]+)/gm,
-      (flag, name: string) => optionOf.get(name) ?? tlsOptionOf(name) ?? flag,
+      (flag, name: string) => optionByFlag.get(name) ?? tlsOptionOf(name) ?? flag,
     );
 }

@@ -4,23 +4,23 @@ import { freePort } from "../net/ports.test-support.ts";
 import { addAdministrator, testNodes } from "./cluster.test-support.ts";
 import type { OpenNode } from "./open.ts";
 
-const patiently = { timeout: 30_000, interval: 25 };
+const longWait = { timeout: 30_000, interval: 25 };
 
-const untilRole = (node: OpenNode, role: string): Promise<void> =>
+const waitForRole = (node: OpenNode, role: string): Promise<void> =>
   vi.waitFor(
     async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]),
-    patiently,
+    longWait,
   );
 
-const text = async (node: OpenNode, key: string): Promise<string> =>
+const getText = async (node: OpenNode, key: string): Promise<string> =>
   Buffer.from((await node.get(key))?.value ?? []).toString();
 
 /** Waits for a log message, and returns the groups of its match. */
-const logged = (log: () => string, pattern: RegExp): Promise<string[]> =>
+const waitForLog = (log: () => string, pattern: RegExp): Promise<string[]> =>
   vi.waitFor(() => {
     expect(log()).toMatch(pattern);
     return pattern.exec(log())?.slice(1) ?? [];
-  }, patiently);
+  }, longWait);
 
 it("a voter that left restarts as a standby with the same options, even if it starts before the members", async () => {
   const { start, logOf } = testNodes();
@@ -30,13 +30,13 @@ it("a voter that left restarts as a standby with the same options, even if it st
   await a.put("k", "1");
   await a.autopilot.set({});
   await b.close({ leave: true });
-  await untilRole(s, "voter");
+  await waitForRole(s, "voter");
   await Promise.all([a.close(), s.close()]);
   const restarting = start("b", { join: [a.url] });
-  await logged(() => logOf("b"), /it becomes a standby once the members have confirmed that/);
+  await waitForLog(() => logOf("b"), /it becomes a standby once the members have confirmed that/);
   const [again] = await Promise.all([restarting, start("a"), start("s", { join: [a.url], role: "standby" })]);
-  await untilRole(again, "standby");
-  expect(await text(again, "k")).toBe("1");
+  await waitForRole(again, "standby");
+  expect(await getText(again, "k")).toBe("1");
 });
 
 it("a reimaged initial member logs the `member add` command, and joins after that command is run", async () => {
@@ -50,13 +50,13 @@ it("a reimaged initial member logs the `member add` command, and joins after tha
   await a.close();
   rmSync(directoryOf("a"), { recursive: true });
   const starting = startPeer("a");
-  const [name = "", url = "", endpoints] = await logged(
+  const [name = "", url = "", endpoints] = await waitForLog(
     () => logOf("a"),
     /`quorate member add (\S+) --peer-urls (\S+) --endpoints (\S+)`/,
   );
   expect(endpoints).toBe(b.url);
   await b.addMember(name, url);
-  expect(await text(await starting, "k")).toBe("1");
+  expect(await getText(await starting, "k")).toBe("1");
 });
 
 it("a promoted standby replaces its store if it starts from a copy taken before its promotion", async () => {
@@ -76,12 +76,12 @@ it("a promoted standby replaces its store if it starts from a copy taken before 
   const first = fromCopy()
     .then((node) => node.closed)
     .catch(() => undefined);
-  await logged(() => logOf("s"), /the store is damaged/);
+  await waitForLog(() => logOf("s"), /the store is damaged/);
   await first;
   const replaced = await fromCopy();
-  await untilRole(replaced, "voter");
+  await waitForRole(replaced, "voter");
   expect((await replaced.status()).storeId).not.toBe(storeId);
-  expect(await text(replaced, "k")).toBe("1");
+  expect(await getText(replaced, "k")).toBe("1");
 });
 
 it("a copy of a running standby's directory is rejected, and the node joins with an empty directory", async () => {
@@ -116,7 +116,7 @@ it.each([false, true])(
       (node) => node.close(),
       () => {},
     );
-    const [url = ""] = await logged(
+    const [url = ""] = await waitForLog(
       () => logOf("w"),
       /restart it with an empty --data-dir and --join (\S+) --role witness/,
     );
@@ -124,8 +124,8 @@ it.each([false, true])(
     await stranded;
     rmSync(directoryOf("w"), { recursive: true });
     const joined = await start("w", { join: [url], role: "witness", token });
-    await untilRole(joined, "witness");
-    expect(await text(joined, "k")).toBe("1");
+    await waitForRole(joined, "witness");
+    expect(await getText(joined, "k")).toBe("1");
   },
 );
 
@@ -142,8 +142,8 @@ it("a standby with neverPromote is promoted only after a restart without the opt
   const nodes = [{ name: "a" }, { name: "s", health: "reachable", note: "started with --never-promote" }];
   await vi.waitFor(
     async () => expect(await a.autopilot.status()).toMatchObject({ reason: "no-standby", nodes }),
-    patiently,
+    longWait,
   );
   await s.close();
-  await untilRole(await start("s", options), "voter");
+  await waitForRole(await start("s", options), "voter");
 });

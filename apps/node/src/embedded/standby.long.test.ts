@@ -6,24 +6,24 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { addAdministrator, testNodes } from "./cluster.test-support.ts";
 import type { OpenNode } from "./open.ts";
 
-const patiently = { timeout: 30_000, interval: 25 };
+const longWait = { timeout: 30_000, interval: 25 };
 
-function clientOf({ url }: OpenNode, token?: string): Client {
+function connectTo({ url }: OpenNode, token?: string): Client {
   const client = connect({ endpoints: [url], token, discovery: false, timeoutMs: 30_000 });
   onTestFinished(() => client.close());
   return client;
 }
 
-const text = async (client: Pick<Client, "get">, key: string): Promise<string> =>
+const getText = async (client: Pick<Client, "get">, key: string): Promise<string> =>
   Buffer.from((await client.get(key))?.value ?? []).toString();
 
-const standbysOf = async (node: Pick<Client, "members">): Promise<string[]> =>
+const listStandbyNames = async (node: Pick<Client, "members">): Promise<string[]> =>
   ((await node.members()).standbys ?? []).map(({ name }) => name);
 
-const untilRole = (node: OpenNode, role: string): Promise<void> =>
+const waitForRole = (node: OpenNode, role: string): Promise<void> =>
   vi.waitFor(
     async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]),
-    patiently,
+    longWait,
   );
 
 it("a standby proxies keys, watches, locks and transitions to a voter", async () => {
@@ -49,7 +49,7 @@ it("a standby proxies keys, watches, locks and transitions to a voter", async ()
   expect(await standby.machine("where", "1").execute("ask")).toMatchObject({ output: "a" });
 
   const events = await fetch(`${standby.httpUrl}/v1/watch?key=k`);
-  for (const client of [standby, clientOf(standby)]) {
+  for (const client of [standby, connectTo(standby)]) {
     const value = String(client === standby);
     const watch = client.watch({ key: "k" });
     await client.put("k", value);
@@ -58,7 +58,7 @@ it("a standby proxies keys, watches, locks and transitions to a voter", async ()
     const waiting = client.lock("l");
     await vi.waitFor(
       async () => expect(await (await fetch(`${standby.httpUrl}/v1/locks/l`)).json()).toMatchObject({ waiting: 1 }),
-      patiently,
+      longWait,
     );
     await held.release();
     const next = await waiting;
@@ -80,7 +80,7 @@ it("a standby proxies keys, watches, locks and transitions to a voter", async ()
   expect((await voter.status()).epoch).toBe(1);
 
   await standby.close();
-  expect(await standbysOf(voter)).toEqual([]);
+  expect(await listStandbyNames(voter)).toEqual([]);
 });
 
 it("a standby is promoted in place, and restarts with the same options after the node in `join` is gone", async () => {
@@ -91,24 +91,24 @@ it("a standby is promoted in place, and restarts with the same options after the
   await first.put("k", "1");
   const options = { join: [first.url], role: "standby", zone: "z" } as const;
   const [promoted, other] = await Promise.all([start("b", { ...options, token }), start("c", { ...options, token })]);
-  const client = clientOf(promoted, token);
-  expect(await text(client, "k")).toBe("1");
+  const client = connectTo(promoted, token);
+  expect(await getText(client, "k")).toBe("1");
 
   await client.replaceMember("a", "b", promoted.url);
   expect(await first.closed).toEqual({ reason: "removed" });
-  await untilRole(promoted, "voter");
+  await waitForRole(promoted, "voter");
   await other.put("k", "2");
-  expect(await text(client, "k")).toBe("2");
-  await vi.waitFor(() => expect(existsSync(join(directoryOf("b"), "quorate-standby.json"))).toBe(false), patiently);
+  expect(await getText(client, "k")).toBe("2");
+  await vi.waitFor(() => expect(existsSync(join(directoryOf("b"), "quorate-standby.json"))).toBe(false), longWait);
   await other.close();
   await promoted.close();
 
   // Neither node needs the administrator's token to restart.
   const [voter, standby] = await Promise.all([start("b", options), start("c", options)]);
-  expect(await text(standby, "k")).toBe("2");
+  expect(await getText(standby, "k")).toBe("2");
   expect(await voter.members()).toMatchObject({ members: [{ name: "b", zone: "z" }], standbys: [{ name: "c" }] });
-  await expect(clientOf(standby).get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
-  await expect(clientOf(standby).status(standby.url)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  await expect(connectTo(standby).get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  await expect(connectTo(standby).status(standby.url)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
 });
 
 it("a node started as a standby becomes a standby with a new store when it is removed from the members", async () => {
@@ -119,11 +119,11 @@ it("a node started as a standby becomes a standby with a new store when it is re
   for (const value of ["1", "2"]) {
     stores.add((await node.status()).storeId);
     await voter.addMember("s", node.url);
-    await untilRole(node, "voter");
+    await waitForRole(node, "voter");
     await node.put("k", value);
     await voter.removeMember("s");
-    await untilRole(node, "standby");
-    expect(await text(node, "k")).toBe(value);
+    await waitForRole(node, "standby");
+    expect(await getText(node, "k")).toBe(value);
     expect(await node.status()).toMatchObject({ stage: "blank", registers: 0 });
   }
   expect(stores.size).toBe(2);
@@ -138,10 +138,10 @@ it("a witness proxies requests, even if authentication is enabled after it has j
   await witness.put("k", "1");
   const token = await addAdministrator(witness);
   await witness.auth.change({ enabled: true });
-  await expect(clientOf(witness).get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  await expect(connectTo(witness).get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
   await a.close();
-  await clientOf(witness, token).put("k", "2");
-  expect(await text(b, "k")).toBe("2");
+  await connectTo(witness, token).put("k", "2");
+  expect(await getText(b, "k")).toBe("2");
   await b.close();
   await witness.close();
   await expect(start("w", { join: [a.url], role: "voter" })).rejects.toThrow(
@@ -171,13 +171,13 @@ it("a voter returns as a standby after autopilot has replaced it, and a leaving 
   await b.autopilot.set({ voters: 3, replaceAfterMs: 1_000 });
   const { storeId } = await a.status();
   await a.close();
-  await untilRole(spare, "voter");
+  await waitForRole(spare, "voter");
 
   // The node's options would form a new cluster, and it has no administrator's token.
   const returned = await start("a");
-  await untilRole(returned, "standby");
+  await waitForRole(returned, "standby");
   await returned.close();
-  await untilRole(await start("a"), "standby");
+  await waitForRole(await start("a"), "standby");
   const [standby] = (await b.members()).standbys ?? [];
   expect([standby?.name, standby?.storeId === storeId]).toEqual(["a", false]);
 
@@ -185,7 +185,7 @@ it("a voter returns as a standby after autopilot has replaced it, and a leaving 
   expect(await c.closed).toEqual({ reason: "removed" });
   await vi.waitFor(
     async () => expect((await b.members()).members.map(({ name }) => name).toSorted()).toEqual(["a", "b", "s"]),
-    patiently,
+    longWait,
   );
-  expect(await text(spare, "k")).toBe("1");
+  expect(await getText(spare, "k")).toBe("1");
 });

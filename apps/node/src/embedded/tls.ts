@@ -1,6 +1,6 @@
 import { type TlsFlagName, tlsFlags } from "../start/settings/tls-flags.ts";
 import { UsageError } from "../start/settings/sources.ts";
-import { isObject, typeOf } from "./object.ts";
+import { isOptionsObject, describeType } from "./object.ts";
 
 /**
  * The TLS options of an embedded node, named after the flags of `quorate start`. Files are reloaded when they change.
@@ -33,11 +33,13 @@ export interface OpenTls {
 }
 
 /** Maps the options to their flags. Throws a {@link UsageError} for an unknown option. */
-export function tlsGiven(tls: OpenTls = {}): readonly (readonly [flag: TlsFlagName, value: unknown, origin: string])[] {
+export function tlsOptionsToFlags(
+  tls: OpenTls = {},
+): readonly (readonly [flag: TlsFlagName, value: unknown, origin: string])[] {
   // A malformed value must not silently disable TLS.
-  if (!isObject(tls))
+  if (!isOptionsObject(tls))
     throw new UsageError(
-      `\`tls\` must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${typeOf(tls)}`,
+      `\`tls\` must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${describeType(tls)}`,
     );
   return Object.entries(tls).flatMap(([option, value]) => {
     const flag = tlsFlags.find(({ name }) => camelCase(name) === option);

@@ -1,10 +1,10 @@
 import { type Transport, http2Transport } from "@quorate/client/local";
 import { RpcServer, inProcessConnection } from "@quorate/services/internal";
 import { encryptionOf } from "../net/tls/dial.ts";
-import type { Parts } from "../start/compose.ts";
+import type { NodeComponents } from "../start/compose.ts";
 
 /** Serves calls to `ownUrls` in process. Only a call that names another node, such as `status(url)`, opens a socket. */
-export function embeddedTransport({ node, certificates, grpc }: Parts, ownUrls: readonly string[]): Transport {
+export function embeddedTransport({ node, certificates, grpc }: NodeComponents, ownUrls: readonly string[]): Transport {
   const network = http2Transport(encryptionOf(certificates, node));
   const server = new RpcServer(node);
   // The member token identifies the node in the audit log, and is valid on this node immediately.

@@ -9,7 +9,7 @@ import { newToken, toStoredToken } from "@quorate/services/auth/caller";
 import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { updateUsers } from "@quorate/services/auth/update-users";
-import { leaveNote } from "../start/security/auth-recovery-file.ts";
+import { queueUsersChange } from "../start/security/auth-recovery-file.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import { open } from "./open.ts";
@@ -17,22 +17,22 @@ import { open } from "./open.ts";
 it("the embedding program has full access while remote clients must authenticate", async () => {
   const directory = await mkdtemp(join(tmpdir(), "quorate-users-"));
   const db = await open({ name: "a", dir: join(directory, "a"), listen: "http://127.0.0.1:0" });
-  const stranger = connect({ endpoints: [db.url] });
+  const anonymous = connect({ endpoints: [db.url] });
   try {
     await db.auth.change({ addUser: "ada" });
     await db.auth.change({ giveRole: { user: "ada", role: "admin" } });
     await expect(db.auth.change({ enabled: true })).rejects.toMatchObject({ reason: "NO_ADMINISTRATOR" });
     await db.auth.change({ addToken: "ada" });
     await db.auth.change({ enabled: true });
-    await expect(stranger.get("a")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+    await expect(anonymous.get("a")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
     await db.put("a", "x");
     // These calls use the RPC connection instead of the direct path.
     await (await db.lock("job")).release();
     expect((await db.members()).members).toHaveLength(1);
     await db.auth.change({ enabled: false });
-    expect(await stranger.get("a")).toBeDefined();
+    expect(await anonymous.get("a")).toBeDefined();
   } finally {
-    stranger.close();
+    anonymous.close();
     await db.close();
     await rm(directory, { recursive: true, force: true });
   }
@@ -40,26 +40,26 @@ it("the embedding program has full access while remote clients must authenticate
 
 it("a node applies all offline user changes in its directory, and logs an error if it cannot read them", async () => {
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
-  const said: string[] = [];
+  const messages: string[] = [];
   const start = () =>
-    open({ name: "a", dir, listen: "http://127.0.0.1:0", log: ({ message }) => void said.push(message) });
-  const notes = join(dir, "quorate-users.json");
+    open({ name: "a", dir, listen: "http://127.0.0.1:0", log: ({ message }) => void messages.push(message) });
+  const changesFile = join(dir, "quorate-users.json");
   let db = await start();
   try {
     for (const user of ["ada", "eve"]) await db.auth.change({ addUser: user });
     await db.close();
 
     for (const user of ["ada", "eve"]) {
-      await leaveNote(dir, { kind: "addToken", user, token: toStoredToken(newToken(systemRandom), Date.now()) });
+      await queueUsersChange(dir, { kind: "addToken", user, token: toStoredToken(newToken(systemRandom), Date.now()) });
     }
     db = await start();
-    await vi.waitFor(() => expect(access(notes)).rejects.toThrow("ENOENT"), 5_000);
+    await vi.waitFor(() => expect(access(changesFile)).rejects.toThrow("ENOENT"), 5_000);
     expect((await db.auth.list()).users.map(({ tokens }) => tokens.length)).toEqual([1, 1]);
     await db.close();
 
-    await mkdir(notes);
+    await mkdir(changesFile);
     db = await start();
-    await vi.waitFor(() => expect(said.join()).toContain(`requests in ${dir}: EISDIR`), 5_000);
+    await vi.waitFor(() => expect(messages.join()).toContain(`requests in ${dir}: EISDIR`), 5_000);
   } finally {
     await db.close();
     await rm(dir, { recursive: true, force: true });
@@ -70,17 +70,17 @@ it("a node applies an offline user change that is queued while an earlier one wa
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
   const replica = new MemoryReplica();
   const node = memoryNode(replica);
-  const leave = (user: string) =>
-    leaveNote(dir, { kind: "addToken", user, token: toStoredToken(newToken(systemRandom), Date.now()) });
+  const queueTokenChange = (user: string) =>
+    queueUsersChange(dir, { kind: "addToken", user, token: toStoredToken(newToken(systemRandom), Date.now()) });
   try {
     await writeFile(join(dir, "CURRENT"), "");
     for (const user of ["ada", "eve"]) await updateUsers(node, { kind: "addUser", user, id: user }, operator, 0);
-    await leave("ada");
+    await queueTokenChange("ada");
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
-    const asked = replica.deadlines.length;
+    const callsBefore = replica.deadlines.length;
     startAuth(node, dir);
-    await vi.waitFor(() => expect(replica.deadlines.length).toBeGreaterThan(asked));
-    await leave("eve");
+    await vi.waitFor(() => expect(replica.deadlines.length).toBeGreaterThan(callsBefore));
+    await queueTokenChange("eve");
     replica.failure = undefined;
     await vi.waitFor(() => expect(access(join(dir, "quorate-users.json"))).rejects.toThrow("ENOENT"), 5_000);
     const { users } = decodeUsers(replica.registers.get(accessRegister)?.payload);
@@ -98,7 +98,7 @@ it.runIf(process.getuid?.() === 0)(
     try {
       await writeFile(join(dir, "CURRENT"), "");
       await chown(join(dir, "CURRENT"), 12_345, 12_346);
-      await leaveNote(dir, { kind: "disable" });
+      await queueUsersChange(dir, { kind: "disable" });
       expect(await stat(join(dir, "quorate-users.json"))).toMatchObject({ uid: 12_345, gid: 12_346 });
     } finally {
       await rm(dir, { recursive: true, force: true });

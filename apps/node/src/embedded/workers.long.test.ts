@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
-interface Answer {
+interface WorkerResult {
   readonly url?: string;
   readonly httpUrl?: string;
   readonly reason?: string;
@@ -28,19 +28,19 @@ afterEach(async () => {
 });
 
 /** Opens a node in a new worker process. */
-async function openIn(name: string, url: string): Promise<Answer> {
+async function openInWorker(name: string, url: string): Promise<WorkerResult> {
   const worker = cluster.fork({ NAME: name, DIR: join(folder, name), URL: url });
   workers.push(worker);
-  const [answer] = (await once(worker, "message")) as [Answer];
-  return answer;
+  const [result] = (await once(worker, "message")) as [WorkerResult];
+  return result;
 }
 
 it("nodes in node:cluster workers bind their ports exclusively instead of sharing them", async () => {
   const exec = fileURLToPath(new URL("worker.test-support.ts", import.meta.url));
   cluster.setupPrimary({ exec, execArgv: ["--conditions=@quorate/source"] });
   const anywhere = "http://127.0.0.1:0";
-  const a = await openIn("a", anywhere);
-  const b = await openIn("b", anywhere);
+  const a = await openInWorker("a", anywhere);
+  const b = await openInWorker("b", anywhere);
   expect(new Set([a.url, a.httpUrl, b.url, b.httpUrl]).size).toBe(4);
-  expect(await openIn("c", a.url ?? "")).toEqual({ reason: "CANNOT_LISTEN" });
+  expect(await openInWorker("c", a.url ?? "")).toEqual({ reason: "CANNOT_LISTEN" });
 });

@@ -65,7 +65,7 @@ async function serve(node: RequestContext) {
           message,
           new Metadata(),
           { deadline: Date.now() + deadlineMs },
-          (error: unknown, answer: never) => (error instanceof Error ? reject(error) : resolve(answer)),
+          (error: unknown, response: never) => (error instanceof Error ? reject(error) : resolve(response)),
         );
       });
   return {
@@ -79,7 +79,7 @@ async function serve(node: RequestContext) {
   };
 }
 
-async function failureOf(call: Promise<unknown>): Promise<GrpcError> {
+async function expectGrpcError(call: Promise<unknown>): Promise<GrpcError> {
   const error = await call.then(
     () => undefined,
     (thrown: unknown) => thrown as GrpcError,
@@ -156,7 +156,7 @@ describe("gRPC error responses", () => {
     const replica = new MemoryReplica();
     replica.failure = new OperationError("NOT_A_MEMBER", "not-applied", "gone", { members: "http://a:1,http://b:2" });
     const { put } = await serve(memoryNode(replica));
-    const error = await failureOf(put({ key: "k", value: Buffer.from("v") }));
+    const error = await expectGrpcError(put({ key: "k", value: Buffer.from("v") }));
     expect(error).toMatchObject({ code: status.FAILED_PRECONDITION, details: "gone" });
     expect(trailersOf(error)).toEqual({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
     const [details] = error.metadata.get(errorDetailsKey);
@@ -176,7 +176,7 @@ describe("gRPC error responses", () => {
     const replica = new MemoryReplica();
     replica.failure = new OperationError(reason, outcome, "no");
     const { put } = await serve(memoryNode(replica));
-    expect(trailersOf(await failureOf(put({ key: "k" })))).toEqual({ reason, outcome });
+    expect(trailersOf(await expectGrpcError(put({ key: "k" })))).toEqual({ reason, outcome });
   });
 
   it("report an unexpected exception as INTERNAL with an unknown outcome and the error ID that was logged", async () => {
@@ -185,7 +185,7 @@ describe("gRPC error responses", () => {
     const node = memoryNode(replica);
     const logged = vi.spyOn(node.log, "error");
     const { put, get } = await serve(node);
-    const error = await failureOf(put({ key: "k" }));
+    const error = await expectGrpcError(put({ key: "k" }));
     expect(error.code).toBe(status.INTERNAL);
     expect(error.details).not.toContain("secret");
     expect(trailersOf(error)).toEqual({ reason: "INTERNAL", outcome: "unknown" });
@@ -211,10 +211,10 @@ describe("gRPC error responses", () => {
         (bytes: Buffer) => bytes,
         (bytes: Buffer) => bytes,
         raw,
-        (error, answer) => (error === null ? resolve(answer) : reject(error)),
+        (error, response) => (error === null ? resolve(response) : reject(error)),
       );
     });
-    const error = await failureOf(malformed);
+    const error = await expectGrpcError(malformed);
     expect(error.code).toBe(status.INVALID_ARGUMENT);
     expect(trailersOf(error)).toEqual({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     expect(replica.registers.size).toBe(0);
@@ -231,7 +231,7 @@ describe("gRPC error responses", () => {
   ])("reject %s before calling the replica", async (_, message, reason) => {
     const replica = new MemoryReplica();
     const { put } = await serve(memoryNode(replica));
-    const error = await failureOf(put(message));
+    const error = await expectGrpcError(put(message));
     expect(error.code).toBe(status.INVALID_ARGUMENT);
     expect(trailersOf(error)).toEqual({ reason, outcome: "not-applied" });
     expect(replica.deadlines).toEqual([]);
@@ -241,7 +241,7 @@ describe("gRPC error responses", () => {
     const replica = new MemoryReplica();
     replica.overrides.configuration = undefined;
     const { list } = await serve(memoryNode(replica));
-    const error = await failureOf(list({}));
+    const error = await expectGrpcError(list({}));
     expect(error).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringMatching(/n1 .*cluster/) });
     expect(trailersOf(error)).toEqual({ reason: "NOT_READY", outcome: "not-applied" });
   });
@@ -252,7 +252,7 @@ describe("gRPC error responses", () => {
     };
     const { get, list } = await serve(memoryNode(new MemoryReplica(), { replica }));
     for (const call of [get({ key: "k" }), list({})]) {
-      expect(await failureOf(call)).toMatchObject({ code: status.UNAVAILABLE });
+      expect(await expectGrpcError(call)).toMatchObject({ code: status.UNAVAILABLE });
     }
   });
 });
@@ -282,14 +282,14 @@ describe("the deadline of a gRPC call", () => {
     const replica = new MemoryReplica();
     replica.change = () => new Promise(() => {});
     const { put } = await serve(memoryNode(replica, { requestTimeoutMs: 100 }));
-    const error = await failureOf(put({ key: "k" }));
+    const error = await expectGrpcError(put({ key: "k" }));
     expect(error.code).toBe(status.UNKNOWN);
     expect(trailersOf(error)).toEqual({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
   });
 });
 
 describe("a streamed membership change", () => {
-  function follow(stream: ClientReadableStream<ChangeProgressReceived>): Promise<readonly unknown[]> {
+  function collectProgress(stream: ClientReadableStream<ChangeProgressReceived>): Promise<readonly unknown[]> {
     const phases: unknown[] = [];
     return new Promise((resolve, reject) => {
       stream.on("data", (progress: { readonly phase: string; readonly epoch: string }) => phases.push(progress));
@@ -302,7 +302,7 @@ describe("a streamed membership change", () => {
     const replica = new MemoryReplica();
     stubReconfigure(replica);
     const { cluster } = await serve(memoryNode(replica));
-    await expect(follow(cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" }))).resolves.toEqual([
+    await expect(collectProgress(cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" }))).resolves.toEqual([
       { phase: "PROBING", epoch: "1", keysDone: "0", keysTotal: "0", bytesDone: "0", silent: [], level: "0" },
       { phase: "CATCH_UP", epoch: "2", keysDone: "3", keysTotal: "5", bytesDone: "432", silent: [], level: "0" },
       { phase: "DONE", epoch: "3", keysDone: "5", keysTotal: "5", bytesDone: "432", silent: [], level: "5" },
@@ -311,7 +311,7 @@ describe("a streamed membership change", () => {
 
   it("ends with the reason code if the change is rejected", async () => {
     const { cluster } = await serve(memoryNode(new MemoryReplica()));
-    const error = await failureOf(follow(cluster.memberRemove({ name: "n1" })));
+    const error = await expectGrpcError(collectProgress(cluster.memberRemove({ name: "n1" })));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
     expect(trailersOf(error)).toEqual({ reason: "LAST_MEMBER", outcome: "not-applied" });
   });
@@ -320,22 +320,22 @@ describe("a streamed membership change", () => {
     const replica = new MemoryReplica();
     const reconfigure = stubReconfigure(replica);
     const started = Promise.withResolvers<void>();
-    const goOn = Promise.withResolvers<void>();
+    const proceed = Promise.withResolvers<void>();
     const finished = Promise.withResolvers<void>();
     replica.reconfigure = async (request, onProgress, deadline) => {
       started.resolve();
-      await goOn.promise;
-      const link = await reconfigure(request, onProgress, deadline);
+      await proceed.promise;
+      const entry = await reconfigure(request, onProgress, deadline);
       finished.resolve();
-      return link;
+      return entry;
     };
     const { cluster, list } = await serve(memoryNode(replica));
     const stream = cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" });
-    const cancelled = failureOf(follow(stream));
+    const cancelled = expectGrpcError(collectProgress(stream));
     await started.promise;
     stream.cancel();
     expect((await cancelled).code).toBe(status.CANCELLED);
-    goOn.resolve();
+    proceed.resolve();
     await finished.promise;
     await expect(list({})).resolves.toMatchObject({ members: [{ name: "n1" }, { name: "n2" }] });
   });
@@ -351,9 +351,9 @@ describe("a streamed membership change", () => {
     const { cluster } = await serve(node);
     const before = node.clock.now();
     const request = { name: "n2", peerUrl: "http://n2:1" };
-    const error = await failureOf(follow(cluster.memberAdd(request, { deadline: Date.now() + 60_000 })));
+    const error = await expectGrpcError(collectProgress(cluster.memberAdd(request, { deadline: Date.now() + 60_000 })));
     expect(trailersOf(error)).toEqual({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    await failureOf(follow(cluster.memberAdd(request)));
+    await expectGrpcError(collectProgress(cluster.memberAdd(request)));
     const after = node.clock.now();
     const dayMs = 24 * 60 * 60 * 1000;
     expect(deadlines[0]).toBeGreaterThan(before);
@@ -365,7 +365,7 @@ describe("a streamed membership change", () => {
   it("rejects an expected epoch that exceeds the safe integer range", async () => {
     const { cluster } = await serve(memoryNode(new MemoryReplica()));
     const options = { expectedEpoch: "18446744073709551615" };
-    const error = await failureOf(follow(cluster.memberRemove({ name: "n1", options })));
+    const error = await expectGrpcError(collectProgress(cluster.memberRemove({ name: "n1", options })));
     expect(trailersOf(error).reason).toBe("INVALID_ARGUMENT");
   });
 });
@@ -389,7 +389,7 @@ describe("compare-and-set", () => {
   it("rejects a request without an expected revision or `absent`", async () => {
     const { cas } = await serve(memoryNode(new MemoryReplica()));
     for (const message of [{ key: "k" }, { key: "k", revision: "" }]) {
-      expect(trailersOf(await failureOf(cas(message))).reason).toBe("INVALID_ARGUMENT");
+      expect(trailersOf(await expectGrpcError(cas(message))).reason).toBe("INVALID_ARGUMENT");
     }
   });
 
@@ -397,8 +397,8 @@ describe("compare-and-set", () => {
     const { cas, get } = await serve(memoryNode(new MemoryReplica()));
     const { revision } = await cas({ key: "k", absent: {}, value: Buffer.from("1") });
     await expect(get({ key: "k" })).resolves.toMatchObject({ revision });
-    expect(trailersOf(await failureOf(cas({ key: "k", absent: {} }))).reason).toBe("KEY_EXISTS");
-    const mismatch = await failureOf(cas({ key: "k", revision: "r0", value: Buffer.from("2") }));
+    expect(trailersOf(await expectGrpcError(cas({ key: "k", absent: {} }))).reason).toBe("KEY_EXISTS");
+    const mismatch = await expectGrpcError(cas({ key: "k", revision: "r0", value: Buffer.from("2") }));
     expect(decodeErrorDetails(mismatch.metadata.get(errorDetailsKey)[0] as Buffer)?.metadata).toEqual({
       currentRevision: revision,
     });

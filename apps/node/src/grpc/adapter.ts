@@ -16,7 +16,7 @@ import {
   type Services,
   toWireError,
 } from "@quorate/services/internal";
-import { nameOnce } from "../net/tls/certified-name.ts";
+import { cachedCommonName } from "../net/tls/certified-name.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 
 /**
@@ -124,7 +124,7 @@ class GrpcCall implements RpcCall {
     const { stream } = (call as { readonly call?: { readonly stream?: { readonly session?: object } } }).call ?? {};
     return {
       authorization: this.metadata("authorization")[0],
-      certified: () => nameOnce(stream?.session ?? call, certificate),
+      certified: () => cachedCommonName(stream?.session ?? call, certificate),
       from: () => call.getPeer(),
       isNode: this.peer !== undefined,
       unlessUser: this.peer === "ca" ? [certificate()?.subject?.CN ?? []].flat() : [],

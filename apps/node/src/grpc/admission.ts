@@ -24,20 +24,20 @@ export function admissionControl(node: Services): ServerInterceptor {
     }
     const { arriving, answering, clock, requestTimeoutMs } = node;
     stream.once("data", (first: Buffer) => {
-      const bytes = lengthIn(first, node.valueBytesMax);
+      const bytes = parseMessageLength(first, node.valueBytesMax);
       if (bytes <= smallBytes) return;
       const admission = arriving.take(
         bytes,
         deadlineOf(clock, requestTimeoutMs, Number(call.getDeadline()) - Date.now()),
       );
-      const admitted = (): void => {
+      const onAdmitted = (): void => {
         if (stream.closed || stream.destroyed) return arriving.give(bytes);
         stream.once("close", () => arriving.give(bytes));
         stream.resume();
       };
-      if (admission === undefined) return admitted();
+      if (admission === undefined) return onAdmitted();
       stream.pause();
-      admission.then(admitted, (error: unknown) => {
+      admission.then(onAdmitted, (error: unknown) => {
         const { code, details, metadata } = errorResponse(node, path, error);
         call.sendStatus({ code: code ?? status.INTERNAL, details: details ?? "", metadata: metadata ?? null });
       });
@@ -57,7 +57,7 @@ function isStream(value: unknown): value is ServerHttp2Stream {
   return value instanceof Duplex;
 }
 
-function lengthIn(first: Buffer, most: number): number {
+function parseMessageLength(first: Buffer, bytesMax: number): number {
   // The uncompressed length is unknown until the whole message has arrived.
-  return first.length < prefixBytes || first[0] !== 0 ? most : first.readUInt32BE(1);
+  return first.length < prefixBytes || first[0] !== 0 ? bytesMax : first.readUInt32BE(1);
 }

@@ -34,7 +34,7 @@ beforeEach(async () => {
 });
 
 /** Returns the entries of a store that was restored from these contents. */
-async function stored(contents: readonly BackupEntry[]): Promise<readonly BackupSnapshotEntry[]> {
+async function toStoreEntries(contents: readonly BackupEntry[]): Promise<readonly BackupSnapshotEntry[]> {
   const disk = createMemoryDisk();
   let drawn = 0;
   const { node, address } = memberNamed("n1");
@@ -51,12 +51,12 @@ async function stored(contents: readonly BackupEntry[]): Promise<readonly Backup
   return entries.map(([key, { accepted, value = new Uint8Array() }]) => ({ key, ballot: accepted, content: value }));
 }
 
-function cutOf(pages: () => AsyncIterable<readonly BackupSnapshotEntry[]>): {
-  readonly cut: BackupSnapshot;
+function fakeSnapshot(pages: () => AsyncIterable<readonly BackupSnapshotEntry[]>): {
+  readonly snapshot: BackupSnapshot;
   readonly closed: () => number;
 } {
   let closed = 0;
-  const cut: BackupSnapshot = {
+  const snapshot: BackupSnapshot = {
     epoch: 9,
     level: 2,
     members: [memberNamed("n1").node, memberNamed("n2").node],
@@ -64,18 +64,18 @@ function cutOf(pages: () => AsyncIterable<readonly BackupSnapshotEntry[]>): {
     pages,
     close: async () => void closed++,
   };
-  return { cut, closed: () => closed };
+  return { snapshot, closed: () => closed };
 }
 
 it("a backup stream delivers all entries, with the time, epoch and members of the snapshot", async () => {
   const contents = ["a", "b", "c"].map((key): BackupEntry => {
     return { key: `kv/${key}`, payload: Buffer.from(key), version: 7, tag: key === "b" ? "lease" : undefined };
   });
-  const entries = await stored(contents);
-  const { cut, closed } = cutOf(async function* () {
+  const entries = await toStoreEntries(contents);
+  const { snapshot, closed } = fakeSnapshot(async function* () {
     for (const entry of entries) yield [entry];
   });
-  replica.cut = async () => cut;
+  replica.cut = async () => snapshot;
   const before = Date.now();
   const backup = await client.backup();
   expect(backup).toMatchObject({ epoch: 9, members: ["n1", "n2"], registers: 3 });
@@ -89,23 +89,23 @@ it("a backup stream delivers all entries, with the time, epoch and members of th
 });
 
 it("the node releases the backup snapshot if the client closes the stream without reading", async () => {
-  const [entry] = await stored([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
-  const { cut, closed } = cutOf(async function* () {
+  const [entry] = await toStoreEntries([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
+  const { snapshot, closed } = fakeSnapshot(async function* () {
     for (let sent = 0; sent < 1_000; sent++) yield entry === undefined ? [] : [entry];
   });
-  replica.cut = async () => cut;
+  replica.cut = async () => snapshot;
   const { entries } = await client.backup();
   await entries.return?.();
   await expect.poll(closed, { timeout: 5_000 }).toBe(1);
 });
 
 it("a backup stream applies backpressure, and releases the snapshot when the client closes it", async () => {
-  const [entry] = await stored([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
+  const [entry] = await toStoreEntries([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
   let sent = 0;
-  const { cut, closed } = cutOf(async function* () {
+  const { snapshot, closed } = fakeSnapshot(async function* () {
     for (; sent < 1_000; sent++) yield entry === undefined ? [] : [entry];
   });
-  replica.cut = async () => cut;
+  replica.cut = async () => snapshot;
   const backup = await client.backup();
   await backup.entries.next();
   const counts: number[] = [];
@@ -117,14 +117,14 @@ it("a backup stream applies backpressure, and releases the snapshot when the cli
 });
 
 it("aborting a backup's signal rejects it with CANCELLED and releases the snapshot, before or after entries were read", async () => {
-  const [entry] = await stored([{ key: "kv/a", payload: Buffer.from("a"), version: 1 }]);
+  const [entry] = await toStoreEntries([{ key: "kv/a", payload: Buffer.from("a"), version: 1 }]);
   for (const taken of [0, 3]) {
-    const goOn = Promise.withResolvers<void>();
-    const { cut, closed } = cutOf(async function* () {
+    const proceed = Promise.withResolvers<void>();
+    const { snapshot, closed } = fakeSnapshot(async function* () {
       for (let sent = 0; sent < 3; sent++) yield entry === undefined ? [] : [entry];
-      await goOn.promise;
+      await proceed.promise;
     });
-    replica.cut = async () => cut;
+    replica.cut = async () => snapshot;
     const stop = new AbortController();
     const { entries } = await client.backup({ signal: stop.signal });
     for (let read = 0; read < taken; read++) await entries.next();
@@ -134,36 +134,36 @@ it("aborting a backup's signal rejects it with CANCELLED and releases the snapsh
     const ended = { reason: "CANCELLED", outcome: "not-applied", retryable: false, cause: reason };
     await expect(waiting ?? entries.next()).rejects.toMatchObject(ended);
     expect(await entries.next()).toEqual({ done: true, value: undefined });
-    goOn.resolve();
+    proceed.resolve();
     await expect.poll(closed, { timeout: 5_000 }).toBe(1);
   }
 }, 10_000);
 
 it("aborting a backup's signal rejects it while the node is still waiting to take the snapshot", async () => {
-  const [asked, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  const { cut, closed } = cutOf(async function* () {});
+  const [requested, proceed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { snapshot, closed } = fakeSnapshot(async function* () {});
   replica.cut = async () => {
-    asked.resolve();
-    await goOn.promise;
-    return cut;
+    requested.resolve();
+    await proceed.promise;
+    return snapshot;
   };
   const stop = new AbortController();
   const backup = client.backup({ signal: stop.signal });
-  await asked.promise;
+  await requested.promise;
   // Responses arrive in order, so after this round trip the backup's first message has arrived.
   await client.get("a");
   stop.abort();
   await expect(backup).rejects.toMatchObject({ reason: "CANCELLED" });
-  goOn.resolve();
+  proceed.resolve();
   await expect.poll(closed, { timeout: 5_000 }).toBe(1);
 }, 10_000);
 
 it.each(["NOT_READY", "MEMBER_UNREACHABLE"] as const)(
   "the client retries a backup if its snapshot fails with %s",
   async (reason) => {
-    const { cut } = cutOf(async function* () {});
+    const { snapshot } = fakeSnapshot(async function* () {});
     replica.cut = () => {
-      replica.cut = async () => cut;
+      replica.cut = async () => snapshot;
       return Promise.reject(
         new OperationError(reason, "not-applied", "this node was suspended before the backup started"),
       );
@@ -178,11 +178,11 @@ it("a backup rejects with the snapshot's error, whether it occurs at the start o
     reason: "NOT_READY",
     outcome: "not-applied",
   });
-  const { cut } = cutOf(async function* () {
+  const { snapshot } = fakeSnapshot(async function* () {
     yield [];
     throw new OperationError("NO_QUORUM", "not-applied", "n2 lost what it kept");
   });
-  replica.cut = async () => cut;
+  replica.cut = async () => snapshot;
   const { entries } = await client.backup();
   await expect(entries.next()).rejects.toMatchObject({ reason: "NO_QUORUM" });
 });
@@ -192,11 +192,11 @@ it("putState restores an instance's state only if the expected revision matches 
   const { revision, version } = await client.putState(entry, { expected: { absent: true } });
   expect(version).toBe(1);
   expect(replica.registers.get("machine/bell/a/b")).toMatchObject({ tag: '{"version":2}', revision });
-  const refused = (reason: string) => ({ reason, outcome: "not-applied" });
-  await expect(client.putState(entry, { expected: { absent: true } })).rejects.toMatchObject(refused("KEY_EXISTS"));
+  const rejection = (reason: string) => ({ reason, outcome: "not-applied" });
+  await expect(client.putState(entry, { expected: { absent: true } })).rejects.toMatchObject(rejection("KEY_EXISTS"));
   const other = { expected: { revision: "1.1.x.0" } };
-  await expect(client.putState(entry, other)).rejects.toMatchObject(refused("REVISION_MISMATCH"));
+  await expect(client.putState(entry, other)).rejects.toMatchObject(rejection("REVISION_MISMATCH"));
   const broken = { ...entry, value: Buffer.from("{") };
-  await expect(client.putState(broken)).rejects.toMatchObject(refused("INVALID_ARGUMENT"));
+  await expect(client.putState(broken)).rejects.toMatchObject(rejection("INVALID_ARGUMENT"));
   await client.putState(entry, { expected: { revision } });
 });

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { affectsOneRequest, sanitizeStatus } from "./error-boundary.ts";
 
 /** Returns the error that a client receives when a handler sends these details without sanitizing them. */
-async function heard(details: string): Promise<ServiceError | null> {
+async function receiveError(details: string): Promise<ServiceError | null> {
   const server = new Server({ interceptors: [sanitizeStatus] });
   server.addService(
     { Get: services.KV.Get },
@@ -31,17 +31,17 @@ async function heard(details: string): Promise<ServiceError | null> {
 
 describe("sanitizeStatus", () => {
   it("replaces a lone surrogate in the status text", async () => {
-    await expect(heard("half \ud83d")).resolves.toMatchObject({ code: 9, details: "half \ufffd" });
+    await expect(receiveError("half \ud83d")).resolves.toMatchObject({ code: 9, details: "half \ufffd" });
   });
 
   it("truncates a long non-ASCII status text", async () => {
-    const error = await heard("漢".repeat(10_000));
+    const error = await receiveError("漢".repeat(10_000));
     expect(error).toMatchObject({ code: 9, details: expect.stringMatching(/^漢{200,}…$/) });
   });
 });
 
 describe("affectsOneRequest", () => {
-  const thrown = (...frames: string[]): Error => {
+  const errorWithStack = (...frames: string[]): Error => {
     const error = new Error("unexpected");
     error.stack = ["Error: unexpected", ...frames.map((frame) => `    at ${frame}`)].join("\n");
     return error;
@@ -49,24 +49,24 @@ describe("affectsOneRequest", () => {
   const library = "Call.sendStatus (/app/node_modules/@grpc/grpc-js/build/src/server-interceptors.js:745:100)";
 
   it("is true for an uncaught error thrown while reading a request or writing a response", () => {
-    expect(affectsOneRequest(thrown("encodeURI (<anonymous>)", library))).toBe(true);
+    expect(affectsOneRequest(errorWithStack("encodeURI (<anonymous>)", library))).toBe(true);
     expect(
-      affectsOneRequest(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)")),
+      affectsOneRequest(errorWithStack("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)")),
     ).toBe(true);
     for (const root of ["/app/packages/services/src", "/app/node_modules/@quorate/services/dist"]) {
-      expect(affectsOneRequest(thrown(`flush (${root}/api/rpc/session-responses.js:1:1)`))).toBe(true);
-      expect(affectsOneRequest(thrown(`expire (${root}/leases/expiry.js:1:1)`))).toBe(false);
+      expect(affectsOneRequest(errorWithStack(`flush (${root}/api/rpc/session-responses.js:1:1)`))).toBe(true);
+      expect(affectsOneRequest(errorWithStack(`expire (${root}/leases/expiry.js:1:1)`))).toBe(false);
     }
-    expect(affectsOneRequest(thrown("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
+    expect(affectsOneRequest(errorWithStack("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
   });
 
   it("is false if consensus or storage code is on the stack, or the origin is unknown", () => {
-    expect(affectsOneRequest(thrown("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
-    expect(affectsOneRequest(thrown(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)"))).toBe(
-      false,
-    );
-    expect(affectsOneRequest(thrown("open (/app/apps/node/dist/start/open.js:1:1)"))).toBe(false);
-    expect(affectsOneRequest(thrown("node:internal/fs:1:1"))).toBe(false);
+    expect(affectsOneRequest(errorWithStack("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
+    expect(
+      affectsOneRequest(errorWithStack(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)")),
+    ).toBe(false);
+    expect(affectsOneRequest(errorWithStack("open (/app/apps/node/dist/start/open.js:1:1)"))).toBe(false);
+    expect(affectsOneRequest(errorWithStack("node:internal/fs:1:1"))).toBe(false);
     expect(affectsOneRequest("a text")).toBe(false);
   });
 });

@@ -2,10 +2,10 @@ import type { ServerInterceptingCall, ServerInterceptor } from "@grpc/grpc-js";
 import { statusText } from "@quorate/protos/contract";
 
 /** Files that only read requests and write responses, in this project and in its libraries. */
-const answering =
+const requestHandlingFiles =
   /[\\/](@grpc[\\/]grpc-js[\\/].*[\\/](server|stream-decoder|metadata)[\w-]*\.js|@grpc[\\/]reflection|fastify|@fastify|node[\\/](src|dist)[\\/](grpc|http)|services[\\/](src|dist)[\\/]api)\b/;
 /** The consensus and storage code. After an uncaught error in it, the node's state cannot be trusted (R18). */
-const engine = /[\\/](replica|store-level|synod|membership|transport-grpc|classic-level)[\\/]/;
+const consensusFiles = /[\\/](replica|store-level|synod|membership|transport-grpc|classic-level)[\\/]/;
 
 /**
  * Sanitizes the status text of every call. A text that cannot be encoded would throw inside grpc-js and end the process
@@ -13,9 +13,9 @@ const engine = /[\\/](replica|store-level|synod|membership|transport-grpc|classi
  */
 export const sanitizeStatus: ServerInterceptor = (_, call) => {
   const send = call.sendStatus.bind(call);
-  call.sendStatus = (answer) => {
-    const details = statusText(answer.details);
-    send(details === answer.details ? answer : { ...answer, details });
+  call.sendStatus = (callStatus) => {
+    const details = statusText(callStatus.details);
+    send(details === callStatus.details ? callStatus : { ...callStatus, details });
   };
   // The call is not wrapped, because a wrapper would add work to every message of the peer streams.
   return call as ServerInterceptingCall;
@@ -31,5 +31,7 @@ export function affectsOneRequest(error: unknown): boolean {
     .split("\n")
     .filter((line) => /^\s+at /.test(line) && !/\(?node:|<anonymous>\)?$/.test(line));
   const [thrower] = frames;
-  return thrower !== undefined && answering.test(thrower) && !frames.some((frame) => engine.test(frame));
+  return (
+    thrower !== undefined && requestHandlingFiles.test(thrower) && !frames.some((frame) => consensusFiles.test(frame))
+  );
 }

@@ -2,12 +2,12 @@ import { Client, Server, ServerCredentials, credentials, status } from "@grpc/gr
 import { expect, it, onTestFinished } from "vitest";
 import { Health } from "./health.ts";
 
-const asIs = (bytes: Buffer): Buffer => bytes;
+const identity = (bytes: Buffer): Buffer => bytes;
 const serving = Buffer.of(0x08, 1);
 const notServing = Buffer.of(0x08, 2);
 const unknown = Buffer.of(0x08, 3);
 /** Encodes a HealthCheckRequest, whose field 1 is the service name. */
-const asking = (service: string) => Buffer.concat([Buffer.of(0x0a, service.length), Buffer.from(service)]);
+const encodeCheckRequest = (service: string) => Buffer.concat([Buffer.of(0x0a, service.length), Buffer.from(service)]);
 
 async function serve(): Promise<{ health: Health; server: Server; client: Client }> {
   const [health, server] = [new Health(), new Server()];
@@ -26,8 +26,8 @@ async function serve(): Promise<{ health: Health; server: Server; client: Client
 
 function call(client: Client, method: string, request: Buffer): Promise<Buffer | undefined> {
   return new Promise((resolve, reject) => {
-    client.makeUnaryRequest(`/grpc.health.v1.Health/${method}`, asIs, asIs, request, (error, answer) =>
-      error === null ? resolve(answer) : reject(error),
+    client.makeUnaryRequest(`/grpc.health.v1.Health/${method}`, identity, identity, request, (error, response) =>
+      error === null ? resolve(response) : reject(error),
     );
   });
 }
@@ -37,8 +37,8 @@ it("the health service returns the status of each service, and NOT_FOUND for an 
   health.setStatus("", "SERVING");
   health.setStatus("a", "NOT_SERVING");
   expect(await call(client, "Check", Buffer.alloc(0))).toEqual(serving);
-  expect(await call(client, "Check", asking("a"))).toEqual(notServing);
-  await expect(call(client, "Check", asking("b"))).rejects.toMatchObject({ code: status.NOT_FOUND });
+  expect(await call(client, "Check", encodeCheckRequest("a"))).toEqual(notServing);
+  await expect(call(client, "Check", encodeCheckRequest("b"))).rejects.toMatchObject({ code: status.NOT_FOUND });
   await expect(call(client, "Check", Buffer.of(0x0a, 9))).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
   // A name of 100,000 bytes would exceed the header size limit if the error quoted it in full.
   const long = Buffer.concat([Buffer.of(0x0a, 0xa0, 0x8d, 0x06), Buffer.alloc(100_000, "x")]);
@@ -55,11 +55,16 @@ it("the health service returns the status of each service, and NOT_FOUND for an 
 
 it("a health watch streams each status change and does not block a graceful shutdown", async () => {
   const { health, server, client } = await serve();
-  const watching = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", asIs, asIs, asking("a"));
-  const broken = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", asIs, asIs, Buffer.of(0x0a, 9));
+  const watching = client.makeServerStreamRequest(
+    "/grpc.health.v1.Health/Watch",
+    identity,
+    identity,
+    encodeCheckRequest("a"),
+  );
+  const broken = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", identity, identity, Buffer.of(0x0a, 9));
   await expect(broken[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
-  const told = watching[Symbol.asyncIterator]();
-  const next = async () => (await told.next()).value as Buffer;
+  const updates = watching[Symbol.asyncIterator]();
+  const next = async () => (await updates.next()).value as Buffer;
   expect(await next()).toEqual(unknown);
   health.setStatus("a", "SERVING");
   expect(await next()).toEqual(serving);
@@ -68,7 +73,7 @@ it("a health watch streams each status change and does not block a graceful shut
   expect(await next()).toEqual(notServing);
   const stopped = new Promise((resolve) => server.tryShutdown(resolve));
   health.end();
-  expect(await told.next()).toMatchObject({ done: true });
+  expect(await updates.next()).toMatchObject({ done: true });
   client.close();
   await stopped;
 });

@@ -12,16 +12,16 @@ import { quoteForMessage } from "@quorate/services/internal";
  * The enum of health.proto. Its messages are encoded by hand, because the health library would load two more packages
  * at startup.
  */
-const numbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;
+const statusNumbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;
 
-export type ServingStatus = Exclude<keyof typeof numbers, "SERVICE_UNKNOWN">;
+export type ServingStatus = Exclude<keyof typeof statusNumbers, "SERVICE_UNKNOWN">;
 
-type Watcher = ServerWritableStream<Buffer, Buffer>;
+type WatchStream = ServerWritableStream<Buffer, Buffer>;
 
 /** Implements `grpc.health.v1`. The empty service name stands for the whole node. */
 export class Health {
   readonly #statuses = new Map<string, ServingStatus>();
-  readonly #watchers = new Map<string, Set<Watcher>>();
+  readonly #watchers = new Map<string, Set<WatchStream>>();
 
   get isServing(): boolean {
     return this.#statuses.get("") === "SERVING";
@@ -31,7 +31,7 @@ export class Health {
   setStatus(service: string, serving: ServingStatus): void {
     if (this.#statuses.get(service) === serving) return;
     this.#statuses.set(service, serving);
-    for (const watcher of this.#watchers.get(service) ?? []) watcher.write(written(serving));
+    for (const watcher of this.#watchers.get(service) ?? []) watcher.write(encodeStatus(serving));
   }
 
   /** Ends all watch streams, which would otherwise block a graceful shutdown. */
@@ -41,15 +41,15 @@ export class Health {
   }
 
   addTo(server: Pick<Server, "addService">): void {
-    const Check: handleUnaryCall<Buffer, Buffer> = ({ request }, answer) => {
-      const service = serviceIn(request);
-      if (service === undefined) return answer(malformed);
+    const Check: handleUnaryCall<Buffer, Buffer> = ({ request }, respond) => {
+      const service = parseServiceName(request);
+      if (service === undefined) return respond(malformed);
       const serving = this.#statuses.get(service);
-      if (serving !== undefined) answer(null, written(serving));
-      else answer({ code: status.NOT_FOUND, details: `unknown service ${quoteForMessage(service)}` });
+      if (serving !== undefined) respond(null, encodeStatus(serving));
+      else respond({ code: status.NOT_FOUND, details: `unknown service ${quoteForMessage(service)}` });
     };
     const Watch: handleServerStreamingCall<Buffer, Buffer> = (call) => {
-      const service = serviceIn(call.request);
+      const service = parseServiceName(call.request);
       if (service === undefined) return void call.emit("error", malformed);
       const watchers = this.#watchers.get(service) ?? new Set();
       this.#watchers.set(service, watchers.add(call));
@@ -57,9 +57,9 @@ export class Health {
         watchers.delete(call);
         if (watchers.size === 0) this.#watchers.delete(service);
       });
-      call.write(written(this.#statuses.get(service) ?? "SERVICE_UNKNOWN"));
+      call.write(encodeStatus(this.#statuses.get(service) ?? "SERVICE_UNKNOWN"));
     };
-    const List: handleUnaryCall<Buffer, Buffer> = (_, answer) => answer(null, this.#all());
+    const List: handleUnaryCall<Buffer, Buffer> = (_, respond) => respond(null, this.#encodeAllStatuses());
     const method = (name: string, responseStream = false) =>
       overBytes(`/grpc.health.v1.Health/${name}`, { requestStream: false, responseStream });
     const methods = { Check: method("Check"), Watch: method("Watch", true), List: method("List") };
@@ -67,13 +67,13 @@ export class Health {
   }
 
   /** Encodes the map of all statuses. */
-  #all(): Buffer {
+  #encodeAllStatuses(): Buffer {
     const writer = new WireWriter();
     for (const [service, serving] of this.#statuses) {
       writer.begin(1);
       writer.text(1, service);
       writer.begin(2);
-      writer.varint(1, numbers[serving]);
+      writer.varint(1, statusNumbers[serving]);
       writer.end();
       writer.end();
     }
@@ -81,15 +81,15 @@ export class Health {
   }
 }
 
-function written(serving: keyof typeof numbers): Buffer {
+function encodeStatus(serving: keyof typeof statusNumbers): Buffer {
   // The tag of field 1, and the enum value.
-  return Buffer.of(0x08, numbers[serving]);
+  return Buffer.of(0x08, statusNumbers[serving]);
 }
 
 const malformed = { code: status.INVALID_ARGUMENT, details: "the request message cannot be decoded" };
 
 /** The service name in a request; undefined if the request is malformed. */
-function serviceIn(request: Buffer): string | undefined {
+function parseServiceName(request: Buffer): string | undefined {
   try {
     const reader = new WireReader(request);
     let service = "";

@@ -5,7 +5,7 @@ import { clients } from "@quorate/protos/contract";
 import { system, withCaller } from "@quorate/services/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
-import { edgesOf, tokenOf } from "../integration/interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
 const counter = defineMachine({
@@ -16,15 +16,18 @@ const counter = defineMachine({
 
 async function setUp() {
   const everything = [{ right: "admin", on: "", isPrefix: true }] as const;
-  const edges = await edgesOf({ ada: everything, bob: everything }, { machines: new Map([["counter", counter]]) });
+  const servers = await startTestServers(
+    { ada: everything, bob: everything },
+    { machines: new Map([["counter", counter]]) },
+  );
   const clientOf = (user: string): Client => {
-    const client = connect({ endpoints: [edges.url], token: tokenOf(user) });
+    const client = connect({ endpoints: [servers.url], token: tokenOf(user) });
     onTestFinished(() => client.close());
     return client;
   };
   const records = () =>
-    [...edges.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => (a < b ? -1 : 1));
-  return { ...edges, ada: clientOf("ada"), bob: clientOf("bob"), records };
+    [...servers.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => (a < b ? -1 : 1));
+  return { ...servers, ada: clientOf("ada"), bob: clientOf("bob"), records };
 }
 
 const add = async (client: Client) =>
@@ -143,7 +146,7 @@ describe("idempotency keys with authentication", () => {
   });
 
   /** Ada and then Bob use one key, and Ada's record expires. */
-  async function afterFirstExpiry() {
+  async function setUpWithExpiredFirstRecord() {
     const all = await setUp();
     const { ada, bob, enable, replica, records } = all;
     await enable();
@@ -156,12 +159,12 @@ describe("idempotency keys with authentication", () => {
   }
 
   it("still deduplicate for the second user after the first user's record has expired", async () => {
-    const { ada, bob } = await afterFirstExpiry();
+    const { ada, bob } = await setUpWithExpiredFirstRecord();
     expect([await add(bob), await add(ada), await add(bob)]).toEqual([2, 3, 2]);
   });
 
   it("still deduplicate for the second user after an unauthenticated request has used the same key", async () => {
-    const { bob, change, enable, node } = await afterFirstExpiry();
+    const { bob, change, enable, node } = await setUpWithExpiredFirstRecord();
     await change({ kind: "disable" });
     await node.access.ask(node.clock.now() + 50_000);
     expect(await add(bob)).toBe(3);

@@ -1,13 +1,13 @@
 import { type Client, connect } from "@quorate/client";
 import { ServiceError } from "@quorate/services/base/error";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { edgesOf, tokenOf } from "../integration/interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
 
 async function setUp() {
-  const edges = await edgesOf({});
-  const client: Client = connect({ endpoints: [edges.url], token: tokenOf("root") });
+  const servers = await startTestServers({});
+  const client: Client = connect({ endpoints: [servers.url], token: tokenOf("root") });
   onTestFinished(() => client.close());
-  return { ...edges, client };
+  return { ...servers, client };
 }
 
 describe("R16: a conditional put with an idempotency key whose first response is lost", () => {

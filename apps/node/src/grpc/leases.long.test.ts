@@ -38,9 +38,9 @@ beforeEach(async () => {
   });
 });
 
-const refusal = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+const rejection = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
 
-async function idsOf(ids: AsyncIterable<string>): Promise<string[]> {
+async function collectIds(ids: AsyncIterable<string>): Promise<string[]> {
   const all: string[] = [];
   for await (const id of ids) all.push(id);
   return all;
@@ -54,10 +54,10 @@ describe("a lease", () => {
     const status = await client.leases.status(id);
     expect(status).toMatchObject(shown);
     expect(status.remainingMs).toBeGreaterThan(3_000);
-    expect(await idsOf(client.leases.list())).toEqual([id]);
+    expect(await collectIds(client.leases.list())).toEqual([id]);
     expect([await client.leases.revoke(id), await client.leases.revoke(id)]).toEqual([true, false]);
-    await expect(client.leases.keepAlive(id)).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
-    await expect(client.leases.status(id)).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
+    await expect(client.leases.keepAlive(id)).rejects.toEqual(rejection("LEASE_NOT_FOUND"));
+    await expect(client.leases.status(id)).rejects.toEqual(rejection("LEASE_NOT_FOUND"));
   });
 
   it("deletes its keys when revoked, except those overwritten without the lease", async () => {
@@ -70,7 +70,7 @@ describe("a lease", () => {
     await client.leases.revoke(id);
     const values = await Promise.all(["a", "b", "c"].map(async (key) => (await client.get(key))?.value));
     expect(values.map((value) => value && Buffer.from(value).toString())).toEqual([undefined, "kept", "another one"]);
-    await expect(client.put("d", "", { lease: id })).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
+    await expect(client.put("d", "", { lease: id })).rejects.toEqual(rejection("LEASE_NOT_FOUND"));
     expect(await client.get("d")).toBeUndefined();
   });
 
@@ -79,7 +79,7 @@ describe("a lease", () => {
     const second = await client.put("a", "2", { ttlMs: 60_000 });
     expect([first.version, second.version]).toEqual([1, 2]);
     expect((await client.get("a"))?.revision).toBe(second.revision);
-    expect(await idsOf(client.leases.list())).toEqual([]);
+    expect(await collectIds(client.leases.list())).toEqual([]);
     expect(node.leaseExpiry.leases).toBe(1);
   });
 
@@ -102,7 +102,7 @@ describe("a lease", () => {
     ["the ID of a key's internal TTL lease", () => client.leases.revoke("~x")],
     ["an empty lock name", () => client.lock("")],
   ])("request is rejected with INVALID_ARGUMENT for %s", async (_, call) => {
-    await expect(call()).rejects.toEqual(refusal("INVALID_ARGUMENT"));
+    await expect(call()).rejects.toEqual(rejection("INVALID_ARGUMENT"));
   });
 
   it("batches concurrent puts into few transactions, preserves their order, and rejects those beyond its key limit", async () => {
@@ -110,15 +110,15 @@ describe("a lease", () => {
     const replica = node.replica();
     const transact: typeof replica.transact = replica.transact.bind(replica);
     // Simulate network latency, so that other puts arrive in the meantime.
-    const slow = vi.spyOn(replica, "transact").mockImplementation(async (...asked) => {
+    const slow = vi.spyOn(replica, "transact").mockImplementation(async (...args) => {
       await new Promise((resolve) => setTimeout(resolve, 10));
-      return transact(...asked);
+      return transact(...args);
     });
     const keys = Array.from({ length: 1_005 }, (_, index) => `k${index}`);
     const written = await Promise.allSettled(keys.map((key) => client.put(key, "first", { lease: id })));
     expect(written.filter(({ status }) => status === "fulfilled")).toHaveLength(1_000);
-    const refused = written.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : []));
-    expect(refused).toEqual(Array.from({ length: 5 }, () => refusal("INVALID_ARGUMENT")));
+    const rejections = written.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : []));
+    expect(rejections).toEqual(Array.from({ length: 5 }, () => rejection("INVALID_ARGUMENT")));
     expect(slow.mock.calls.length).toBeLessThan(100);
     const again = await Promise.all(["2", "3", "4"].map((value) => client.put("k0", value, { lease: id })));
     expect(again.map(({ version, created }) => [version, created])).toEqual(
@@ -167,7 +167,7 @@ describe("a lock", () => {
 
   it("removes a waiter from its queue when the wait times out or is cancelled", async () => {
     await using held = await client.lock("job");
-    await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(refusal("LOCKED"));
+    await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(rejection("LOCKED"));
     const stop = new AbortController();
     const waiting = other.lock("job", { signal: stop.signal });
     stop.abort();
@@ -178,7 +178,7 @@ describe("a lock", () => {
 
   it("notifies its holder when the lease is revoked, and passes to the next waiter", async () => {
     const lock = await client.lock("job", { ttlMs: 1_000 });
-    const [lease] = await idsOf(client.leases.list());
+    const [lease] = await collectIds(client.leases.list());
     const next = other.lock("job");
     await client.leases.revoke(lease ?? "");
     expect((await next).fence).toBe(lock.fence + 1);
@@ -189,12 +189,12 @@ describe("a lock", () => {
   it("skips queued waiters whose leases have ended", async () => {
     await using _held = await client.lock("job");
     const ids = await Promise.all(Array.from({ length: 100 }, async () => (await client.leases.grant(60_000)).id));
-    const join = (index: number) => {
-      const place = { name: "job", lease: ids[index % ids.length] ?? "", by: String(index), value: "" };
-      return acquireLock(node, place, 0);
+    const enqueueWaiter = (index: number) => {
+      const waiter = { name: "job", lease: ids[index % ids.length] ?? "", by: String(index), value: "" };
+      return acquireLock(node, waiter, 0);
     };
-    for (let index = 0; index < 1_000; index++) await join(index);
-    await expect(join(1_000)).rejects.toMatchObject({ reason: "OVERLOADED" });
+    for (let index = 0; index < 1_000; index++) await enqueueWaiter(index);
+    await expect(enqueueWaiter(1_000)).rejects.toMatchObject({ reason: "OVERLOADED" });
     await Promise.all(ids.map((id) => client.leases.revoke(id)));
     const next = other.lock("job");
     await expect
@@ -229,7 +229,7 @@ it("an election is a lock whose holder publishes a value to observers", async ()
     .toBe(1);
   await a.resign();
   expect((await seen.next()).value).toMatchObject({ proposal: "http://b" });
-  await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(refusal("LOCKED"));
+  await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(rejection("LOCKED"));
   await (await b).resign();
   stop.abort();
 });

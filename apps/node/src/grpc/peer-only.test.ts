@@ -7,19 +7,19 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { edgesOf } from "../integration/interfaces.test-support.ts";
+import { startTestServers } from "../integration/interfaces.test-support.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createGrpcServer } from "./server.ts";
 import { MemoryReplica, memoryNode, stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { encryptWith } from "../net/tls/dial.ts";
-import { peerClientAt } from "../start/joining/peer-client.ts";
+import { connectToPeer } from "../start/joining/peer-client.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 
 const log = pino({ level: "silent" });
 
 /** Makes a peer RPC over this connection and returns its status code. */
-function exchange(address: string, encrypt: Encrypt): Promise<status> {
+function peerCallStatus(address: string, encrypt: Encrypt): Promise<status> {
   const client = new Client(targetOf(address), new PeerCredentials(placeOf(address), encrypt));
   onTestFinished(() => client.close());
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -57,22 +57,22 @@ it("a client certificate cannot make peer RPCs, even on a connection that claims
   const address = `https://127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
   const alice = readCredentials({ ca: trustedCaFile, cert: file("alice.pem"), key: file("alice.key") });
   const asClient: Encrypt = (socket, { host, port }) => secure({ host, port, socket }, alice).ready;
-  expect(await exchange(address, asClient)).toBe(status.PERMISSION_DENIED);
-  expect(await exchange(address, encryptWith(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
-  expect(await exchange(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);
+  expect(await peerCallStatus(address, asClient)).toBe(status.PERMISSION_DENIED);
+  expect(await peerCallStatus(address, encryptWith(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
+  expect(await peerCallStatus(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);
 });
 
 it("a node certificate authorizes admin calls without a user, and appears in the audit log", async () => {
-  const { node, replica, port, enable } = await edgesOf({}, {}, certificatesOf("n1"));
+  const { node, replica, port, enable } = await startTestServers({}, {}, certificatesOf("n1"));
   stubReconfigure(replica);
   await enable();
   const allowed = vi.spyOn(node.access.audit, "allowed");
   const url = `https://127.0.0.1:${port}`;
-  const other = peerClientAt(url, new AbortController().signal, encryptWith(certificatesOf("n2")));
+  const other = connectToPeer(url, new AbortController().signal, encryptWith(certificatesOf("n2")));
   onTestFinished(() => other.close());
   await other.members();
   expect(allowed).not.toHaveBeenCalled();
-  await other.admit("n2", "https://127.0.0.1:1", () => undefined);
+  await other.addMember("n2", "https://127.0.0.1:1", () => undefined);
   const from = expect.stringContaining("127.0.0.1:");
   expect(allowed.mock.calls).toEqual([
     [{ user: "node with certificate n2", from, call: "/quorate.v1.Cluster/MemberAdd", on: "n2" }],

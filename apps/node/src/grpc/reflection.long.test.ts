@@ -34,7 +34,7 @@ async function grpcurl(context: TestContext, ...args: string[]): Promise<string>
 const sourceCodeInfo = 9;
 
 /** The files of a FileDescriptorSet by name. grpcurl has serialised them all, so equal descriptors have equal bytes. */
-function filesIn(path: string): Record<string, string[]> {
+function readDescriptorFiles(path: string): Record<string, string[]> {
   const files: Record<string, string[]> = {};
   for (const set = new WireReader(readFileSync(path)); set.next() !== 0; ) {
     const file = new WireReader(set.bytes());
@@ -60,8 +60,8 @@ describe("grpcurl, using reflection", { timeout: 60_000 }, () => {
     await grpcurl(context, "-protoset-out", reflected, target, "describe");
     const flags = sources.flatMap((source) => ["-proto", source]);
     await grpcurl(context, "-protoset-out", compiled, "-import-path", protos, ...flags, "describe");
-    expect(Object.keys(filesIn(reflected)).toSorted()).toEqual(sources.toSorted());
-    expect(filesIn(reflected)).toEqual(filesIn(compiled));
+    expect(Object.keys(readDescriptorFiles(reflected)).toSorted()).toEqual(sources.toSorted());
+    expect(readDescriptorFiles(reflected)).toEqual(readDescriptorFiles(compiled));
   });
 
   it("calls the health service", async (context) => {

@@ -6,11 +6,11 @@ import type {
   handleBidiStreamingCall,
 } from "@grpc/grpc-js";
 
-type Reflect = MethodDefinition<object, object>;
+type ReflectionMethod = MethodDefinition<object, object>;
 
 /** The RPC of one version of the reflection service, as the library implements it. */
-interface Loaded {
-  readonly method: Reflect;
+interface LoadedRpc {
+  readonly method: ReflectionMethod;
   readonly handler: handleBidiStreamingCall<object, object>;
 }
 
@@ -19,37 +19,37 @@ type Guard = (call: ServerDuplexStream<object, object>, handle: () => void) => v
 
 const paths = ["v1", "v1alpha"].map((version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`);
 
-let loaded: Promise<ReadonlyMap<string, Loaded>> | undefined;
+let loaded: Promise<ReadonlyMap<string, LoadedRpc>> | undefined;
 
 /**
  * Adds gRPC reflection to a server. It is loaded at the first call, because it would take an eighth of the startup
  * time.
  */
 export function addReflection(server: Pick<Server, "addService">, guard: Guard): void {
-  for (const path of paths) server.addService(...lazily(path, guard));
+  for (const path of paths) server.addService(...lazyReflectionService(path, guard));
 }
 
-function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
-  let method: Reflect | undefined;
-  const known = (): Reflect => {
+function lazyReflectionService(path: string, guard: Guard): Parameters<Server["addService"]> {
+  let method: ReflectionMethod | undefined;
+  const loadedMethod = (): ReflectionMethod => {
     if (method === undefined)
       throw new Error("internal error: the gRPC reflection service was used before it was loaded");
     return method;
   };
-  const definition: Reflect = {
+  const definition: ReflectionMethod = {
     path,
     requestStream: true,
     responseStream: true,
-    requestSerialize: (request) => known().requestSerialize(request),
-    requestDeserialize: (bytes) => known().requestDeserialize(bytes),
-    responseSerialize: (response) => known().responseSerialize(response),
-    responseDeserialize: (bytes) => known().responseDeserialize(bytes),
+    requestSerialize: (request) => loadedMethod().requestSerialize(request),
+    requestDeserialize: (bytes) => loadedMethod().requestDeserialize(bytes),
+    responseSerialize: (response) => loadedMethod().responseSerialize(response),
+    responseDeserialize: (bytes) => loadedMethod().responseDeserialize(bytes),
   };
   const reflect: handleBidiStreamingCall<object, object> = (call) => {
     // No message is read until a handler listens.
-    (loaded ??= load()).then(
+    (loaded ??= loadReflection()).then(
       (all) => {
-        const found = all.get(path) as Loaded;
+        const found = all.get(path) as LoadedRpc;
         ({ method } = found);
         found.handler(call);
       },
@@ -60,16 +60,16 @@ function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   return [{ ServerReflectionInfo: definition }, { ServerReflectionInfo }];
 }
 
-async function load(): Promise<ReadonlyMap<string, Loaded>> {
+async function loadReflection(): Promise<ReadonlyMap<string, LoadedRpc>> {
   const [{ ReflectionService }, { packageDefinition }] = await Promise.all([
     import("@grpc/reflection"),
     import("@quorate/protos"),
   ]);
-  const all = new Map<string, Loaded>();
+  const all = new Map<string, LoadedRpc>();
   // The library exposes its handlers only by adding them to a server.
   const addService: Server["addService"] = (service: ServiceDefinition, handlers) => {
     for (const [name, method] of Object.entries(service)) {
-      all.set(method.path, { method, handler: handlers[name] as Loaded["handler"] });
+      all.set(method.path, { method, handler: handlers[name] as LoadedRpc["handler"] });
     }
   };
   new ReflectionService(packageDefinition).addToServer({ addService });

@@ -10,7 +10,7 @@ export function rejectAllExcept(
   limiter: ConnectionLimiter,
 ): ServerInterceptor {
   return ({ path }, call) => {
-    if (paths.includes(path)) limiter.keep(call.getPeer());
+    if (paths.includes(path)) limiter.markAsPeer(call.getPeer());
     else {
       call.start = () => {
         const error = new ServiceError(

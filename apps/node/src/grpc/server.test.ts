@@ -37,7 +37,7 @@ async function serve(clientsMax: number): Promise<string> {
 }
 
 /** Makes a status call over a new connection, and returns its code and reason. */
-function ask(target: string): Promise<{ readonly code: number; readonly reason: unknown }> {
+function callOnNewConnection(target: string): Promise<{ readonly code: number; readonly reason: unknown }> {
   const client = new clients.Maintenance(target, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
   channels.push(client);
   return new Promise((resolve) => {
@@ -70,8 +70,8 @@ describe("a node at its client connection limit", () => {
   it("rejects further clients with OVERLOADED, still serves peers, and accepts clients again after one disconnects", async () => {
     const warn = vi.spyOn(log, "warn");
     const target = await serve(1);
-    expect(await ask(target)).toMatchObject({ code: status.OK });
-    expect(await ask(target)).toEqual({ code: status.RESOURCE_EXHAUSTED, reason: "OVERLOADED" });
+    expect(await callOnNewConnection(target)).toMatchObject({ code: status.OK });
+    expect(await callOnNewConnection(target)).toEqual({ code: status.RESOURCE_EXHAUSTED, reason: "OVERLOADED" });
     const peer = new Client(target, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
     channels.push(peer);
     const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -82,7 +82,7 @@ describe("a node at its client connection limit", () => {
     });
     expect(code).toBe(status.OK);
     for (const channel of channels.splice(0)) channel.close();
-    await expect.poll(async () => (await ask(target)).code, { timeout: 5_000 }).toBe(status.OK);
+    await expect.poll(async () => (await callOnNewConnection(target)).code, { timeout: 5_000 }).toBe(status.OK);
     expect(warn).toHaveBeenCalledTimes(1);
   });
 });
@@ -105,17 +105,17 @@ describe("gRPC reflection", () => {
     const channel = new Client(await serve(2), credentials.createInsecure());
     channels.push(channel);
     const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`;
-    const asIs = (bytes: Buffer): Buffer => bytes;
+    const identity = (bytes: Buffer): Buffer => bytes;
     for (let calls = 0; calls < 2; calls++) {
-      const stream = channel.makeBidiStreamRequest(path, asIs, asIs);
-      const answers: string[] = [];
+      const stream = channel.makeBidiStreamRequest(path, identity, identity);
+      const responses: string[] = [];
       const ended = once(stream, "status");
-      stream.on("data", (answer: Buffer) => answers.push(answer.toString()));
-      for (let asked = 0; asked < 2; asked++) stream.write(list);
+      stream.on("data", (response: Buffer) => responses.push(response.toString()));
+      for (let sent = 0; sent < 2; sent++) stream.write(list);
       stream.end();
       expect(await ended).toMatchObject([{ code: status.OK }]);
-      expect(answers).toHaveLength(2);
-      for (const answer of answers) expect(answer).toContain("quorate.v1.Session");
+      expect(responses).toHaveLength(2);
+      for (const response of responses) expect(response).toContain("quorate.v1.Session");
     }
   });
 });

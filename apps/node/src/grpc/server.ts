@@ -5,10 +5,10 @@ import { type ReceivedOperation, RpcServer, type Services, anyUser } from "@quor
 import type { NodeUrl } from "@quorate/services/values";
 import { type PeerService, widenServerWindows } from "@quorate/transport-grpc";
 import { addMethods, guardStream } from "./adapter.ts";
-import { plentyBytes } from "../base/memory-budget.ts";
+import { ampleMemoryBytes } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
 import type { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { isolated } from "../net/isolate.ts";
+import { isolateErrors } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { terminateTls } from "../net/tls/http2-listener.ts";
@@ -50,7 +50,7 @@ const clientServices = [
 ].map((name) => `quorate.v1.${name}`);
 
 /** How long a rejected client may keep its connection. */
-const refusedMs = 1_000;
+const rejectedIdleMs = 1_000;
 
 /**
  * Creates the server without listening. Connections beyond the client limit go to a second server, which serves only
@@ -66,8 +66,8 @@ export function createGrpcServer(
 ): GrpcServer {
   const rpc = new RpcServer(node, receiveHttp);
   const health = new Health();
-  const serverWith = (more: ServerOptions, verified: PeerVerification = "nothing"): Server => {
-    const server = new Server({ ...options, ...more });
+  const createServer = (extraOptions: ServerOptions, verified: PeerVerification = "nothing"): Server => {
+    const server = new Server({ ...options, ...extraOptions });
     server.addService(peer.definition, peer.implementation);
     const peerCheck = verified === "nothing" ? undefined : verified;
     addMethods(server, rpc, peerCheck);
@@ -78,33 +78,33 @@ export function createGrpcServer(
   const peerPaths = Object.values(peer.definition).map(({ path }) => path);
   const verified = peerVerification(certificates?.settings);
   const separate = verified !== "nothing";
-  const foreign = separate ? [rejectPeerCalls(peerPaths)] : [];
-  const served = serverWith({ interceptors: [sanitizeStatus, ...foreign, admissionControl(node)] });
-  const spare = serverWith({
+  const peerGuards = separate ? [rejectPeerCalls(peerPaths)] : [];
+  const served = createServer({ interceptors: [sanitizeStatus, ...peerGuards, admissionControl(node)] });
+  const spare = createServer({
     interceptors: [sanitizeStatus, rejectAllExcept(separate ? [] : peerPaths, node, limiter)],
-    "grpc.max_connection_idle_ms": refusedMs,
+    "grpc.max_connection_idle_ms": rejectedIdleMs,
   });
-  const forNodes = separate
-    ? serverWith({ interceptors: [sanitizeStatus, admissionControl(node)] }, verified)
+  const peerServer = separate
+    ? createServer({ interceptors: [sanitizeStatus, admissionControl(node)] }, verified)
     : undefined;
-  const nodes = forNodes && injectorOf(forNodes);
-  const placeIn = (server: Server): ((socket: Socket) => void) => {
-    const injector = injectorOf(server);
+  const peerInjector = peerServer && createInjector(peerServer);
+  const socketHandlerFor = (server: Server): ((socket: Socket) => void) => {
+    const injector = createInjector(server);
     if (certificates === undefined) return plaintextOnly(node.log, (socket) => injector.injectConnection(socket));
     return terminateTls(certificates, node.log, (socket, isNode) => {
-      if (!isNode || nodes === undefined) return injector.injectConnection(socket);
-      limiter.keep(`${socket.remoteAddress}:${socket.remotePort}`);
-      nodes.injectConnection(socket);
+      if (!isNode || peerInjector === undefined) return injector.injectConnection(socket);
+      limiter.markAsPeer(`${socket.remoteAddress}:${socket.remotePort}`);
+      peerInjector.injectConnection(socket);
     });
   };
-  const places = { served: placeIn(served), spare: placeIn(spare) };
-  const take = (socket: Socket): void => {
-    const place = limiter.admit(socket);
-    if (place === "none") socket.destroy();
-    else places[place](socket);
+  const socketHandlers = { served: socketHandlerFor(served), spare: socketHandlerFor(spare) };
+  const onConnection = (socket: Socket): void => {
+    const admission = limiter.admit(socket);
+    if (admission === "none") socket.destroy();
+    else socketHandlers[admission](socket);
   };
   // If half-open connections were allowed, a dead process would keep its streams until the next ping.
-  const listener = new Listener(isolated(node.log, take), { allowHalfOpen: false });
+  const listener = new Listener(isolateErrors(node.log, onConnection), { allowHalfOpen: false });
   const setHealth = (status: ServingStatus): void => {
     for (const service of ["", ...clientServices]) health.setStatus(service, status);
   };
@@ -120,8 +120,8 @@ export function createGrpcServer(
       stopWidening();
       rpc.close();
       health.end();
-      const servers = [served, spare, ...(forNodes === undefined ? [] : [forNodes])];
-      await Promise.all(servers.map((server) => stop(server, timeoutMs)));
+      const servers = [served, spare, ...(peerServer === undefined ? [] : [peerServer])];
+      await Promise.all(servers.map((server) => shutDownServer(server, timeoutMs)));
     },
   };
 }
@@ -131,15 +131,15 @@ export function createGrpcServer(
  * A paused session buffers a whole window, which a node with little memory cannot afford.
  */
 function widenSessionWindows(): () => void {
-  return memoryBytes() >= plentyBytes ? widenServerWindows(operatePath) : () => {};
+  return memoryBytes() >= ampleMemoryBytes ? widenServerWindows(operatePath) : () => {};
 }
 
-function injectorOf(server: Server): ReturnType<Server["createConnectionInjector"]> {
+function createInjector(server: Server): ReturnType<Server["createConnectionInjector"]> {
   return server.createConnectionInjector(ServerCredentials.createInsecure());
 }
 
 /** Shuts a server down gracefully. The timeout keeps an open stream from blocking the shutdown. */
-function stop(server: Server, timeoutMs: number): Promise<void> {
+function shutDownServer(server: Server, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
       server.forceShutdown();

@@ -19,7 +19,7 @@ it("a session stops reading requests while a large value waits for memory", asyn
   const call = new Duplex({
     objectMode: true,
     read(): void {
-      setImmediate(() => this.push(message(++taken)));
+      setImmediate(() => this.push(encodePutRequest(++taken)));
     },
     write: (_chunk, _encoding, done) => done(),
   });
@@ -36,7 +36,7 @@ it("a session stops reading requests while a large value waits for memory", asyn
   expect(taken).toBeLessThanOrEqual(3);
 });
 
-function message(id: number): Buffer {
+function encodePutRequest(id: number): Buffer {
   const writer = new WireWriter();
   writeRequest(writer, id, 0, { kind: "put", key: `k${id}`, value: new Uint8Array(50_000) });
   return writer.finish();

@@ -29,7 +29,7 @@ afterEach(() => {
 });
 
 /** A session client that uses the generated codec, as any gRPC library would. */
-class Caller {
+class SessionClient {
   readonly stream: ClientDuplexStream<SessionRequests, SessionResponsesReceived>;
   readonly messages: SessionResponsesReceived[] = [];
   readonly ended: Promise<GrpcError | undefined>;
@@ -52,7 +52,7 @@ class Caller {
   }
 
   /** Waits until `count` responses have arrived in total. */
-  async answers(count: number): Promise<Map<string, SessionResponseReceived>> {
+  async waitForResponses(count: number): Promise<Map<string, SessionResponseReceived>> {
     await vi.waitFor(() => expect(this.responses.length).toBe(count));
     return new Map(this.responses.map((response) => [response.id, response]));
   }
@@ -74,12 +74,12 @@ async function serve(node: RequestContext) {
   });
   /** Completes a request on another session, which gives the node time to process pending work. */
   const roundTrip = async (): Promise<void> => {
-    const other = new Caller(client.operate());
+    const other = new SessionClient(client.operate());
     other.send({ id: 0, get: { key: "other" } });
-    await other.answers(1);
+    await other.waitForResponses(1);
     other.stream.cancel();
   };
-  return { sessions, client, roundTrip, caller: new Caller(client.operate()) };
+  return { sessions, client, roundTrip, caller: new SessionClient(client.operate()) };
 }
 
 function put(id: number, key = `k${id}`): SessionRequest {
@@ -87,17 +87,17 @@ function put(id: number, key = `k${id}`): SessionRequest {
 }
 
 /** Blocks the replica's operations until `go` is called. */
-function holding(replica: MemoryReplica): { started: number; go(): void } {
+function blockOperations(replica: MemoryReplica): { started: number; go(): void } {
   let go = (): void => {};
   const gate = new Promise<void>((resolve) => (go = resolve));
-  const held = { started: 0, go: () => go() };
+  const blocked = { started: 0, go: () => go() };
   const change = replica.change.bind(replica);
   replica.change = async (...rest: Parameters<typeof change>) => {
-    held.started++;
+    blocked.started++;
     await gate;
     return change(...rest) as never;
   };
-  return held;
+  return blocked;
 }
 
 const counter = defineMachine({
@@ -117,10 +117,10 @@ describe("a session", () => {
   it("responds to every kind of operation with its request ID, and identifies the node in the first header", async () => {
     const { caller } = await serve(memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) }));
     caller.send(put(1, "a"));
-    const revision = (await caller.answers(1)).get("1")?.put?.revision ?? "";
+    const revision = (await caller.waitForResponses(1)).get("1")?.put?.revision ?? "";
     expect(revision).not.toBe("");
     caller.send({ id: 2, get: { key: "a" } });
-    await caller.answers(2);
+    await caller.waitForResponses(2);
     caller.send(
       { id: 3, get: { key: "none" } },
       { id: 4, compareAndSet: { key: "b", absent: {}, value: Buffer.from("new") } },
@@ -130,7 +130,7 @@ describe("a session", () => {
       { id: 8, readState: { machine: "counter", id: "other" } },
       { id: 9, deleteState: { machine: "counter", id: "other" } },
     );
-    const answers = await caller.answers(9);
+    const answers = await caller.waitForResponses(9);
     expect(caller.messages[0]?.header).toEqual({ clusterId: initialStatus.cluster, member: "n1", epoch: "1" });
     expect(answers.get("1")).toMatchObject({ result: "put", put: { revision, version: "1", created: true } });
     expect(answers.get("2")?.get).toMatchObject({ value: Buffer.from("v1"), revision, version: "1" });
@@ -149,7 +149,7 @@ describe("a session", () => {
     const { caller } = await serve(memoryNode(replica, { machines: new Map([["counter", counter]]) }));
     const add = { machine: "counter", id: "c", transition: "add" };
     caller.send(put(1, "a"), { id: 2, execute: add });
-    await caller.answers(2);
+    await caller.waitForResponses(2);
     caller.send(
       { id: 3, compareAndSet: { key: "a", absent: {}, value: Buffer.of() } },
       { id: 4, compareAndSet: { key: "a", value: Buffer.of() } },
@@ -162,7 +162,7 @@ describe("a session", () => {
       { id: 11, execute: add },
       { id: 12 },
     );
-    const answers = await caller.answers(12);
+    const answers = await caller.waitForResponses(12);
     const errors = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12].map((id) => answers.get(String(id))?.error);
     expect(errors.map((error) => [error?.reason, error?.code, error?.outcome])).toEqual([
       ["KEY_EXISTS", status.ALREADY_EXISTS, "not-applied"],
@@ -182,7 +182,7 @@ describe("a session", () => {
     });
     replica.failure = new OperationError("OUTCOME_UNKNOWN", "unknown", "no quorum accepted");
     caller.send(put(13));
-    const last = (await caller.answers(13)).get("13");
+    const last = (await caller.waitForResponses(13)).get("13");
     expect(last?.error).toMatchObject({ reason: "OUTCOME_UNKNOWN", code: status.UNKNOWN, outcome: "unknown" });
   });
 
@@ -199,7 +199,7 @@ describe("a session", () => {
       put(5),
     );
     caller.send(put(6));
-    const answers = await caller.answers(7);
+    const answers = await caller.waitForResponses(7);
     const error = { reason: "INVALID_ARGUMENT", outcome: "not-applied" };
     for (const id of ["2", "3", "4", huge]) expect(answers.get(id)).toMatchObject({ error });
     for (const id of ["1", "5", "6"]) expect(answers.get(id)).toMatchObject({ put: { created: true } });
@@ -207,7 +207,7 @@ describe("a session", () => {
 
   it("completes earlier requests, then fails with INVALID_ARGUMENT without running any part of a malformed message", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const { client } = await serve(memoryNode(replica));
     const stream = client.makeBidiStreamRequest(
       operateMethod.path,
@@ -217,17 +217,17 @@ describe("a session", () => {
     const answers: Buffer[] = [];
     stream.on("data", (message: Buffer) => answers.push(message));
     const ended = new Promise<GrpcError>((resolve) => stream.on("error", resolve));
-    const whole = Buffer.from([0x0a, 0x07, 0x08, 0x01, 0x22, 0x03, 0x0a, 0x01, 0x61]);
-    stream.write(whole);
+    const validMessage = Buffer.from([0x0a, 0x07, 0x08, 0x01, 0x22, 0x03, 0x0a, 0x01, 0x61]);
+    stream.write(validMessage);
     // The second message begins with a valid request.
-    stream.write(Buffer.concat([whole, Buffer.of(0x0a, 0x7f)]));
-    await vi.waitFor(() => expect(held.started).toBe(1));
-    held.go();
+    stream.write(Buffer.concat([validMessage, Buffer.of(0x0a, 0x7f)]));
+    await vi.waitFor(() => expect(blocked.started).toBe(1));
+    blocked.go();
     const error = await ended;
     expect(error).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining("ends beyond") });
     expect(error.metadata.get("quorate-reason")).toEqual(["INVALID_ARGUMENT"]);
     expect(answers).toHaveLength(1);
-    expect(held.started).toBe(1);
+    expect(blocked.started).toBe(1);
   });
 
   it("rejects a message above the transport's size limit", async () => {
@@ -238,17 +238,17 @@ describe("a session", () => {
 
   it("runs at most 4,096 operations concurrently and completes all of 10,000", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const { caller, roundTrip } = await serve(memoryNode(replica));
     for (let message = 0; message < 10; message++) {
       caller.send(...Array.from({ length: 1_000 }, (_, index) => put(message * 1_000 + index)));
     }
-    await vi.waitFor(() => expect(held.started).toBe(4_096));
+    await vi.waitFor(() => expect(blocked.started).toBe(4_096));
     caller.send({ id: 1, get: { key: "a" } });
     await roundTrip();
-    expect(held.started).toBe(4_096);
-    held.go();
-    const answers = await caller.answers(10_001);
+    expect(blocked.started).toBe(4_096);
+    blocked.go();
+    const answers = await caller.waitForResponses(10_001);
     expect(answers.size).toBe(10_000);
     expect(caller.messages.length).toBeLessThan(1_000);
   });
@@ -265,7 +265,7 @@ describe("a session", () => {
     await roundTrip();
     expect(replica.deadlines.length - before).toBeLessThan(64);
     caller.stream.resume();
-    const answers = await caller.answers(100);
+    const answers = await caller.waitForResponses(100);
     expect([...answers.values()].every(({ result }) => result === "get")).toBe(true);
   });
 
@@ -277,11 +277,11 @@ describe("a session", () => {
     caller.send(...Array.from({ length: 100 }, (_, id) => ({ id, get: { key: "large" } })));
     await vi.waitFor(() => expect(replica.deadlines.length).toBe(100));
     caller.stream.resume();
-    const answers = [...(await caller.answers(100)).values()];
-    const refused = answers.filter(({ result }) => result === "error");
-    expect(refused.length).toBeGreaterThan(20);
-    expect(answers.length - refused.length).toBeGreaterThan(20);
-    expect(refused[0]?.error).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+    const answers = [...(await caller.waitForResponses(100)).values()];
+    const rejected = answers.filter(({ result }) => result === "error");
+    expect(rejected.length).toBeGreaterThan(20);
+    expect(answers.length - rejected.length).toBeGreaterThan(20);
+    expect(rejected[0]?.error).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
   });
 
   it("uses the client's timeout for an operation, capped by the node's request timeout", async () => {
@@ -290,9 +290,9 @@ describe("a session", () => {
     const { caller } = await serve(node);
     const before = node.clock.now();
     caller.send({ ...put(1), timeoutMs: 400 });
-    await caller.answers(1);
+    await caller.waitForResponses(1);
     caller.send({ ...put(2), timeoutMs: 60_000 }, put(3));
-    await caller.answers(3);
+    await caller.waitForResponses(3);
     const after = node.clock.now();
     const [short = 0, long = 0, none = 0] = replica.deadlines;
     expect(short).toBeGreaterThan(before);
@@ -305,7 +305,7 @@ describe("a session", () => {
 
   it("returns OUTCOME_UNKNOWN if the replica misses the deadline, and ignores its late result", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const real = memoryNode(replica).clock;
     const due: (() => void)[] = [];
     let skippedMs = 0;
@@ -320,45 +320,45 @@ describe("a session", () => {
     due.shift()?.();
     skippedMs = 10_000;
     due.shift()?.();
-    const error = (await caller.answers(1)).get("1")?.error;
+    const error = (await caller.waitForResponses(1)).get("1")?.error;
     expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    held.go();
+    blocked.go();
     caller.send({ id: 2, get: { key: "a" } });
-    await caller.answers(2);
+    await caller.waitForResponses(2);
   });
 
   it("responds to all pending requests after the client half-closes, then ends the stream", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const { caller } = await serve(memoryNode(replica));
     caller.send(put(1), put(2));
     caller.stream.end();
-    await vi.waitFor(() => expect(held.started).toBe(2));
-    held.go();
+    await vi.waitFor(() => expect(blocked.started).toBe(2));
+    blocked.go();
     expect(await caller.ended).toBeUndefined();
     expect(caller.responses).toHaveLength(2);
   });
 
   it("announces draining, keeps responding to requests, and ends when the client half-closes", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const node = memoryNode(replica);
     const { sessions, caller, client } = await serve(node);
     caller.send(put(1));
-    await vi.waitFor(() => expect(held.started).toBe(1));
+    await vi.waitFor(() => expect(blocked.started).toBe(1));
     let idle = false;
     void node.inFlight.idle().then(() => (idle = true));
     sessions.drain();
     await vi.waitFor(() => expect(caller.messages[0]).toMatchObject({ draining: true, responses: [] }));
     expect(idle).toBe(false);
     caller.send({ id: 2, get: { key: "a" } });
-    held.go();
-    await caller.answers(2);
+    blocked.go();
+    await caller.waitForResponses(2);
     await vi.waitFor(() => expect(idle).toBe(true));
     caller.stream.end();
     expect(await caller.ended).toBeUndefined();
     // A session that opens later is also notified.
-    const late = new Caller(client.operate());
+    const late = new SessionClient(client.operate());
     await vi.waitFor(() => expect(late.messages[0]?.draining).toBe(true));
     sessions.close();
     expect(await late.ended).toBeUndefined();
@@ -366,40 +366,40 @@ describe("a session", () => {
 
   it("reports an unknown outcome for running operations when the server closes, and starts no more", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const node = memoryNode(replica);
     const { sessions, caller, client } = await serve(node);
     caller.send(...Array.from({ length: 5_000 }, (_, id) => put(id)));
-    await vi.waitFor(() => expect(held.started).toBe(4_096));
+    await vi.waitFor(() => expect(blocked.started).toBe(4_096));
     sessions.close();
     expect(await caller.ended).toBeUndefined();
     expect(caller.responses).toHaveLength(4_096);
     expect(new Set(caller.responses.map(({ error }) => error?.outcome))).toEqual(new Set(["unknown"]));
     await node.inFlight.idle();
-    held.go();
-    const late = new Caller(client.operate());
+    blocked.go();
+    const late = new SessionClient(client.operate());
     late.send(put(1));
     expect(await late.ended).toBeUndefined();
     expect(late.responses).toEqual([]);
-    expect(held.started).toBe(4_096);
+    expect(blocked.started).toBe(4_096);
   });
 
   it("keeps counting the running operations of a cancelled client as in flight", async () => {
     const replica = new MemoryReplica();
-    const held = holding(replica);
+    const blocked = blockOperations(replica);
     const node = memoryNode(replica);
     const { caller, client } = await serve(node);
     caller.send(put(1), put(2));
-    await vi.waitFor(() => expect(held.started).toBe(2));
+    await vi.waitFor(() => expect(blocked.started).toBe(2));
     caller.stream.cancel();
     expect(await caller.ended).toMatchObject({ code: status.CANCELLED });
     let idle = false;
     const counted = node.inFlight.idle().then(() => (idle = true));
-    const next = new Caller(client.operate());
+    const next = new SessionClient(client.operate());
     next.send({ id: 3, get: { key: "a" } });
-    await next.answers(1);
+    await next.waitForResponses(1);
     expect(idle).toBe(false);
-    held.go();
+    blocked.go();
     await counted;
   });
 
@@ -409,7 +409,10 @@ describe("a session", () => {
     };
     const { caller } = await serve(memoryNode(new MemoryReplica(), { replica }));
     caller.send(put(1));
-    expect((await caller.answers(1)).get("1")?.error).toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
+    expect((await caller.waitForResponses(1)).get("1")?.error).toMatchObject({
+      reason: "NOT_READY",
+      outcome: "not-applied",
+    });
     expect(caller.messages[0]?.header).toBeNull();
   });
 });

@@ -24,7 +24,7 @@ const article = defineMachine({
   },
 });
 
-async function served(replica: MemoryReplica): Promise<{ readonly target: string; readonly client: Client }> {
+async function connectOverGrpc(replica: MemoryReplica): Promise<{ readonly target: string; readonly client: Client }> {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
   const peer = {
     definition: { Exchange: exchangeMethod },
@@ -40,7 +40,7 @@ async function served(replica: MemoryReplica): Promise<{ readonly target: string
   return { target, client };
 }
 
-function local(replica: MemoryReplica): { readonly client: Client } {
+function connectInProcess(replica: MemoryReplica): { readonly client: Client } {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
   const connection = connectLocally(localNode(node, "http://127.0.0.1:1"), 5_000);
   onTestFinished(() => connection.close());
@@ -50,8 +50,8 @@ function local(replica: MemoryReplica): { readonly client: Client } {
 const text = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString();
 
 describe.each([
-  ["over gRPC", served],
-  ["in an embedded node", local],
+  ["over gRPC", connectOverGrpc],
+  ["in an embedded node", connectInProcess],
 ])("a client transaction %s", (_, open) => {
   const setUp = async () => {
     const replica = new MemoryReplica();
@@ -104,14 +104,14 @@ describe.each([
   it("writes nothing if a transition rejects, even if the function catches the error", async () => {
     const { client, value } = await setUp();
     for (let taken = 0; taken < 3; taken++) await client.machine(article, "mug").execute("take");
-    const refused = client.transaction(async (tx) => {
+    const rejected = client.transaction(async (tx) => {
       await tx.put("order", "1");
       await tx
         .machine(article, "mug")
         .execute("take")
         .catch(() => undefined);
     });
-    await expect(refused).rejects.toMatchObject({
+    await expect(rejected).rejects.toMatchObject({
       reason: "REJECTED_BY_TRANSITION",
       outcome: "not-applied",
       refusal: { code: "SOLD_OUT" },
@@ -126,28 +126,28 @@ describe.each([
       return Promise.all([mug.execute("take"), mug.execute("take"), mug.execute("take")]);
     });
     expect((await took).map(({ output }) => output)).toEqual([2, 1, 0]);
-    const refused = client.transaction((tx) => void tx.machine(article, "mug").execute("take"));
-    await expect(refused).rejects.toMatchObject({ reason: "REJECTED_BY_TRANSITION" });
+    const rejected = client.transaction((tx) => void tx.machine(article, "mug").execute("take"));
+    await expect(rejected).rejects.toMatchObject({ reason: "REJECTED_BY_TRANSITION" });
   });
 
   it("rejects with its function's error, but retries if the function saw inconsistent reads", async () => {
     const { client, value } = await setUp();
     await client.txn({ then: [{ put: { key: "a", value: "1" } }, { put: { key: "b", value: "1" } }] });
-    const mistake = new Error("a is not b");
+    const thrownError = new Error("a is not b");
     let runs = 0;
-    const compared = (isOther: boolean) =>
+    const runComparison = (isOther: boolean) =>
       client.transaction(async (tx) => {
         const a = text((await tx.get("a"))?.value);
         const both = [{ put: { key: "a", value: "2" } }, { put: { key: "b", value: "2" } }];
         if (++runs === 1) await client.txn({ then: both });
         const b = text((await tx.get("b"))?.value);
         await tx.put("c", "written");
-        if (a !== b || isOther) throw mistake;
+        if (a !== b || isOther) throw thrownError;
       });
-    await compared(false);
+    await runComparison(false);
     expect([runs, await value("c")]).toEqual([2, "written"]);
     await client.delete("c");
-    await expect(compared(true)).rejects.toBe(mistake);
+    await expect(runComparison(true)).rejects.toBe(thrownError);
     expect(await value("c")).toBeUndefined();
   });
 
@@ -173,26 +173,26 @@ describe.each([
     await expect(client.transaction(() => client.update("a", () => ({})))).rejects.toMatchObject({
       outcome: "not-applied",
     });
-    const left = await client.transaction((tx) => ({ tx }));
-    await expect(left.tx.put("a", "1")).rejects.toThrow("already ended");
+    const leaked = await client.transaction((tx) => ({ tx }));
+    await expect(leaked.tx.put("a", "1")).rejects.toThrow("already ended");
     expect(await value("a")).toBeUndefined();
     await expect(client.transaction(() => "another may begin then")).resolves.toBeTypeOf("string");
   });
 
   it("is not starved by a competitor that commits continuously", async () => {
     const { client, value } = await setUp();
-    const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+    const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
     const increment = (): Promise<void> =>
       client.transaction(async (tx) => {
         const count = Number(text((await tx.get("count"))?.value) ?? 0);
-        await rest(5);
+        await sleep(5);
         await tx.put("count", String(count + 1));
       });
     let [others, isOver] = [0, false];
     const busy = (async () => {
       for (; !isOver; others++) {
         await increment();
-        await rest(2);
+        await sleep(2);
       }
     })();
     for (let count = 0; count < 20; count++) await increment();
@@ -214,7 +214,7 @@ describe.each([
       outcome: "not-applied",
       cause: expect.any(DOMException),
     });
-    const beaten = client.transaction(
+    const starved = client.transaction(
       async (tx) => {
         await tx.get("a");
         await client.put("a", "faster");
@@ -222,13 +222,13 @@ describe.each([
       },
       { timeoutMs: 2_000 },
     );
-    await expect(beaten).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
+    await expect(starved).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
   });
 });
 
 describe("update", () => {
   it("updates a JSON value, and retries after a concurrent write", async () => {
-    const { client } = local(new MemoryReplica());
+    const { client } = connectInProcess(new MemoryReplica());
     await expect(client.update("config", (old) => ({ ...old, beta: true }))).resolves.toMatchObject({
       value: { beta: true },
     });
@@ -245,7 +245,7 @@ describe("update", () => {
   });
 
   it("rejects a value that is not JSON, and a function that returns undefined", async () => {
-    const { client } = local(new MemoryReplica());
+    const { client } = connectInProcess(new MemoryReplica());
     await client.put("a", "plain text");
     await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("not valid JSON");
     await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("got undefined");
@@ -255,14 +255,14 @@ describe("update", () => {
 
 describe("KV.Txn", () => {
   it("serves a unary call from a generic gRPC client, and rejects invalid requests", async () => {
-    const { target } = await served(new MemoryReplica());
+    const { target } = await connectOverGrpc(new MemoryReplica());
     const kv = new clients.KV(target, credentials.createInsecure());
     onTestFinished(() => kv.close());
-    const ask = (request: Parameters<typeof kv.txn>[0]): Promise<TxnResponseReceived | undefined> =>
+    const sendTxn = (request: Parameters<typeof kv.txn>[0]): Promise<TxnResponseReceived | undefined> =>
       new Promise((resolve, fail) => {
         kv.txn(request, (error: ServiceError | null, response) => (error === null ? resolve(response) : fail(error)));
       });
-    const answer = await ask({
+    const txnResponse = await sendTxn({
       compare: [{ key: "a", absent: {} }],
       success: [
         { put: { key: "a", value: Buffer.from("1") } },
@@ -270,13 +270,13 @@ describe("KV.Txn", () => {
         { execute: { machine: "article", id: "mug", transition: "take" } },
       ],
     });
-    expect(answer).toMatchObject({
+    expect(txnResponse).toMatchObject({
       header: { member: "n1" },
       succeeded: true,
       results: [{ put: { created: true } }, { get: { value: Buffer.from("1") } }, { execute: { outputJson: "2" } }],
     });
-    await expect(ask({ compare: [{ key: "a", result: 9 as never, absent: {} }] })).rejects.toThrow("`result`");
-    await expect(ask({ success: [{}] })).rejects.toThrow("does not support");
-    await expect(ask({ success: [{ delete: { key: "a", ifRevision: "r" } }] })).rejects.toThrow("if_revision");
+    await expect(sendTxn({ compare: [{ key: "a", result: 9 as never, absent: {} }] })).rejects.toThrow("`result`");
+    await expect(sendTxn({ success: [{}] })).rejects.toThrow("does not support");
+    await expect(sendTxn({ success: [{ delete: { key: "a", ifRevision: "r" } }] })).rejects.toThrow("if_revision");
   });
 });

@@ -10,7 +10,7 @@ import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
-const soon = Number.POSITIVE_INFINITY;
+const noDeadline = Number.POSITIVE_INFINITY;
 
 const counter = defineMachine({
   name: "counter",
@@ -19,7 +19,7 @@ const counter = defineMachine({
 });
 
 /** A watch client that uses the generated codec, as any gRPC library would. */
-class Caller {
+class WatchClient {
   readonly stream: ClientDuplexStream<WatchRequest, WatchResponseReceived>;
   readonly messages: WatchResponseReceived[] = [];
   readonly ended: Promise<{ readonly code: number }>;
@@ -36,7 +36,7 @@ class Caller {
   }
 
   /** Returns the events of one watch as text, such as "PUT a=1" or "SYNCED". */
-  told(id: number): readonly string[] {
+  eventsOf(id: number): readonly string[] {
     const events = this.messages.flatMap(({ watches }) => watches.filter((one) => one.id === id));
     return events.flatMap(({ events, error }) => [
       ...events.map(({ kind, key, value }) => `${kind} ${key}${value.length > 0 ? `=${value.toString()}` : ""}`.trim()),
@@ -45,7 +45,7 @@ class Caller {
   }
 }
 
-async function serve(node: RequestContext): Promise<() => Caller> {
+async function serve(node: RequestContext): Promise<() => WatchClient> {
   const server = new Server();
   addMethods(server, new RpcServer(node));
   const port = await new Promise<number>((resolve, reject) => {
@@ -58,28 +58,30 @@ async function serve(node: RequestContext): Promise<() => Caller> {
     client.close();
     server.forceShutdown();
   });
-  return () => new Caller(client.watch());
+  return () => new WatchClient(client.watch());
 }
 
 describe("a gRPC watch stream", () => {
   it("sends each key or machine watch the current state and then the changes", async () => {
     const node = memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) });
-    await putKey(node, "a/1", Buffer.from("one"), soon);
-    await execute(node, { machine: "counter", id: "c1", transition: "add", input: undefined }, soon);
+    await putKey(node, "a/1", Buffer.from("one"), noDeadline);
+    await execute(node, { machine: "counter", id: "c1", transition: "add", input: undefined }, noDeadline);
     const caller = (await serve(node))();
     caller.watch({ id: 1, prefix: "a/" });
     caller.watch({ id: 2, key: "b" });
     caller.watch({ id: 3, machine: { name: "counter" } });
     caller.watch({ id: 4, machine: { name: "counter", id: "c2" }, keysOnly: true });
-    await vi.waitFor(() => expect([1, 2, 3, 4].map((id) => caller.told(id).at(-1))).toEqual(Array(4).fill("SYNCED")));
-    await putKey(node, "a/2", Buffer.from("two"), soon);
-    await putKey(node, "b", Buffer.from("bee"), soon);
-    await putKey(node, "bb", Buffer.from("no"), soon);
-    await execute(node, { machine: "counter", id: "c2", transition: "add", input: undefined }, soon);
-    await vi.waitFor(() => expect(caller.told(4)).toEqual(["SYNCED", "PUT c2"]));
-    expect(caller.told(1)).toEqual(["PUT a/1=one", "SYNCED", "PUT a/2=two"]);
-    expect(caller.told(2)).toEqual(["SYNCED", "PUT b=bee"]);
-    expect(caller.told(3)).toEqual(['PUT c1={"count":1}', "SYNCED", 'PUT c2={"count":1}']);
+    await vi.waitFor(() =>
+      expect([1, 2, 3, 4].map((id) => caller.eventsOf(id).at(-1))).toEqual(Array(4).fill("SYNCED")),
+    );
+    await putKey(node, "a/2", Buffer.from("two"), noDeadline);
+    await putKey(node, "b", Buffer.from("bee"), noDeadline);
+    await putKey(node, "bb", Buffer.from("no"), noDeadline);
+    await execute(node, { machine: "counter", id: "c2", transition: "add", input: undefined }, noDeadline);
+    await vi.waitFor(() => expect(caller.eventsOf(4)).toEqual(["SYNCED", "PUT c2"]));
+    expect(caller.eventsOf(1)).toEqual(["PUT a/1=one", "SYNCED", "PUT a/2=two"]);
+    expect(caller.eventsOf(2)).toEqual(["SYNCED", "PUT b=bee"]);
+    expect(caller.eventsOf(3)).toEqual(['PUT c1={"count":1}', "SYNCED", 'PUT c2={"count":1}']);
     expect(caller.messages.every(({ header }) => header?.member === "n1")).toBe(true);
     expect([node.watchers.streams, node.watchers.watches]).toEqual([1, 4]);
   });
@@ -94,11 +96,11 @@ describe("a gRPC watch stream", () => {
     caller.watch({ id: 5, machine: { name: "nobody" } });
     caller.stream.write({ cancel: 2 });
     caller.stream.write({ progress: 1 });
-    await vi.waitFor(() => expect(caller.told(1)).toEqual(["SYNCED", "PROGRESS"]));
-    await putKey(node, "a", Buffer.from("1"), soon);
-    await vi.waitFor(() => expect(caller.told(1)).toContain("PUT a=1"));
-    expect(caller.told(2)).not.toContain("PUT a=1");
-    expect([3, 4, 5].map((id) => caller.told(id))).toEqual([
+    await vi.waitFor(() => expect(caller.eventsOf(1)).toEqual(["SYNCED", "PROGRESS"]));
+    await putKey(node, "a", Buffer.from("1"), noDeadline);
+    await vi.waitFor(() => expect(caller.eventsOf(1)).toContain("PUT a=1"));
+    expect(caller.eventsOf(2)).not.toContain("PUT a=1");
+    expect([3, 4, 5].map((id) => caller.eventsOf(id))).toEqual([
       ["INVALID_ARGUMENT"],
       ["INVALID_ARGUMENT"],
       ["UNKNOWN_MACHINE"],
@@ -121,9 +123,9 @@ describe("a gRPC watch stream", () => {
     const caller = (await serve(node))();
     caller.watch({ id: 1, key: "a" });
     caller.stream.end();
-    await vi.waitFor(() => expect(caller.told(1)).toEqual(["SYNCED"]));
-    await putKey(node, "a", Buffer.from("1"), soon);
-    await vi.waitFor(() => expect(caller.told(1)).toEqual(["SYNCED", "PUT a=1"]));
+    await vi.waitFor(() => expect(caller.eventsOf(1)).toEqual(["SYNCED"]));
+    await putKey(node, "a", Buffer.from("1"), noDeadline);
+    await vi.waitFor(() => expect(caller.eventsOf(1)).toEqual(["SYNCED", "PUT a=1"]));
     const watch = replica.watch.bind(replica);
     replica.watch = (query) => ({
       ...watch(query),
@@ -133,7 +135,7 @@ describe("a gRPC watch stream", () => {
     other.watch({ id: 1, key: "a" });
     other.stream.end();
     expect(await other.ended).toMatchObject({ code: status.OK });
-    expect(other.told(1)).toEqual(["NOT_A_MEMBER"]);
+    expect(other.eventsOf(1)).toEqual(["NOT_A_MEMBER"]);
   });
 
   it("ends with OK and a draining flag when the node drains, and releases the watches of a client that cancels", async () => {

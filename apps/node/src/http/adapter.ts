@@ -9,20 +9,20 @@ import {
   toClientError,
 } from "@quorate/services/internal";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { certifiedName } from "../net/tls/certified-name.ts";
+import { verifiedCommonName } from "../net/tls/certified-name.ts";
 import { connectionOf } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendHttpError, sendServiceError } from "./problem.ts";
 import { readQuery } from "./query.ts";
-import { isRelayable, relayedHttp } from "./relayed.ts";
-import { type Decoded, type Route, methodsOf, ruleOf } from "./route.ts";
-import { keyOf } from "./target.ts";
+import { isProxiable, encodeProxiedRequest } from "./relayed.ts";
+import { type Decoded, type Route, methodsOf, accessRuleOf } from "./route.ts";
+import { decodeKeyFromPath } from "./target.ts";
 
 /** Registers the routes. Whatever a handler throws reaches the server's error handler. */
 export function addRoutes(server: FastifyInstance, services: Services, routes: readonly Route[]): void {
   const pipeline = new Pipeline(services);
   for (const route of routes) {
-    const rule = ruleOf(route);
+    const rule = accessRuleOf(route);
     const contextOf = (request: FastifyRequest): RequestContext =>
       pipeline.contextFor(rule, { credentials: () => credentialsOf(request) });
     // An unauthorized client must not make the node read a body.
@@ -49,7 +49,7 @@ export function routeOf(request: FastifyRequest): Route | undefined {
 }
 
 /** Responds to anything thrown with a problem document. */
-export function sendThrown(services: Services, reply: FastifyReply, thrown: unknown): FastifyReply {
+export function sendErrorResponse(services: Services, reply: FastifyReply, thrown: unknown): FastifyReply {
   if (thrown instanceof HttpError) return sendHttpError(reply, thrown);
   return sendServiceError(reply, toClientError(services, nameOf(reply.request), thrown));
 }
@@ -64,7 +64,7 @@ async function serve(
   const { raw, headers } = request;
   const { operation, result } = route;
   const isWrite = route.method !== "GET";
-  if (isWrite) await connectionOf(raw.socket).checkEnd(raw);
+  if (isWrite) await connectionOf(raw.socket).checkNoTrailingBytes(raw);
   const decoded = decode(route, request);
   // The caller is identified after the body is read: an upload can take an hour, during which authentication may be
   // enabled.
@@ -76,16 +76,22 @@ async function serve(
   warnOfIgnoredQuery(pipeline, route, request);
   const toRelayed = () => {
     const query = route.query === undefined ? {} : request.query;
-    return relayedHttp(route, { params: decoded.params, query, headers, body: bodyOf(request), idempotencyKey });
+    return encodeProxiedRequest(route, {
+      params: decoded.params,
+      query,
+      headers,
+      body: bodyOf(request),
+      idempotencyKey,
+    });
   };
   const output = await pipeline.invoke(context, operation, route.input(decoded), {
     name: nameOf(request),
     deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
     idempotencyKey,
-    toRelayed: isRelayable(route) ? toRelayed : undefined,
+    toRelayed: isProxiable(route) ? toRelayed : undefined,
     traceparent: headers["traceparent"],
     tracestate: headers["tracestate"],
-    signal: operation.blocks && endOf(raw.socket),
+    signal: operation.blocks && closeSignalOf(raw.socket),
     isClosed: () => raw.socket.destroyed || reply.raw.destroyed,
   });
   reply.code(Number(Object.keys(route.statuses)[0]));
@@ -120,7 +126,9 @@ function bodyOf({ body }: FastifyRequest): Uint8Array {
 }
 
 function paramsOf(request: FastifyRequest): Decoded["params"] {
-  return ("*" in (request.params as object) ? { key: keyOf(request) } : request.params) as Decoded["params"];
+  return (
+    "*" in (request.params as object) ? { key: decodeKeyFromPath(request) } : request.params
+  ) as Decoded["params"];
 }
 
 function nameOf({ method, routeOptions }: FastifyRequest): string {
@@ -130,23 +138,23 @@ function nameOf({ method, routeOptions }: FastifyRequest): string {
 function credentialsOf({ headers, raw: { socket } }: FastifyRequest): Credentials {
   return {
     authorization: headers.authorization,
-    certified: () => certifiedName(socket as TLSSocket),
+    certified: () => verifiedCommonName(socket as TLSSocket),
     from: () => `${socket.remoteAddress}:${socket.remotePort}`,
   };
 }
 
-const ends = new WeakMap<Socket, AbortSignal>();
+const closeSignals = new WeakMap<Socket, AbortSignal>();
 
 /**
  * Aborted when the client closes its side of the connection. The server allows half-open connections, so the FIN of an aborted
  * request destroys neither the socket nor the response.
  */
-function endOf(socket: Socket): AbortSignal {
-  const known = ends.get(socket);
+function closeSignalOf(socket: Socket): AbortSignal {
+  const known = closeSignals.get(socket);
   if (known !== undefined) return known;
   const end = new AbortController();
   if (socket.destroyed || socket.readableEnded) end.abort();
   else socket.once("end", () => end.abort()).once("close", () => end.abort());
-  ends.set(socket, end.signal);
+  closeSignals.set(socket, end.signal);
   return end.signal;
 }

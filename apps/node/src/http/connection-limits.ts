@@ -4,25 +4,25 @@ import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { ServiceError, type Services } from "@quorate/services/internal";
 
 /** Probes and metrics are also served on the spare connections. */
-const always: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
+const alwaysServedPaths: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
 
 /** Responds with OVERLOADED on connections beyond the client limit, and closes idle connections to free slots. */
 export function limitConnections(server: FastifyInstance, node: Services, limiter: ConnectionLimiter): void {
   // Keyed by remote address, because with TLS a request's socket is not the accepted socket.
   const spare = new Set<string>();
   server.server.prependListener("connection", (socket: Socket) => {
-    const place = limiter.admit(socket);
-    if (place === "served") return;
+    const admission = limiter.admit(socket);
+    if (admission === "served") return;
     server.server.closeIdleConnections();
-    if (place === "none") return void socket.destroy();
-    const remote = remoteOf(socket);
+    if (admission === "none") return void socket.destroy();
+    const remote = remoteAddressOf(socket);
     spare.add(remote);
     socket.once("close", () => spare.delete(remote));
   });
   server.addHook("onRequest", async ({ raw }, reply) => {
-    if (spare.size === 0 || !spare.has(remoteOf(raw.socket))) return;
+    if (spare.size === 0 || !spare.has(remoteAddressOf(raw.socket))) return;
     reply.header("connection", "close");
-    if (always.has(raw.url ?? "")) return;
+    if (alwaysServedPaths.has(raw.url ?? "")) return;
     throw new ServiceError(
       "OVERLOADED",
       `${node.name} has too many connections; use another node or open fewer connections`,
@@ -31,6 +31,6 @@ export function limitConnections(server: FastifyInstance, node: Services, limite
 }
 
 /** Identifies a connection, with or without TLS. */
-export function remoteOf({ remoteAddress, remotePort }: Socket): string {
+export function remoteAddressOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress}:${remotePort}`;
 }

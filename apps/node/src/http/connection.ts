@@ -4,18 +4,18 @@ import { HttpError } from "./problem.ts";
 import { splitTarget } from "./target.ts";
 
 /** How long the headers of the next request may take to arrive after their first byte. */
-const headMsMax = 1_000;
+const headersMsMax = 1_000;
 
 /** A request and its response. */
 export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   /** Resolves when the response closes. Created by the first request that waits for it. */
-  over?: Promise<unknown>;
+  closed?: Promise<unknown>;
 }
 
 /** The last request and the last write for one resource on a connection. */
-interface Latest {
+interface LatestExchanges {
   readonly any: Exchange;
   readonly change: Exchange | undefined;
 }
@@ -30,15 +30,15 @@ export class Connection {
   /** The pending exchanges in request order, which is also response order. */
   #open: Exchange[] = [];
   /** Indexes the first {@link #indexed} open requests by resource. It is unused without pipelining. */
-  readonly #latest = new Map<string, Latest>();
-  #sorted = 0;
+  readonly #latest = new Map<string, LatestExchanges>();
+  #indexed = 0;
   #broken: HttpError | undefined;
   #onNext: (() => void) | undefined;
   /** Another message has begun, but its headers are incomplete. */
   #hasMore = false;
 
   constructor(socket: Socket) {
-    watchBeginnings(socket, () => {
+    watchMessageBegin(socket, () => {
       this.#hasMore = true;
     });
   }
@@ -46,7 +46,7 @@ export class Connection {
   /** The last request, if its response is not sent yet. */
   get last(): Exchange | undefined {
     const last = this.#open.at(-1);
-    return last === undefined || isOver(last) ? undefined : last;
+    return last === undefined || isFinished(last) ? undefined : last;
   }
 
   /** The unfinished part of the last request: its response, or else its body. */
@@ -62,62 +62,62 @@ export class Connection {
   }
 
   /** Registers a request. Returns the earlier request that it must wait for, if any. */
-  enter(request: IncomingMessage, response: ServerResponse): Exchange | undefined {
-    if (this.#open.length > 0) this.#forget();
+  register(request: IncomingMessage, response: ServerResponse): Exchange | undefined {
+    if (this.#open.length > 0) this.#dropFinished();
     this.#open.push({ request, response });
     this.#hasMore = false;
     this.#onNext?.();
-    return this.#open.length === 1 ? undefined : this.#sort();
+    return this.#open.length === 1 ? undefined : this.#indexNewRequests();
   }
 
   /** Records that the last bytes received are not valid HTTP. */
-  break(error: HttpError): void {
+  markBroken(error: HttpError): void {
     this.#broken = error;
     if (this.last?.request.complete === false) this.onBroken?.(error);
     this.#onNext?.();
   }
 
   /** Throws unless the request is followed by nothing or by a valid request. Call it before a write. */
-  async checkEnd(request: IncomingMessage): Promise<void> {
-    if (this.#isLast(request) && this.#broken === undefined && this.#hasMore) await this.#next();
+  async checkNoTrailingBytes(request: IncomingMessage): Promise<void> {
+    if (this.#isLast(request) && this.#broken === undefined && this.#hasMore) await this.#waitForNextRequest();
     if (!this.#isLast(request)) return;
     if (this.#broken !== undefined) throw this.#broken;
-    if (this.#hasMore) throw new HttpError(400, "INVALID_ARGUMENT", excessBytes);
+    if (this.#hasMore) throw new HttpError(400, "INVALID_ARGUMENT", excessBytesMessage);
   }
 
-  #forget(): void {
-    const waiting = this.#open.findIndex((exchange) => !isOver(exchange));
-    const over = this.#open.splice(0, waiting < 0 ? this.#open.length : waiting);
-    this.#sorted = Math.max(0, this.#sorted - over.length);
+  #dropFinished(): void {
+    const waiting = this.#open.findIndex((exchange) => !isFinished(exchange));
+    const closed = this.#open.splice(0, waiting < 0 ? this.#open.length : waiting);
+    this.#indexed = Math.max(0, this.#indexed - closed.length);
     if (this.#latest.size === 0) return;
-    for (const exchange of over) {
+    for (const exchange of closed) {
       const resource = resourceOf(exchange.request);
       if (this.#latest.get(resource)?.any === exchange) this.#latest.delete(resource);
     }
   }
 
   /** Indexes the new requests, possibly thousands, and returns the one that the last must wait for. */
-  #sort(): Exchange | undefined {
+  #indexNewRequests(): Exchange | undefined {
     let before: Exchange | undefined;
-    for (; this.#sorted < this.#open.length; this.#sorted++) {
-      const exchange = this.#open[this.#sorted] as Exchange;
+    for (; this.#indexed < this.#open.length; this.#indexed++) {
+      const exchange = this.#open[this.#indexed] as Exchange;
       const resource = resourceOf(exchange.request);
       const latest = this.#latest.get(resource);
-      const change = isSafe(exchange.request) ? latest?.change : exchange;
-      before = isSafe(exchange.request) ? latest?.change : latest?.any;
+      const change = isSafeMethod(exchange.request) ? latest?.change : exchange;
+      before = isSafeMethod(exchange.request) ? latest?.change : latest?.any;
       this.#latest.set(resource, { any: exchange, change });
     }
     // A write may have finished while a later read has not.
-    return before === undefined || isOver(before) ? undefined : before;
+    return before === undefined || isFinished(before) ? undefined : before;
   }
 
   #isLast(request: IncomingMessage): boolean {
     return this.#open.at(-1)?.request === request;
   }
 
-  #next(): Promise<void> {
+  #waitForNextRequest(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.#onNext?.(), headMsMax);
+      const timer = setTimeout(() => this.#onNext?.(), headersMsMax);
       this.#onNext = () => {
         clearTimeout(timer);
         this.#onNext = undefined;
@@ -143,21 +143,21 @@ export function inProgressOn(socket: Socket): ServerResponse | IncomingMessage |
 }
 
 /** The error for a request that is followed by bytes that are not a request. */
-export const excessBytes: string =
+export const excessBytesMessage: string =
   "the request body is longer than its Content-Length; Content-Length must count all bytes of the body, not characters";
 
 /** Uses a callback slot of the HTTP parser that Node.js leaves free. Does nothing if the socket has no such parser. */
-function watchBeginnings(socket: Socket, onBegin: () => void): void {
+function watchMessageBegin(socket: Socket, onBegin: () => void): void {
   const { parser } = socket as { readonly parser?: Record<number, unknown> | null };
-  const { kOnMessageBegin: place } = (parser?.constructor ?? {}) as { readonly kOnMessageBegin?: unknown };
-  if (parser && typeof place === "number") parser[place] = onBegin;
+  const { kOnMessageBegin: slot } = (parser?.constructor ?? {}) as { readonly kOnMessageBegin?: unknown };
+  if (parser && typeof slot === "number") parser[slot] = onBegin;
 }
 
-function isOver({ response }: Exchange): boolean {
+function isFinished({ response }: Exchange): boolean {
   return response.writableFinished || response.destroyed;
 }
 
-export function isSafe({ method }: Pick<IncomingMessage, "method">): boolean {
+export function isSafeMethod({ method }: Pick<IncomingMessage, "method">): boolean {
   return method === "GET" || method === "HEAD" || method === "OPTIONS";
 }
 
@@ -171,10 +171,10 @@ function resourceOf({ url = "" }: IncomingMessage): string {
 }
 
 /** Resolves when the response to a request has been sent. */
-export async function answered(exchange: Exchange): Promise<void> {
+export async function waitForResponseSent(exchange: Exchange): Promise<void> {
   const { request, response } = exchange;
-  exchange.over ??= new Promise((resolve) => response.once("close", resolve));
-  await exchange.over;
+  exchange.closed ??= new Promise((resolve) => response.once("close", resolve));
+  await exchange.closed;
   // A pipelined request must not run if the client cannot learn the result of the previous one.
   if (!response.writableFinished || request.socket.destroyed) {
     throw new HttpError(

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
-import { exact, rest } from "./rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
 
 const digestOf = (hash: string, body: string) => createHash(hash).update(body).digest("base64");
 const headersFor = (body: string) => [
@@ -11,18 +11,18 @@ const headersFor = (body: string) => [
 ];
 
 it.each(headersFor("value"))("a PUT whose body matches the digest header %o is accepted", async (headers) => {
-  const { ask } = rest();
+  const { ask } = createRestFixture();
   expect((await ask("PUT", "/v1/kv/k", { payload: "value", headers })).status).toBe(201);
 });
 
 it.each(headersFor("other"))(
   "a PUT whose body does not match the digest header %o is rejected, even if the body is empty",
   async (headers) => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     for (const payload of ["value", ""]) {
-      const answer = await ask("PUT", "/v1/kv/k", { payload, headers });
-      expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-      expect(answer.problem?.["detail"]).toContain(`${payload.length} bytes`);
+      const response = await ask("PUT", "/v1/kv/k", { payload, headers });
+      expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+      expect(response.problem?.["detail"]).toContain(`${payload.length} bytes`);
     }
     expect(replica.registers.size).toBe(0);
   },

@@ -11,18 +11,23 @@ const hashes: ReadonlyMap<string, string> = new Map([
 
 /** Throws an {@link HttpError} if the body does not match a digest header. */
 export function checkDigest(headers: IncomingHttpHeaders, body: Uint8Array): void {
-  check("Content-MD5", "md5", headers["content-md5"], body);
+  checkDigestHeader("Content-MD5", "md5", headers["content-md5"], body);
   for (const name of ["content-digest", "repr-digest", "digest"]) {
     const given = headers[name];
     if (given === undefined) continue;
     for (const part of String(given).split(",")) {
       const [, algorithm = "", digest] = /^\s*([\w-]+)=:?([\w+/]*=*):?\s*$/.exec(part) ?? [];
-      check(name, algorithm.toLowerCase(), digest, body);
+      checkDigestHeader(name, algorithm.toLowerCase(), digest, body);
     }
   }
 }
 
-function check(header: string, algorithm: string, digest: string | string[] | undefined, body: Uint8Array): void {
+function checkDigestHeader(
+  header: string,
+  algorithm: string,
+  digest: string | string[] | undefined,
+  body: Uint8Array,
+): void {
   const hash = hashes.get(algorithm);
   if (hash === undefined || digest === undefined) return;
   const actual = createHash(hash).update(body).digest("base64");

@@ -3,12 +3,12 @@ import { type Socket, connect } from "node:net";
 import { connect as connectSecurely } from "node:tls";
 import { afterEach, expect, it } from "vitest";
 import { openCertificates } from "../net/tls/open.ts";
-import { rest } from "./rest.test-support.ts";
+import { createRestFixture } from "./rest.test-support.ts";
 import { type HttpServer, createHttpServer } from "./server.ts";
 
 /** This exceeds the test timeout, so a test fails if the shutdown waits for one of the connections. */
 const stopMs = 60_000;
-const inTime = { timeout: 9_000 };
+const testOptions = { timeout: 9_000 };
 
 const sockets: Socket[] = [];
 afterEach(() => {
@@ -16,7 +16,10 @@ afterEach(() => {
 });
 
 /** Opens a connection, sends the text and records what it receives. */
-async function saying(port: number, text: string | Buffer): Promise<{ readonly socket: Socket; heard: string }> {
+async function connectAndSend(
+  port: number,
+  text: string | Buffer,
+): Promise<{ readonly socket: Socket; heard: string }> {
   const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
   sockets.push(socket);
   await once(socket, "connect");
@@ -28,23 +31,23 @@ async function saying(port: number, text: string | Buffer): Promise<{ readonly s
   return caller;
 }
 
-async function listening(server: HttpServer): Promise<number> {
+async function listenOnFreePort(server: HttpServer): Promise<number> {
   return await server.listenAt({ host: "127.0.0.1", port: 0 });
 }
 
 it(
   "HTTP shutdown waits for a request in progress, and closes idle connections and those with incomplete headers",
-  inTime,
+  testOptions,
   async () => {
-    const { node, options } = rest();
+    const { node, options } = createRestFixture();
     const server = createHttpServer(node, options);
-    const port = await listening(server);
+    const port = await listenOnFreePort(server);
     const head = "HTTP/1.1\r\nhost: localhost\r\n";
-    const idle = await saying(port, `GET /livez ${head}\r\n`);
+    const idle = await connectAndSend(port, `GET /livez ${head}\r\n`);
     await expect.poll(() => idle.heard).toContain("200 OK");
     idle.socket.write("GET /li");
-    const others = [await saying(port, ""), await saying(port, `GET /livez ${head}`), idle];
-    const upload = await saying(port, `PUT /v1/kv/k ${head}expect: 100-continue\r\ncontent-length: 5\r\n\r\n`);
+    const others = [await connectAndSend(port, ""), await connectAndSend(port, `GET /livez ${head}`), idle];
+    const upload = await connectAndSend(port, `PUT /v1/kv/k ${head}expect: 100-continue\r\ncontent-length: 5\r\n\r\n`);
     await expect.poll(() => upload.heard).toContain("100 Continue");
     const gone = others.map(({ socket }) => once(socket, "end"));
     const stopped = server.stop(stopMs);
@@ -57,17 +60,17 @@ it(
 
 it(
   "HTTPS shutdown does not wait for connections that are before, during or just after the TLS handshake",
-  inTime,
+  testOptions,
   async () => {
-    const { node, options } = rest();
+    const { node, options } = createRestFixture();
     const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
     const peers = { ...none, allowedNames: undefined };
     const tls = { clients: { ...none, auto: true }, peers, minVersion: "TLSv1.2" } as const;
     const certificates = await openCertificates({ name: "n1", tls }, node.log);
     const server = createHttpServer(node, { ...options, certificates });
-    const port = await listening(server);
-    await saying(port, "");
-    await saying(port, Buffer.from([22, 3, 1]));
+    const port = await listenOnFreePort(server);
+    await connectAndSend(port, "");
+    await connectAndSend(port, Buffer.from([22, 3, 1]));
     const ready = connectSecurely({ port, host: "127.0.0.1", rejectUnauthorized: false });
     sockets.push(ready);
     await once(ready, "secureConnect");

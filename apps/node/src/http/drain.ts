@@ -1,33 +1,33 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { inProgressOn } from "./connection.ts";
-import { remoteOf } from "./connection-limits.ts";
+import { remoteAddressOf } from "./connection-limits.ts";
 
 /**
  * Returns a function that starts draining: each connection is closed as soon as it has no request in progress. Node.js
  * itself would keep connections that have not sent a request yet.
  */
-export function drainerOf(server: Server): () => void {
+export function createDrainer(server: Server): () => void {
   /** Keyed by remote address, so that a TLS socket replaces the TCP socket that it wraps. */
   const open = new Map<string, Socket>();
-  let hasBegun = false;
-  const remember = (socket: Socket): void => {
-    if (hasBegun) return void socket.destroy();
-    const remote = remoteOf(socket);
+  let isDraining = false;
+  const trackSocket = (socket: Socket): void => {
+    if (isDraining) return void socket.destroy();
+    const remote = remoteAddressOf(socket);
     open.set(remote, socket);
     socket.once("close", () => {
       if (open.get(remote) === socket) open.delete(remote);
     });
   };
-  server.on("connection", remember).on("secureConnection", remember);
+  server.on("connection", trackSocket).on("secureConnection", trackSocket);
   return () => {
-    hasBegun = true;
-    for (const socket of open.values()) leave(socket);
+    isDraining = true;
+    for (const socket of open.values()) closeWhenIdle(socket);
   };
 }
 
-function leave(socket: Socket): void {
+function closeWhenIdle(socket: Socket): void {
   const part = inProgressOn(socket);
   if (part === undefined) socket.destroySoon();
-  else part.once("close", () => leave(socket));
+  else part.once("close", () => closeWhenIdle(socket));
 }

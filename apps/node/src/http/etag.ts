@@ -15,15 +15,15 @@ export function entityTag(revision: string): string {
  * The precondition of a request (RFC 9110, 13.1): If-Match compares strongly, so that a weak tag never
  * matches; If-None-Match compares weakly. Undefined if the request has none.
  */
-export function conditionOf(headers: ConditionalHeaders): Precondition | undefined {
+export function parsePrecondition(headers: ConditionalHeaders): Precondition | undefined {
   const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = headers;
   if (ifMatch === undefined && ifNoneMatch === undefined) return undefined;
   const wanted = ifMatch === undefined ? undefined : parseTags("If-Match", ifMatch);
   const unwanted = ifNoneMatch === undefined ? undefined : parseTags("If-None-Match", ifNoneMatch);
   return {
     holds: (revision) =>
-      (wanted === undefined || names(wanted, revision, "strong")) &&
-      (unwanted === undefined || !names(unwanted, revision, "weak")),
+      (wanted === undefined || matchesAnyTag(wanted, revision, "strong")) &&
+      (unwanted === undefined || !matchesAnyTag(unwanted, revision, "weak")),
     refusal: wanted === undefined && unwanted === "*" ? "KEY_EXISTS" : "REVISION_MISMATCH",
     never: wanted !== undefined && wanted !== "*" && wanted.every(({ weak }) => weak) ? weakNeverMatches : undefined,
     text: `${ifMatch ?? ""}\n${ifNoneMatch ?? ""}`,
@@ -31,8 +31,8 @@ export function conditionOf(headers: ConditionalHeaders): Precondition | undefin
 }
 
 /** Parses the precondition of a delete. Deleting a missing resource returns 404 regardless of the precondition. */
-export function deleteConditionOf(headers: ConditionalHeaders): Precondition | undefined {
-  const condition = conditionOf(headers);
+export function parseDeletePrecondition(headers: ConditionalHeaders): Precondition | undefined {
+  const condition = parsePrecondition(headers);
   return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
 }
 
@@ -42,15 +42,15 @@ export function deleteConditionOf(headers: ConditionalHeaders): Precondition | u
  */
 export function isNotModified(headers: ConditionalHeaders, revision: string | undefined): boolean {
   const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = headers;
-  const wanted = conditionOf({ "if-match": ifMatch });
+  const wanted = parsePrecondition({ "if-match": ifMatch });
   if (wanted?.holds(revision) === false) {
     if (revision === undefined)
       throw new ServiceError("REVISION_MISMATCH", "If-Match does not match: nothing is stored");
     const message = `If-Match does not match the current revision ${revision}${wanted.never ?? ""}`;
     throw new ServiceError("REVISION_MISMATCH", message, { currentRevision: revision });
   }
-  if (ifNoneMatch === undefined || malformedPart(ifNoneMatch) !== undefined) return false;
-  return names(parseTags("If-None-Match", ifNoneMatch), revision, "weak");
+  if (ifNoneMatch === undefined || findMalformedPart(ifNoneMatch) !== undefined) return false;
+  return matchesAnyTag(parseTags("If-None-Match", ifNoneMatch), revision, "weak");
 }
 
 const weakNeverMatches = "; a weak tag never matches If-Match, so remove the W/ prefix, which a proxy may have added";
@@ -62,7 +62,7 @@ interface Tag {
 
 type Tags = "*" | readonly Tag[];
 
-function names(tags: Tags, revision: string | undefined, comparison: "strong" | "weak"): boolean {
+function matchesAnyTag(tags: Tags, revision: string | undefined, comparison: "strong" | "weak"): boolean {
   if (revision === undefined) return false;
   if (tags === "*") return true;
   return tags.some(({ weak, value }) => value === revision && (comparison === "weak" || !weak));
@@ -72,11 +72,11 @@ function names(tags: Tags, revision: string | undefined, comparison: "strong" | 
 const tag = /(W\/)?"([\u0021\u0023-\u007e\u0080-\u00ff]*)"/g;
 
 function parseTags(header: string, text: string): Tags {
-  const wrong = malformedPart(text);
-  if (wrong !== undefined) {
+  const malformed = findMalformedPart(text);
+  if (malformed !== undefined) {
     throw invalidArgument(
       header,
-      `${header} must be * or entity tags in double quotes, as in the ETag header, got ${wrong}`,
+      `${header} must be * or entity tags in double quotes, as in the ETag header, got ${malformed}`,
     );
   }
   if (text.trim() === "*") return "*";
@@ -84,11 +84,11 @@ function parseTags(header: string, text: string): Tags {
 }
 
 /** Describes the first part of a conditional header that is not an entity tag. */
-function malformedPart(text: string): string | undefined {
+function findMalformedPart(text: string): string | undefined {
   if (text.trim() === "*") return undefined;
   // With each tag replaced by a marker, only markers, commas and empty elements may remain (RFC 9110, 5.6.1).
   const parts = text.replaceAll(tag, "\0").split(",");
-  const wrong = parts.map((part) => part.trim()).find((part) => part !== "" && part !== "\0");
-  if (wrong === undefined && text.includes('"')) return undefined;
-  return (wrong ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
+  const malformed = parts.map((part) => part.trim()).find((part) => part !== "" && part !== "\0");
+  if (malformed === undefined && text.includes('"')) return undefined;
+  return (malformed ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
 }

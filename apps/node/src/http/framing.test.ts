@@ -2,73 +2,76 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { Socket } from "node:net";
 import { describe, expect, it } from "vitest";
 import { Connection } from "./connection.ts";
-import { rest, talk } from "./rest.test-support.ts";
+import { createRestFixture, sendRawRequests } from "./rest.test-support.ts";
 
 const put = (key: string, value: string, length = Buffer.byteLength(value)) =>
   `PUT /v1/kv/${key} HTTP/1.1\r\nhost: localhost\r\ncontent-length: ${length}\r\n\r\n${value}`;
-const ask = (method: string, key: string, headers = "") =>
+const requestHead = (method: string, key: string, headers = "") =>
   `${method} /v1/kv/${key} HTTP/1.1\r\nhost: localhost\r\n${headers}\r\n`;
 
 describe("HTTP request framing", () => {
   it.each([
     ["a Content-Length that counts characters instead of bytes", put("k", "café", 4)],
     ["a short Content-Length whose excess bytes could start another request", put("k", "Müller GmbH", 11)],
-    ["a body but no Content-Length", `${ask("PUT", "k")}HELLO`],
-    ["excess bytes and Connection: close", ask("PUT", "k", "connection: close\r\ncontent-length: 4\r\n") + "hello"],
+    ["a body but no Content-Length", `${requestHead("PUT", "k")}HELLO`],
+    [
+      "excess bytes and Connection: close",
+      requestHead("PUT", "k", "connection: close\r\ncontent-length: 4\r\n") + "hello",
+    ],
   ])("rejects a PUT with %s, and stores nothing", async (_, request) => {
-    const node = rest();
-    const [answer, ...more] = await talk(node, [request], 1);
-    expect(answer).toMatch(/^400 /);
-    expect(answer).toContain("Content-Length must count");
-    expect(answer).toContain('"outcome":"not-applied"');
+    const node = createRestFixture();
+    const [response, ...more] = await sendRawRequests(node, [request], 1);
+    expect(response).toMatch(/^400 /);
+    expect(response).toContain("Content-Length must count");
+    expect(response).toContain('"outcome":"not-applied"');
     expect(more).toEqual([]);
     expect(node.replica.registers.size).toBe(0);
   });
 
   it("rejects a DELETE that is followed by excess bytes, and keeps the key", async () => {
-    const node = rest();
-    const [created, refused] = await talk(node, [put("k", "v"), `${ask("DELETE", "k")}é`], 2);
-    expect([created?.slice(0, 3), refused?.slice(0, 3)]).toEqual(["201", "400"]);
+    const node = createRestFixture();
+    const [created, rejected] = await sendRawRequests(node, [put("k", "v"), `${requestHead("DELETE", "k")}é`], 2);
+    expect([created?.slice(0, 3), rejected?.slice(0, 3)]).toEqual(["201", "400"]);
     expect(node.replica.registers.get("kv/k")?.payload).toEqual(new Uint8Array(Buffer.from("v")));
   });
 
   it("returns the real response of a write that had already started when excess bytes arrived", async () => {
-    const node = rest();
+    const node = createRestFixture();
     const change = node.replica.change.bind(node.replica);
     const begun = Promise.withResolvers<string>();
-    const shown = Promise.withResolvers<void>();
+    const excessReceived = Promise.withResolvers<void>();
     node.replica.change = async (...operation) => {
       begun.resolve("é");
-      await shown.promise;
+      await excessReceived.promise;
       return change(...operation) as never;
     };
-    const answers = talk(node, [put("k", "v"), begun.promise], 2);
-    setTimeout(() => shown.resolve(), 200);
-    expect((await answers).map((answer) => answer.slice(0, 3))).toEqual(["201"]);
+    const responses = sendRawRequests(node, [put("k", "v"), begun.promise], 2);
+    setTimeout(() => excessReceived.resolve(), 200);
+    expect((await responses).map((response) => response.slice(0, 3))).toEqual(["201"]);
   });
 
   it.each([
     ["HTTP/1.0 and no Content-Length", "PUT /v1/kv/k HTTP/1.0\r\n\r\nhello", 411],
-    ["a malformed chunk size", `${ask("PUT", "k", "transfer-encoding: chunked\r\n")}5\r\nhello\r\nzz\r\n`, 400],
+    ["a malformed chunk size", `${requestHead("PUT", "k", "transfer-encoding: chunked\r\n")}5\r\nhello\r\nzz\r\n`, 400],
     [
       "an unsupported Transfer-Encoding",
-      `${ask("PUT", "k", "transfer-encoding: gzip, chunked\r\n")}1\r\nx\r\n0\r\n\r\n`,
+      `${requestHead("PUT", "k", "transfer-encoding: gzip, chunked\r\n")}1\r\nx\r\n0\r\n\r\n`,
       501,
     ],
-    ["two Host headers", ask("PUT", "k", "host: b\r\ncontent-length: 0\r\n"), 400],
-    ["an unknown Expect header", `${ask("PUT", "k", "expect: more\r\ncontent-length: 1\r\n")}x`, 417],
+    ["two Host headers", requestHead("PUT", "k", "host: b\r\ncontent-length: 0\r\n"), 400],
+    ["an unknown Expect header", `${requestHead("PUT", "k", "expect: more\r\ncontent-length: 1\r\n")}x`, 417],
   ])("rejects a PUT with %s as not applied", async (_, request, status) => {
-    const node = rest();
-    const [answer] = await talk(node, [request], 1);
-    expect(answer?.slice(0, 3)).toBe(String(status));
-    expect(answer).toContain('"outcome":"not-applied"');
+    const node = createRestFixture();
+    const [response] = await sendRawRequests(node, [request], 1);
+    expect(response?.slice(0, 3)).toBe(String(status));
+    expect(response).toContain('"outcome":"not-applied"');
     expect(node.replica.registers.size).toBe(0);
   });
 });
 
 describe("pipelined requests", () => {
   it("take effect in order for the same key", async () => {
-    const node = rest();
+    const node = createRestFixture();
     const change = node.replica.change.bind(node.replica);
     // Make each write slower than the read that follows it.
     node.replica.change = async (...operation) => {
@@ -77,69 +80,80 @@ describe("pipelined requests", () => {
     };
     const requests = [
       put("k", "one"),
-      ask("GET", "k"),
+      requestHead("GET", "k"),
       put("%6b", "two"),
-      ask("GET", "k"),
-      ask("DELETE", "k"),
-      ask("GET", "k"),
+      requestHead("GET", "k"),
+      requestHead("DELETE", "k"),
+      requestHead("GET", "k"),
     ];
-    const answers = await talk(node, [requests.join("")], 6);
-    const brief = answers.map(
-      (answer) => `${answer.slice(0, 3)} ${/^\w*$/.exec(answer.split("\r\n\r\n")[1] ?? "")?.[0] ?? ""}`,
+    const responses = await sendRawRequests(node, [requests.join("")], 6);
+    const brief = responses.map(
+      (response) => `${response.slice(0, 3)} ${/^\w*$/.exec(response.split("\r\n\r\n")[1] ?? "")?.[0] ?? ""}`,
     );
     expect(brief).toEqual(["201 ", "200 one", "204 ", "200 two", "204 ", "404 "]);
   });
 
   it("are indexed in linear time", () => {
     const connection = new Connection(new Socket());
-    let looks = 0;
+    let urlReads = 0;
     const enter = (method: string, key: number) => {
       const request = {
         method,
         get url() {
-          looks++;
+          urlReads++;
           return `/v1/kv/${key}`;
         },
       };
       const response = { writableFinished: false, destroyed: false };
-      return connection.enter(request as IncomingMessage, response as ServerResponse)?.request;
+      return connection.register(request as IncomingMessage, response as ServerResponse)?.request;
     };
     for (let key = 0; key < 1_000; key++) expect(enter("PUT", key)).toBeUndefined();
     expect(enter("GET", 5)).toMatchObject({ method: "PUT", url: "/v1/kv/5" });
-    expect(looks).toBeLessThan(3_000);
+    expect(urlReads).toBeLessThan(3_000);
   });
 
   it("may be split across TCP segments", async () => {
-    const node = rest();
-    const answers = await talk(node, [`${put("k", "one")}GE`, ask("GET", "k").slice(2)], 2);
-    expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["201", "200"]);
+    const node = createRestFixture();
+    const responses = await sendRawRequests(node, [`${put("k", "one")}GE`, requestHead("GET", "k").slice(2)], 2);
+    expect(responses.map((response) => response.slice(0, 3))).toEqual(["201", "200"]);
   });
 });
 
 it("the HTTP server responds to a client that half-closes after its last request, as nc does", async () => {
-  const answers = await talk(rest(), [put("k", "v") + ask("GET", "k")], 2, "end");
-  expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["201", "200"]);
-  const [cut] = await talk(rest(), [put("k", "v", 2)], 1, "end");
-  expect(cut).toMatch(/^400 /);
+  const responses = await sendRawRequests(createRestFixture(), [put("k", "v") + requestHead("GET", "k")], 2, "end");
+  expect(responses.map((response) => response.slice(0, 3))).toEqual(["201", "200"]);
+  const [truncated] = await sendRawRequests(createRestFixture(), [put("k", "v", 2)], 1, "end");
+  expect(truncated).toMatch(/^400 /);
 });
 
 describe("a value above the size limit", () => {
   it("is rejected before it is sent if the client uses Expect: 100-continue", async () => {
-    const head = ask("PUT", "k", "expect: 100-continue\r\ncontent-length: 2000\r\n");
-    expect((await talk(rest(), [head], 1))[0]).toMatch(/^413 /);
-    const small = [ask("PUT", "k", "expect: 100-continue\r\ncontent-length: 2\r\n"), "ab"];
-    expect((await talk(rest(), small, 2)).map((answer) => answer.slice(0, 3))).toEqual(["100", "201"]);
+    const head = requestHead("PUT", "k", "expect: 100-continue\r\ncontent-length: 2000\r\n");
+    expect((await sendRawRequests(createRestFixture(), [head], 1))[0]).toMatch(/^413 /);
+    const small = [requestHead("PUT", "k", "expect: 100-continue\r\ncontent-length: 2\r\n"), "ab"];
+    expect((await sendRawRequests(createRestFixture(), small, 2)).map((response) => response.slice(0, 3))).toEqual([
+      "100",
+      "201",
+    ]);
   });
 
   it("is not confused with a transaction of that size, which gets 100 Continue", async () => {
     const head = "POST /v1/txn HTTP/1.1\r\nhost: localhost\r\nexpect: 100-continue\r\ncontent-length: 2000\r\n\r\n";
-    const answers = await talk(rest(), [head, '{"then":[{"get":{"key":"a"}}]}'.padEnd(2_000)], 2);
-    expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["100", "200"]);
+    const responses = await sendRawRequests(
+      createRestFixture(),
+      [head, '{"then":[{"get":{"key":"a"}}]}'.padEnd(2_000)],
+      2,
+    );
+    expect(responses.map((response) => response.slice(0, 3))).toEqual(["100", "200"]);
   });
 
   it("is rejected with 413 while it is still being sent, and the connection stays usable", async () => {
     const large = put("k", "v".repeat(3_000_000));
-    const answers = await talk(rest(), [large.slice(0, 1_000), large.slice(1_000), put("k", "v")], 2);
-    expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["413", "201"]);
+    const responses = await sendRawRequests(
+      createRestFixture(),
+      [large.slice(0, 1_000), large.slice(1_000), put("k", "v")],
+      2,
+    );
+    expect(responses.map((response) => response.slice(0, 3))).toEqual(["413", "201"]);
   });
 });

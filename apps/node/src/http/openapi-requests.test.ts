@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { rest } from "./rest.test-support.ts";
+import { createRestFixture } from "./rest.test-support.ts";
 
 interface Documented {
   readonly requestBody?: { readonly required?: boolean; readonly content: Record<string, object> };
@@ -7,7 +7,7 @@ interface Documented {
 }
 
 async function setUp() {
-  const { ask } = rest();
+  const { ask } = createRestFixture();
   const { text } = await ask("GET", "/v1/openapi.json");
   const { paths } = JSON.parse(text) as { paths: Record<string, Record<string, Documented>> };
   return { ask, text, paths };

@@ -3,7 +3,7 @@ import { encodeFailure } from "@quorate/services/failures/content";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { problemSchema } from "./problem.ts";
-import { rest } from "./rest.test-support.ts";
+import { createRestFixture } from "./rest.test-support.ts";
 import { allRoutes } from "./routes/all.ts";
 import { createRoutes } from "./server.ts";
 
@@ -18,7 +18,7 @@ interface Documented {
 }
 
 async function setUp() {
-  const server = rest();
+  const server = createRestFixture();
   const document = JSON.parse((await server.ask("GET", "/v1/openapi.json")).text) as {
     paths: Record<string, Record<string, Documented>>;
   };

@@ -3,7 +3,7 @@ import { toJsonSchema } from "@valibot/to-json-schema";
 import type { GenericSchema } from "valibot";
 import { problemSchema, problemType } from "./problem.ts";
 import type { Body } from "./request-body.ts";
-import { type Route, everyone, pathParameters, ruleOf } from "./route.ts";
+import { type Route, publicAccess, pathParameters, accessRuleOf } from "./route.ts";
 
 const requestHeaders = {
   "If-Match": "Proceed only if the revision is one of these entity tags; `*` requires that the resource exists.",
@@ -27,7 +27,7 @@ export function openApiDocument(routes: readonly Route[], version: string): obje
   const paths: Record<string, Record<string, object>> = {};
   for (const route of routes) {
     const path = route.path.replace("*", ":key").replaceAll(/:(\w+)/g, "{$1}");
-    paths[path] = { ...paths[path], [route.method.toLowerCase()]: operationOf(route, path) };
+    paths[path] = { ...paths[path], [route.method.toLowerCase()]: describeOperation(route, path) };
   }
   return {
     openapi: "3.1.0",
@@ -36,7 +36,7 @@ export function openApiDocument(routes: readonly Route[], version: string): obje
     security: [{ bearer: [] }, { basic: [] }, {}],
     paths,
     components: {
-      schemas: { Problem: schemaOf(problemSchema) },
+      schemas: { Problem: toOpenApiSchema(problemSchema) },
       securitySchemes: {
         bearer: { type: "http", scheme: "bearer", description: "A user's token." },
         basic: { type: "http", scheme: "basic", description: "A user's token as the password; the name is ignored." },
@@ -45,9 +45,9 @@ export function openApiDocument(routes: readonly Route[], version: string): obje
   };
 }
 
-function operationOf(route: Route, path: string): object {
+function describeOperation(route: Route, path: string): object {
   const { id, summary, body, headers = [], query = {} } = route;
-  const isPublic = ruleOf(route).permission === everyone;
+  const isPublic = accessRuleOf(route).permission === publicAccess;
   const isIdempotent = "operation" in route && route.operation.acceptsIdempotencyKey === true;
   const string = { type: "string" };
   const parameters = [
@@ -60,7 +60,7 @@ function operationOf(route: Route, path: string): object {
     }),
   ];
   const content = body?.json
-    ? { "application/json": { schema: schemaOf(body.json.schema), example: body.json.example } }
+    ? { "application/json": { schema: toOpenApiSchema(body.json.schema), example: body.json.example } }
     : { "application/octet-stream": {} };
   return {
     operationId: id,
@@ -68,7 +68,7 @@ function operationOf(route: Route, path: string): object {
     parameters,
     ...(isPublic && { security: [] }),
     ...(body && { requestBody: { required: !acceptsEmpty(body), content } }),
-    responses: { ...successesOf(route), ...errorsOf(route, isPublic) },
+    responses: { ...successResponsesOf(route), ...errorResponsesOf(route, isPublic) },
   };
 }
 
@@ -82,9 +82,11 @@ function acceptsEmpty(body: Body<unknown>): boolean {
   }
 }
 
-function successesOf({ statuses, result, hasEtag }: Route): object {
+function successResponsesOf({ statuses, result, hasEtag }: Route): object {
   const content =
-    typeof result === "string" ? { [result]: {} } : result && { "application/json": { schema: schemaOf(result) } };
+    typeof result === "string"
+      ? { [result]: {} }
+      : result && { "application/json": { schema: toOpenApiSchema(result) } };
   const headers = hasEtag && { ETag: responseHeaders.ETag };
   const responses = Object.entries(statuses).map(([status, description]) => {
     return [status, { description, headers, content: Number(status) <= 201 ? content : undefined }] as const;
@@ -92,25 +94,25 @@ function successesOf({ statuses, result, hasEtag }: Route): object {
   return Object.fromEntries(responses);
 }
 
-function errorsOf(route: Route, isPublic: boolean): object {
+function errorResponsesOf(route: Route, isPublic: boolean): object {
   const reasons = new Set<ErrorReason>([
     ...(isPublic ? [] : (["INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED"] as const)),
     ...("operation" in route ? operationErrors : []),
     ...(route.method === "GET" ? [] : writeErrors),
     ...(route.errors ?? []),
   ]);
-  const responses = [...Map.groupBy(reasons, (reason) => wireStatus[reason].http)].map(([status, some]) => {
-    const mayRetry = some.some((reason) => wireStatus[reason].retryAfterSeconds !== undefined);
+  const responses = [...Map.groupBy(reasons, (reason) => wireStatus[reason].http)].map(([status, statusReasons]) => {
+    const mayRetry = statusReasons.some((reason) => wireStatus[reason].retryAfterSeconds !== undefined);
     const headers = {
       ...(mayRetry && { "Retry-After": responseHeaders["Retry-After"] }),
-      ...(some.includes("REVISION_MISMATCH") && { ETag: responseHeaders.ETag }),
+      ...(statusReasons.includes("REVISION_MISMATCH") && { ETag: responseHeaders.ETag }),
     };
-    return [status, { description: some.join(", "), headers, content: problem }] as const;
+    return [status, { description: statusReasons.join(", "), headers, content: problem }] as const;
   });
   return { ...Object.fromEntries(responses), default: { description: "Any other error.", content: problem } };
 }
 
-function schemaOf(schema: GenericSchema): object {
+function toOpenApiSchema(schema: GenericSchema): object {
   const { $schema: _, ...converted } = toJsonSchema(schema, { target: "draft-2020-12" });
   return converted;
 }

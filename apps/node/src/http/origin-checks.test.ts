@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exact, rest } from "./rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
 
 const execute = { payload: '{"transition":"sign"}' };
 const path = "/v1/machines/icbm/a/execute";
@@ -12,15 +12,15 @@ describe("cross-origin protection", () => {
     { "sec-fetch-site": "cross-site", "sec-fetch-mode": "no-cors" },
     { "sec-fetch-site": "same-site", "sec-fetch-mode": "navigate" },
   ])("rejects a POST with the headers %o and runs no transition", async (headers) => {
-    const { ask, replica } = rest();
-    const answer = await ask("POST", path, { ...execute, headers });
-    expect(answer).toMatchObject(exact(403, "ORIGIN_NOT_ALLOWED"));
-    expect(answer.problem?.["detail"]).toContain("--cors");
+    const { ask, replica } = createRestFixture();
+    const response = await ask("POST", path, { ...execute, headers });
+    expect(response).toMatchObject(notAppliedProblem(403, "ORIGIN_NOT_ALLOWED"));
+    expect(response.problem?.["detail"]).toContain("--cors");
     expect(replica.registers.size).toBe(0);
   });
 
   it("allows links from other sites, same-origin requests and non-browser clients", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const linked = { "sec-fetch-site": "cross-site", "sec-fetch-mode": "navigate" };
     expect((await ask("GET", "/v1/status", { headers: linked })).status).toBe(200);
     const own = { host: "127.0.0.1:4280", origin: "http://127.0.0.1:4280", "sec-fetch-site": "same-origin" };
@@ -30,9 +30,13 @@ describe("cross-origin protection", () => {
 
   it("accepts an allowed origin, and lets the browser cache the preflight for a day", async () => {
     const origin = "https://app.example.com";
-    const { ask } = rest({}, false, undefined, { origins: [`${origin}/`] });
-    const asked = { origin, "access-control-request-method": "PUT", "access-control-request-headers": "if-match" };
-    const preflight = await ask("OPTIONS", "/v1/kv/k", { headers: asked });
+    const { ask } = createRestFixture({}, false, undefined, { origins: [`${origin}/`] });
+    const preflightHeaders = {
+      origin,
+      "access-control-request-method": "PUT",
+      "access-control-request-headers": "if-match",
+    };
+    const preflight = await ask("OPTIONS", "/v1/kv/k", { headers: preflightHeaders });
     expect(preflight).toMatchObject({
       status: 204,
       headers: {
@@ -55,13 +59,13 @@ describe("the Host header", () => {
   it.each(["localhost", "LOCALHOST:80", "a.localhost", "10.0.0.1:4280", "[::1]:4280", "N1.example.com.:4280", ""])(
     'is accepted if it is "%s"',
     async (host) => {
-      const { ask } = rest({}, false, undefined, { hosts });
+      const { ask } = createRestFixture({}, false, undefined, { hosts });
       expect((await ask("GET", "/v1/status", { headers: { host } })).status).toBe(200);
     },
   );
 
   it("is not checked for health probes", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     for (const path of ["/livez", "/readyz"]) {
       expect((await ask("GET", path, { headers: { host: "the-balancers-name" } })).status).toBe(200);
     }
@@ -70,10 +74,10 @@ describe("the Host header", () => {
   it.each(["evil.example", "127.0.0.1.evil.example:4280", "n1.example.com.evil.example", "localhost.evil.example"])(
     'is rejected with a hint about --allowed-hosts if it is "%s"',
     async (host) => {
-      const { ask, replica } = rest({}, false, undefined, { hosts });
-      const answer = await ask("PUT", "/v1/kv/k", { payload: "v", headers: { host } });
-      expect(answer).toMatchObject(exact(421, "HOST_NOT_ALLOWED"));
-      expect(answer.problem?.["detail"]).toContain("--allowed-hosts");
+      const { ask, replica } = createRestFixture({}, false, undefined, { hosts });
+      const response = await ask("PUT", "/v1/kv/k", { payload: "v", headers: { host } });
+      expect(response).toMatchObject(notAppliedProblem(421, "HOST_NOT_ALLOWED"));
+      expect(response.problem?.["detail"]).toContain("--allowed-hosts");
       expect(replica.registers.size).toBe(0);
     },
   );

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { isSafe } from "./connection.ts";
+import { isSafeMethod } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 
 /** The hosts and origins that the HTTP server accepts. */
@@ -17,7 +17,7 @@ export interface OriginOptions {
  */
 const probes: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz"]);
 /** The size of the cache of accepted Host headers. */
-const rememberedMax = 100;
+const acceptedHostsMax = 100;
 /** How long a browser may cache a preflight response: the longest that any browser allows. */
 const preflightSeconds = 86_400;
 
@@ -40,15 +40,15 @@ export class OriginChecks {
     const { headers, method, url } = request;
     const { host, origin } = headers;
     if (host !== undefined && !this.#accepted.has(host) && !probes.has(url)) this.#checkHost(host);
-    if (origin !== undefined && !isOwn(origin, headers)) {
+    if (origin !== undefined && !isSameOrigin(origin, headers)) {
       // Browsers send Origin for the UI's scripts, and a proxy may have replaced Host. These files are public.
-      if (!this.#allows(origin) && isSafe({ method }) && request.routeOptions.url === "/ui/*") return false;
-      return this.#admitPage(origin, method, headers, reply);
+      if (!this.#allowsOrigin(origin) && isSafeMethod({ method }) && request.routeOptions.url === "/ui/*") return false;
+      return this.#admitCrossOrigin(origin, method, headers, reply);
     }
     const site = headers["sec-fetch-site"];
     if (site === undefined || site === "same-origin" || site === "none" || this.#origins.has("*")) return false;
     // A link to the UI or to a value may be followed from any site.
-    if (isSafe({ method }) && headers["sec-fetch-mode"] === "navigate") return false;
+    if (isSafeMethod({ method }) && headers["sec-fetch-mode"] === "navigate") return false;
     if (origin !== undefined) return false;
     throw crossOriginError("another site");
   }
@@ -66,15 +66,15 @@ export class OriginChecks {
       const advice = `start the node with --allowed-hosts ${name} if clients or a proxy use that name`;
       throw new HttpError(421, "HOST_NOT_ALLOWED", `the Host ${name} is not allowed; ${advice}`);
     }
-    if (this.#accepted.size < rememberedMax) this.#accepted.add(host);
+    if (this.#accepted.size < acceptedHostsMax) this.#accepted.add(host);
   }
 
-  #allows(origin: string): boolean {
+  #allowsOrigin(origin: string): boolean {
     return this.#origins.has("*") || this.#origins.has(origin.toLowerCase());
   }
 
-  #admitPage(origin: string, method: string, headers: FastifyRequest["headers"], reply: FastifyReply): boolean {
-    if (!this.#allows(origin)) throw crossOriginError(origin);
+  #admitCrossOrigin(origin: string, method: string, headers: FastifyRequest["headers"], reply: FastifyReply): boolean {
+    if (!this.#allowsOrigin(origin)) throw crossOriginError(origin);
     reply.headers({ "access-control-allow-origin": origin, vary: "Origin", "access-control-expose-headers": "ETag" });
     if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;
     reply.headers({
@@ -90,7 +90,7 @@ export class OriginChecks {
  * Whether the page has the origin that the request was sent to. A proxy may terminate TLS and replace Host, but it forwards
  * Sec-Fetch-Site, which only the browser can set.
  */
-function isOwn(origin: string, { host, "sec-fetch-site": site }: FastifyRequest["headers"]): boolean {
+function isSameOrigin(origin: string, { host, "sec-fetch-site": site }: FastifyRequest["headers"]): boolean {
   if (site === "same-origin") return true;
   return host !== undefined && origin.slice(origin.indexOf("://") + 3).toLowerCase() === host.toLowerCase();
 }

@@ -2,7 +2,7 @@ import type { FastifyReply } from "fastify";
 import { type ErrorReason, type ServiceError, wireStatus } from "@quorate/services/internal";
 import * as v from "valibot";
 import { entityTag } from "./etag.ts";
-import { described, integer, string } from "./schemas.ts";
+import { withDescription, integer, string } from "./schemas.ts";
 
 /** The content type of every error (RFC 9457). */
 export const problemType = "application/problem+json";
@@ -14,10 +14,12 @@ export const problemSchema: v.GenericSchema = v.object({
   status: integer("The HTTP status code.", 400, 599),
   detail: string("A message for people. Its wording may change."),
   reason: string("A stable code for programs, such as REVISION_MISMATCH."),
-  outcome: described(v.picklist(["not-applied", "applied", "unknown"]), "Whether the request took effect."),
-  metadata: v.optional(described(v.record(v.string(), v.string()), "Details such as limits and the current revision.")),
+  outcome: withDescription(v.picklist(["not-applied", "applied", "unknown"]), "Whether the request took effect."),
+  metadata: v.optional(
+    withDescription(v.record(v.string(), v.string()), "Details such as limits and the current revision."),
+  ),
   refusal: v.optional(
-    described(v.object({ code: string(), details: v.optional(v.unknown()) }), "The rejection of a transition."),
+    withDescription(v.object({ code: string(), details: v.optional(v.unknown()) }), "The rejection of a transition."),
   ),
 });
 
@@ -46,12 +48,12 @@ export class HttpError extends Error {
 }
 
 /** Creates the error for a request that violates HTTP or uses an unsupported part of it. */
-export function rejection(status: number, detail: string, headers?: HttpError["headers"]): HttpError {
+export function invalidRequestError(status: number, detail: string, headers?: HttpError["headers"]): HttpError {
   return new HttpError(status, "INVALID_ARGUMENT", detail, headers);
 }
 
 /** The error for a path with an invalid percent-encoding. */
-export function malformedPath(): HttpError {
+export function malformedPathError(): HttpError {
   const detail = "the key or id in the path must be percent-encoded UTF-8; write a literal % as %25";
   return new HttpError(400, "INVALID_ARGUMENT", detail);
 }
@@ -63,11 +65,11 @@ export function sendServiceError(reply: FastifyReply, error: ServiceError): Fast
   if (revision !== undefined) reply.header("etag", entityTag(revision));
   if (error.reason === "UNAUTHENTICATED") reply.header("www-authenticate", challenges);
   if (retryAfterSeconds !== undefined) reply.header("retry-after", String(retryAfterSeconds));
-  return sendProblem(reply, http, error.reason, error.message, error.outcome, factsOf(error));
+  return sendProblem(reply, http, error.reason, error.message, error.outcome, problemExtensionsOf(error));
 }
 
 /** The rejection of a transition carries JSON details; other errors carry string metadata. */
-function factsOf({ reason, metadata }: ServiceError): object {
+function problemExtensionsOf({ reason, metadata }: ServiceError): object {
   const { code, details } = metadata;
   if (reason === "REJECTED_BY_TRANSITION" && code !== undefined) {
     return { refusal: { code, ...(details === undefined ? {} : { details: JSON.parse(details) }) } };
@@ -86,17 +88,17 @@ function sendProblem(
   reason: ErrorReason | HttpError["reason"],
   detail: string,
   outcome: string,
-  facts: object = {},
+  extensions: object = {},
 ): FastifyReply {
-  const title = titleOf(status);
+  const title = reasonPhraseOf(status);
   const type = `https://quorate.dev/problems/${reason.toLowerCase().replaceAll("_", "-")}`;
   // Sent as bytes, because Fastify adds a charset to text, and this media type has none.
-  const body = Buffer.from(JSON.stringify({ type, title, status, detail, reason, outcome, ...facts }));
+  const body = Buffer.from(JSON.stringify({ type, title, status, detail, reason, outcome, ...extensions }));
   return reply.code(status).header("content-type", problemType).send(body);
 }
 
 /** The reason phrase of a status code. */
-export function titleOf(status: number): string {
+export function reasonPhraseOf(status: number): string {
   // An ESM import would also load the module's lazy exports, such as its WebSocket client, at every startup.
   return process.getBuiltinModule("node:http").STATUS_CODES[status] ?? "Error";
 }

@@ -25,19 +25,19 @@ export interface RawRequest extends Pick<Decoded, "params" | "headers"> {
 }
 
 /** Probes and metrics, which are not under `/v1/`, describe the node that receives them. */
-export function isRelayable({ path }: Route): boolean {
+export function isProxiable({ path }: Route): boolean {
   return path.startsWith("/v1/");
 }
 
 /** Encodes a request for proxying as one line of JSON, followed by the body. */
-export function relayedHttp(route: Route, { body, headers, ...rest }: RawRequest): ProxiedRequest<unknown> {
+export function encodeProxiedRequest(route: Route, { body, headers, ...rest }: RawRequest): ProxiedRequest<unknown> {
   const conditions = Object.fromEntries(headerNames.map((name) => [name, headers[name]]));
   const head = Buffer.from(`${JSON.stringify({ ...rest, route: route.id, headers: conditions })}\n`);
   return { form: "http", request: Buffer.concat([head, body]), isRead: route.method === "GET", decode: decodeOutput };
 }
 
 /** Returns the decoder of the requests that {@link encodeProxiedRequest} encodes. */
-export function httpReceiver(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
+export function proxiedRequestDecoder(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
   return (request) => {
     const end = request.indexOf("\n");
     const {
@@ -46,10 +46,10 @@ export function httpReceiver(routes: readonly Route[]): (request: Buffer) => Rec
       query,
       headers,
       idempotencyKey,
-    } = envelopeIn(request.subarray(0, Math.max(0, end)));
+    } = parseEnvelope(request.subarray(0, Math.max(0, end)));
     const route = routes.find((each) => each.id === id);
     const unknown = Object.keys(query).find((name) => !Object.hasOwn(route?.query ?? {}, name));
-    if (route === undefined || !("operation" in route) || !isRelayable(route) || unknown !== undefined) {
+    if (route === undefined || !("operation" in route) || !isProxiable(route) || unknown !== undefined) {
       throw new ServiceError("MEMBER_OUTDATED", "the voter does not support the relayed REST request; update it");
     }
     const names = [...route.path.replace("*", ":key").matchAll(/:(\w+)/g)].map(([, name = ""]) => name);
@@ -64,7 +64,7 @@ export function httpReceiver(routes: readonly Route[]): (request: Buffer) => Rec
   };
 }
 
-function envelopeIn(line: Buffer): v.InferOutput<typeof envelope> {
+function parseEnvelope(line: Buffer): v.InferOutput<typeof envelope> {
   try {
     return v.parse(envelope, JSON.parse(line.toString()));
   } catch {

@@ -15,7 +15,7 @@ export const rawBody: Body<Uint8Array> = { read: (bytes) => bytes };
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** Parses a body as JSON. Throws INVALID_ARGUMENT. */
-export function jsonIn(bytes: Uint8Array): unknown {
+export function parseJsonBody(bytes: Uint8Array): unknown {
   let text: string;
   try {
     text = utf8.decode(bytes);
@@ -32,17 +32,17 @@ export function jsonBody<Fields extends v.ObjectEntries>(
 ): Body<v.InferOutput<v.StrictObjectSchema<Fields, undefined>>> {
   const schema = v.strictObject(fields);
   const read = (bytes: Uint8Array): v.InferOutput<typeof schema> => {
-    const parsed = v.safeParse(schema, bytes.length === 0 ? {} : jsonIn(bytes));
+    const parsed = v.safeParse(schema, bytes.length === 0 ? {} : parseJsonBody(bytes));
     if (parsed.success) return parsed.output;
     const [issue] = parsed.issues;
     // Every interface reports a TTL that is out of range under the field `ttl`.
     const field = issue.path?.[0].key === "ttlMs" && issue.type.endsWith("_value") ? "ttl" : "body";
-    throw invalidArgument(field, `${describe(issue)}; example: ${JSON.stringify(example)}`);
+    throw invalidArgument(field, `${describeIssue(issue)}; example: ${JSON.stringify(example)}`);
   };
   return { json: { schema, example }, read };
 }
 
-function describe({ path, type, expected, received }: v.BaseIssue<unknown>): string {
+function describeIssue({ path, type, expected, received }: v.BaseIssue<unknown>): string {
   if (path === undefined) return `the request body must be a JSON object, got ${cutText(received, 100)}`;
   const field = JSON.stringify(cutText(path.map(({ key }) => String(key)).join("."), 100));
   if (type === "strict_object" && expected === "Object")

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { exact, rest } from "./rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "./rest.test-support.ts";
 
 describe("unsupported headers and query parameters", () => {
   it.each([
@@ -7,10 +7,10 @@ describe("unsupported headers and query parameters", () => {
     [{ "content-encoding": "gzip" }, 415, "gzip"],
     [{ "if-unmodified-since": "Sat, 19 Dec 2026 02:00:00 GMT" }, 400, "If-Match"],
   ])("cause a write with the headers %o to be rejected", async (headers, status, advice) => {
-    const { ask, replica } = rest();
-    const answer = await ask("PUT", "/v1/kv/k", { payload: "v", headers });
-    expect(answer).toMatchObject(exact(status, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain(advice);
+    const { ask, replica } = createRestFixture();
+    const response = await ask("PUT", "/v1/kv/k", { payload: "v", headers });
+    expect(response).toMatchObject(notAppliedProblem(status, "INVALID_ARGUMENT"));
+    expect(response.problem?.["detail"]).toContain(advice);
     expect(replica.registers.size).toBe(0);
   });
 
@@ -24,22 +24,22 @@ describe("unsupported headers and query parameters", () => {
     ["GET", "/v1/machines/icbm/faq?id=1", "%3F"],
     ["GET", "/v1/registers?prefx=a", "prefix, after, limit"],
   ] as const)("cause %s %s to be rejected with a hint", async (method, url, advice) => {
-    const { ask, replica } = rest();
-    const answer = await ask(method, url);
-    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain(advice);
+    const { ask, replica } = createRestFixture();
+    const response = await ask(method, url);
+    expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect(response.problem?.["detail"]).toContain(advice);
     expect(replica.registers.size).toBe(0);
   });
 
   it("cause a transaction with If-Match to be rejected", async () => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     const parts = { payload: '{"then":[{"put":{"key":"k","value":"v"}}]}', headers: { "if-match": '"r1"' } };
-    await expect(ask("POST", "/v1/txn", parts)).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
+    await expect(ask("POST", "/v1/txn", parts)).resolves.toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
     expect(replica.registers.size).toBe(0);
   });
 
   it("are ignored where HTTP allows it", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     await ask("PUT", "/v1/kv/k", { payload: "value", headers: { "content-encoding": "identity" } });
     const headers = { range: "bytes=0-1", "if-modified-since": "Sat, 19 Dec 2026 02:00:00 GMT", accept: "text/html" };
     await expect(ask("GET", "/v1/kv/k", { headers })).resolves.toMatchObject({ status: 200, text: "value" });
@@ -51,7 +51,7 @@ it.each(["/v1/kv/k?_=1700000000", "/v1/machines/icbm/a?_=1", "/v1/status?pretty"
   "GET %s ignores its query, with one warning",
   async (url) => {
     const warn = vi.fn<() => void>();
-    const { ask } = rest({ log: { ...rest().node.log, warn } });
+    const { ask } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
     await ask("PUT", "/v1/kv/k", { payload: "v" });
     expect([(await ask("GET", url)).status, (await ask("GET", url)).status]).toEqual([200, 200]);
     expect(warn.mock.calls).toEqual([[expect.stringContaining("ignores its query")]]);

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from "fastify";
 import { routeOf } from "./adapter.ts";
-import { isSafe } from "./connection.ts";
-import { rejection } from "./problem.ts";
+import { isSafeMethod } from "./connection.ts";
+import { invalidRequestError } from "./problem.ts";
 import type { Route } from "./route.ts";
 import { splitTarget } from "./target.ts";
 
@@ -29,29 +29,33 @@ export function rejectUnsupported(request: FastifyRequest): void {
   const route = routeOf(request);
   const { path, query } = splitTarget(raw.url ?? "");
   if (route !== undefined && query !== undefined && path.startsWith("/v1/")) checkQuery(route, query);
-  if (isSafe({ method })) return;
+  if (isSafeMethod({ method })) return;
   if (headers["content-range"] !== undefined) {
-    throw rejection(400, "Content-Range is not supported; send the whole value in one request");
+    throw invalidRequestError(400, "Content-Range is not supported; send the whole value in one request");
   }
   const coding = headers["content-encoding"] ?? "identity";
   if (coding.toLowerCase() !== "identity") {
     const detail = `Content-Encoding ${coding} is not supported; omit the header to store the bytes as they are`;
-    throw rejection(415, detail, { "accept-encoding": "identity" });
+    throw invalidRequestError(415, detail, { "accept-encoding": "identity" });
   }
   const transfer = headers["transfer-encoding"] ?? "chunked";
-  if (transfer.toLowerCase() !== "chunked") throw rejection(501, `Transfer-Encoding must be chunked, got ${transfer}`);
+  if (transfer.toLowerCase() !== "chunked")
+    throw invalidRequestError(501, `Transfer-Encoding must be chunked, got ${transfer}`);
   if (headers["if-unmodified-since"] !== undefined) {
-    throw rejection(400, "If-Unmodified-Since is not supported, because keys have no modification time; use If-Match");
+    throw invalidRequestError(
+      400,
+      "If-Unmodified-Since is not supported, because keys have no modification time; use If-Match",
+    );
   }
   const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
   if (isConditional && route !== undefined && route.headers?.includes("If-Match") !== true) {
     const advice = route.path === "/v1/txn" ? "; use the comparisons of the transaction" : "";
-    throw rejection(400, `${method} ${route.path} does not support If-Match or If-None-Match${advice}`);
+    throw invalidRequestError(400, `${method} ${route.path} does not support If-Match or If-None-Match${advice}`);
   }
   // Only a PUT is checked: proxies forward a bodiless POST in this form, whereas a PUT with a missed body would
   // overwrite the value with an empty one.
   if (raw.httpVersion === "1.0" && method === "PUT" && headers["content-length"] === undefined) {
-    throw rejection(411, "an HTTP/1.0 PUT must have a Content-Length header");
+    throw invalidRequestError(411, "an HTTP/1.0 PUT must have a Content-Length header");
   }
 }
 
@@ -76,5 +80,8 @@ function checkQuery(route: Route, query: string): void {
         : []),
     ...(known === undefined || isKey ? ["write a ? that is part of a name as %3F"] : []),
   ];
-  throw rejection(400, `unknown query parameter ${JSON.stringify(unknown.slice(0, 100))}; ${advice.join("; ")}`);
+  throw invalidRequestError(
+    400,
+    `unknown query parameter ${JSON.stringify(unknown.slice(0, 100))}; ${advice.join("; ")}`,
+  );
 }

@@ -23,7 +23,7 @@ const launch = defineMachine({
 });
 
 /** Creates the REST routes of one node with an in-memory replica. `ask` injects a request and returns the response. */
-export function rest(
+export function createRestFixture(
   changes: NodeChanges = {},
   draining = false,
   pageFolder = "/there/is/no/page",
@@ -40,16 +40,16 @@ export function rest(
     url: string,
     parts: Pick<InjectOptions, "headers" | "payload"> = {},
   ) => {
-    const answer = await server.inject({ method: method ?? "GET", url, ...parts });
-    const type = answer.headers["content-type"] ?? "";
-    const problem = type.startsWith("application/problem+json") ? answer.json<Record<string, unknown>>() : undefined;
-    return { status: answer.statusCode, headers: answer.headers, text: answer.body, type, problem };
+    const response = await server.inject({ method: method ?? "GET", url, ...parts });
+    const type = response.headers["content-type"] ?? "";
+    const problem = type.startsWith("application/problem+json") ? response.json<Record<string, unknown>>() : undefined;
+    return { status: response.statusCode, headers: response.headers, text: response.body, type, problem };
   };
   return { replica, node, options, ask };
 }
 
 /** Matches the problem document of a rejected request that changed nothing. Use it with `toMatchObject`. */
-export const exact = (status: number, reason: string) => ({
+export const notAppliedProblem = (status: number, reason: string) => ({
   status,
   type: "application/problem+json",
   problem: expect.objectContaining({
@@ -65,21 +65,21 @@ export const exact = (status: number, reason: string) => ({
  * Sends each part separately over one connection, and returns the raw responses once `responseCount` have arrived or
  * the server closes it. With `end`, the client half-closes after the last part.
  */
-export async function talk(
-  { node, options }: ReturnType<typeof rest>,
+export async function sendRawRequests(
+  { node, options }: ReturnType<typeof createRestFixture>,
   parts: readonly (string | Promise<string>)[],
-  answers: number,
+  responseCount: number,
   end?: "end",
 ) {
   const server = createHttpServer(node, options);
   const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
   const socket = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
   let text = "";
-  const said = new Promise<void>((resolve, reject) => {
+  const received = new Promise<void>((resolve, reject) => {
     socket.setEncoding("utf8").setTimeout(5_000, () => socket.destroy(new Error(`no answer after ${text}`)));
     socket.on("data", (part: string) => {
       text += part;
-      if (text.split("HTTP/1.1 ").length > answers) resolve();
+      if (text.split("HTTP/1.1 ").length > responseCount) resolve();
     });
     socket.on("error", reject).on("end", () => resolve());
   });
@@ -90,7 +90,7 @@ export async function talk(
       // Pause so that each part is a separate TCP segment. No assertion depends on the timing.
       await sleep(20);
     }
-    await said;
+    await received;
     return text.split("HTTP/1.1 ").slice(1);
   } finally {
     socket.destroy();

@@ -86,7 +86,7 @@ export function route<Input, Output, Query = object, Content = undefined, Result
 }
 
 /** The permission of a route that needs no credentials. */
-export const everyone: AccessRule<unknown>["permission"] = () => nothing;
+export const publicAccess: AccessRule<unknown>["permission"] = () => nothing;
 
 /** The methods that a route serves. An event stream has no HEAD, because it would never end. */
 export function methodsOf({ method, result }: Route): readonly string[] {
@@ -94,6 +94,6 @@ export function methodsOf({ method, result }: Route): readonly string[] {
 }
 
 /** The rule that decides who may use a route. */
-export function ruleOf(declared: Route): AccessRule<unknown> {
+export function accessRuleOf(declared: Route): AccessRule<unknown> {
   return "access" in declared ? declared.access : (declared.precheck ?? declared.operation);
 }

@@ -5,20 +5,20 @@ import * as v from "valibot";
 
 type Schema<Value> = v.GenericSchema<Value>;
 
-export function described<Value>(schema: Schema<Value>, description?: string): Schema<Value> {
+export function withDescription<Value>(schema: Schema<Value>, description?: string): Schema<Value> {
   return description === undefined ? schema : v.pipe(schema, v.description(description));
 }
 
 export function string(description?: string): Schema<string> {
-  return described(v.string(), description);
+  return withDescription(v.string(), description);
 }
 
 export function boolean(description?: string): Schema<boolean> {
-  return described(v.boolean(), description);
+  return withDescription(v.boolean(), description);
 }
 
-export function integer(description?: string, least = 0, most: number = Number.MAX_SAFE_INTEGER): Schema<number> {
-  return described(v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most)), description);
+export function integer(description?: string, min = 0, max: number = Number.MAX_SAFE_INTEGER): Schema<number> {
+  return withDescription(v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max)), description);
 }
 
 /** A TTL in milliseconds, in the range that the lease service accepts. */
@@ -27,7 +27,7 @@ export function ttl(description: string): Schema<number> {
 }
 
 export function arrayOf<Item>(item: Schema<Item>, description?: string): Schema<readonly Item[]> {
-  return described<readonly Item[]>(v.array(item), description);
+  return withDescription<readonly Item[]>(v.array(item), description);
 }
 
 export const revision: Schema<string> = string("An opaque token that changes with every write.");

@@ -2,24 +2,24 @@ import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo } from "node:net";
 import type { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { listenEverywhere } from "../net/listen-all.ts";
-import { Listener, boundTo } from "../net/listener.ts";
+import { listenOnAllAddresses } from "../net/listen-all.ts";
+import { Listener, exclusiveListenOptions } from "../net/listener.ts";
 import { type Services, smallBytes } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { createClientVerifier } from "../net/tls/client-verification.ts";
 import { logTlsAttempts } from "../net/tls/first-byte.ts";
-import { addRoutes, sendThrown } from "./adapter.ts";
+import { addRoutes, sendErrorResponse } from "./adapter.ts";
 import { readBody } from "./body.ts";
-import { answered, connectionOf } from "./connection.ts";
+import { waitForResponseSent, connectionOf } from "./connection.ts";
 import { limitConnections } from "./connection-limits.ts";
-import { checkHead, handleExpectContinue, handleParserError } from "./framing.ts";
+import { checkHeaders, handleExpectContinue, handleParserError } from "./framing.ts";
 import { type Route, methodsOf } from "./route.ts";
 import { allRoutes } from "./routes/all.ts";
 import type { OperatorOptions } from "./routes/operator.ts";
-import { drainerOf } from "./drain.ts";
-import { HttpError, malformedPath } from "./problem.ts";
-import { plainTarget, splitTarget } from "./target.ts";
+import { createDrainer } from "./drain.ts";
+import { HttpError, malformedPathError } from "./problem.ts";
+import { normalizeTarget, splitTarget } from "./target.ts";
 import { missingFileMessage, uiRoutes } from "./routes/ui.ts";
 import { type OriginOptions, OriginChecks } from "./origin-checks.ts";
 import { rejectUnsupported } from "./request-validation.ts";
@@ -54,28 +54,28 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
   limitConnections(server, node, options.limiter);
   const raw = server.server;
   if (options.certificates === undefined) logTlsAttempts(raw, node.log);
-  const leave = drainerOf(raw);
+  const drain = createDrainer(raw);
   // A Node.js server listens on one address, so listeners on further addresses hand their connections to it.
-  const further = new Listener((socket) => raw.emit("connection", socket), { allowHalfOpen: true });
+  const additionalListener = new Listener((socket) => raw.emit("connection", socket), { allowHalfOpen: true });
   return {
     listenAt: (url) =>
-      listenEverywhere(url, async (address, port) => {
-        if (raw.listening) return await further.listenAt(address, port);
-        await server.listen(boundTo(address, port));
+      listenOnAllAddresses(url, async (address, port) => {
+        if (raw.listening) return await additionalListener.listenAt(address, port);
+        await server.listen(exclusiveListenOptions(address, port));
         return (raw.address() as AddressInfo).port;
       }),
     async stop(timeoutMs) {
-      further.close();
-      leave();
+      additionalListener.close();
+      drain();
       // An upload that never ends would keep its connection open and prevent the process from exiting.
-      const cancel = node.clock.after(timeoutMs, () => options.limiter.cut());
+      const cancel = node.clock.after(timeoutMs, () => options.limiter.destroyAll());
       await server.close();
       cancel();
     },
   };
 }
 
-function noSchema(): never {
+function throwSchemaUnsupported(): never {
   throw new Error("internal error: an HTTP route uses a Fastify schema, which this server does not support");
 }
 
@@ -97,31 +97,36 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     clientErrorHandler: handleParserError,
     // The Host header is checked below, where the response can explain the problem.
     http: { requireHostHeader: false },
-    rewriteUrl: plainTarget,
+    rewriteUrl: normalizeTarget,
     // Routes validate their own input. The default compilers would be a tenth of the code loaded at startup.
-    schemaController: { compilersFactory: { buildValidator: noSchema, buildSerializer: noSchema } },
-    frameworkErrors: (error, _, reply: FastifyReply) => void sendThrown(node, reply, httpErrorOf(error) ?? error),
+    schemaController: {
+      compilersFactory: { buildValidator: throwSchemaUnsupported, buildSerializer: throwSchemaUnsupported },
+    },
+    frameworkErrors: (error, _, reply: FastifyReply) =>
+      void sendErrorResponse(node, reply, toHttpError(error) ?? error),
   });
   verifier?.guard(server.server as unknown as Server);
   // `printf … | nc` half-closes after the request, and must still get the response.
   Object.assign(server.server, { httpAllowHalfOpen: true });
   const routes = allRoutes(options);
   handleExpectContinue(server.server, (request) => {
-    const { path } = splitTarget(plainTarget(request));
-    return routes.find((one) => one.method === request.method && matches(one, path))?.bodyLimit ?? node.valueBytesMax;
+    const { path } = splitTarget(normalizeTarget(request));
+    return (
+      routes.find((one) => one.method === request.method && matchesRoute(one, path))?.bodyLimit ?? node.valueBytesMax
+    );
   });
   const originChecks = new OriginChecks(options);
   server.addHook("onRequest", async (request, reply) => {
     const { raw } = request;
-    const before = connectionOf(raw.socket).enter(raw, reply.raw);
+    const predecessor = connectionOf(raw.socket).register(raw, reply.raw);
     // A cache would serve stale values, and a compressing proxy would weaken the ETag.
     reply.header("cache-control", "no-cache, no-transform");
-    checkHead(raw);
+    checkHeaders(raw);
     if (originChecks.admit(request, reply)) return reply.code(204).send();
     rejectUnsupported(request);
     // Content-Type is ignored: values are opaque bytes, and routes parse JSON where they expect it.
     if (raw.headers["content-type"] !== undefined) raw.headers["content-type"] = "application/octet-stream";
-    if (before !== undefined) await answered(before);
+    if (predecessor !== undefined) await waitForResponseSent(predecessor);
     return undefined;
   });
   server.removeAllContentTypeParsers();
@@ -137,28 +142,30 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   server.setErrorHandler((error, _, reply) => {
     // Fastify would close the connection with part of the body unread, which can lose the response.
     if (!reply.request.raw.complete) reply.removeHeader("connection");
-    return sendThrown(node, reply, httpErrorOf(error) ?? error);
+    return sendErrorResponse(node, reply, toHttpError(error) ?? error);
   });
-  server.setNotFoundHandler((request, reply) => sendThrown(node, reply, noRoute(routes, request)));
+  server.setNotFoundHandler((request, reply) => sendErrorResponse(node, reply, unmatchedRouteError(routes, request)));
   addRoutes(server, node, routes);
   uiRoutes(server, options.pageFolder);
   return server;
 }
 
 /** Converts Fastify's own client errors, such as a path that cannot be decoded. */
-function httpErrorOf(error: unknown): HttpError | undefined {
+function toHttpError(error: unknown): HttpError | undefined {
   if (!(error instanceof Error) || error instanceof HttpError) return undefined;
   const { statusCode, code } = error as { statusCode?: unknown; code?: unknown };
-  if (code === "FST_ERR_BAD_URL") return malformedPath();
+  if (code === "FST_ERR_BAD_URL") return malformedPathError();
   if (typeof statusCode !== "number" || statusCode < 400 || statusCode >= 500) return undefined;
   return new HttpError(statusCode, "INVALID_ARGUMENT", error.message);
 }
 
 /** Explains why a request matched no route. */
-function noRoute(routes: readonly Route[], { method, url }: FastifyRequest): HttpError {
+function unmatchedRouteError(routes: readonly Route[], { method, url }: FastifyRequest): HttpError {
   const { path } = splitTarget(url);
   const isUi = /^\/ui(\/|$)/.test(path);
-  const allowed = new Set(isUi ? ["GET", "HEAD"] : routes.filter((route) => matches(route, path)).flatMap(methodsOf));
+  const allowed = new Set(
+    isUi ? ["GET", "HEAD"] : routes.filter((route) => matchesRoute(route, path)).flatMap(methodsOf),
+  );
   if (allowed.size === 0)
     return new HttpError(404, "NOT_FOUND", `no route matches ${path}; /v1/openapi.json lists the routes`);
   if (allowed.has(method)) {
@@ -170,7 +177,7 @@ function noRoute(routes: readonly Route[], { method, url }: FastifyRequest): Htt
   return new HttpError(405, "METHOD_NOT_ALLOWED", `the method must be one of ${allow}, got ${method}`, { allow });
 }
 
-function matches(route: Route, path: string): boolean {
+function matchesRoute(route: Route, path: string): boolean {
   return new RegExp(`^${route.path.replaceAll(".", "\\.").replaceAll(/:\w+/g, "[^/]+").replace("/*", "(/.*)?")}$`).test(
     path,
   );

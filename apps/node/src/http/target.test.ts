@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rest, talk } from "./rest.test-support.ts";
+import { createRestFixture, sendRawRequests } from "./rest.test-support.ts";
 
 // Uses a raw connection, because HTTP clients normalize the URL.
 const put = (target: string) => `PUT ${target} HTTP/1.1\r\nhost: localhost\r\ncontent-length: 1\r\n\r\nv`;
@@ -13,8 +13,8 @@ it.each([
   ["/v1/kv//k/", "/k/"],
   ["/v1/kv/%25%32%46", "%2F"],
 ])("a PUT to the request target %s writes the key %s", async (target, key) => {
-  const node = rest();
-  expect((await talk(node, [put(target)], 1))[0]).toMatch(/^201 /);
+  const node = createRestFixture();
+  expect((await sendRawRequests(node, [put(target)], 1))[0]).toMatch(/^201 /);
   expect([...node.replica.registers.keys()]).toEqual([`kv/${key}`]);
 });
 
@@ -29,7 +29,7 @@ it.each([
   ["http://evil.example/v1/kv/color", 421],
   ["http://localhost:4280", 404],
 ])("a PUT to the request target %s returns %d and writes nothing", async (target, status) => {
-  const node = rest();
-  expect((await talk(node, [put(target)], 1))[0]).toMatch(new RegExp(`^${status} `));
+  const node = createRestFixture();
+  expect((await sendRawRequests(node, [put(target)], 1))[0]).toMatch(new RegExp(`^${status} `));
   expect(node.replica.registers.size).toBe(0);
 });

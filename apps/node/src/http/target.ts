@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { FastifyRequest } from "fastify";
-import { malformedPath } from "./problem.ts";
+import { malformedPathError } from "./problem.ts";
 
 /** A request target in absolute form, as sent to a proxy. */
 const absolute = /^https?:\/\/([^/?#]*)(.*)$/is;
@@ -8,13 +8,13 @@ const absolute = /^https?:\/\/([^/?#]*)(.*)$/is;
  * Normalizes the request target to a path. The host of an absolute URL replaces the Host header (RFC 9112, 3.2.2). A
  * request has no fragment, so a `#` can only be part of a name.
  */
-export function plainTarget(request: Pick<IncomingMessage, "url" | "headers">): string {
+export function normalizeTarget(request: Pick<IncomingMessage, "url" | "headers">): string {
   const { url = "/" } = request;
-  const path = url.startsWith("/") ? url : pathOf(url, request.headers);
+  const path = url.startsWith("/") ? url : pathOfAbsoluteUrl(url, request.headers);
   return path.replaceAll("#", "%23");
 }
 
-function pathOf(url: string, headers: IncomingMessage["headers"]): string {
+function pathOfAbsoluteUrl(url: string, headers: IncomingMessage["headers"]): string {
   const [, host, rest = ""] = absolute.exec(url) ?? [];
   if (host === undefined) return url;
   headers.host = host;
@@ -31,11 +31,11 @@ export function splitTarget(target: string): { readonly path: string; readonly q
  * Decodes the key in `/v1/kv/{key}` from the raw path, because the router leaves some escapes undecoded. The letters of
  * the route may be escaped, but its slashes may not.
  */
-export function keyOf(request: FastifyRequest): string {
+export function decodeKeyFromPath(request: FastifyRequest): string {
   const { path } = splitTarget(request.raw.url ?? "");
   try {
     return decodeURIComponent(path.replace(/^\/[^/]*\/[^/]*\//, ""));
   } catch {
-    throw malformedPath();
+    throw malformedPathError();
   }
 }

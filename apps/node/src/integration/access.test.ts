@@ -12,7 +12,7 @@ import { parseLock } from "@quorate/services/leases/content";
 import { Caller, hashOf } from "@quorate/services/auth/caller";
 import { changeUsers, operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers, encodeUsers, emptyUsers } from "@quorate/services/auth/content";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 import { UserIndex } from "@quorate/services/auth/user-index";
 import { startAuthorizedWatch } from "@quorate/services/watch/authorized-watch";
@@ -27,27 +27,30 @@ const reminder = defineMachine({
   },
 });
 
-const on = (right: Grant["right"], place: string, isPrefix = true): Grant => ({ right, on: place, isPrefix });
+const grantOf = (right: Grant["right"], place: string, isPrefix = true): Grant => ({ right, on: place, isPrefix });
 const ada = [
-  on("read", "kv/app/"),
-  on("write", "kv/app/"),
-  on("read", "kv/b", false),
-  on("execute", "machine/reminder/"),
+  grantOf("read", "kv/app/"),
+  grantOf("write", "kv/app/"),
+  grantOf("read", "kv/b", false),
+  grantOf("execute", "machine/reminder/"),
 ];
 
 async function setUp() {
-  const edges = await edgesOf({ ada, eve: [on("read", "kv/other/")] }, { machines: new Map([["reminder", reminder]]) });
-  const clientOf = (user: string): Client => {
+  const edges = await startTestServers(
+    { ada, eve: [grantOf("read", "kv/other/")] },
+    { machines: new Map([["reminder", reminder]]) },
+  );
+  const connectAs = (user: string): Client => {
     const client = connect({ endpoints: [edges.url], timeoutMs: 3_000, token: tokenOf(user) });
     onTestFinished(() => client.close());
     return client;
   };
-  return { ...edges, ada: clientOf("ada"), eve: clientOf("eve"), root: clientOf("root") };
+  return { ...edges, ada: connectAs("ada"), eve: connectAs("eve"), root: connectAs("root") };
 }
 
-const refused = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+const rejection = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
 
-async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const found: Item[] = [];
   for await (const item of items) found.push(item);
   return found;
@@ -58,18 +61,18 @@ describe("access control", () => {
     const { eve, enable } = await setUp();
     await eve.put("app/1", "x");
     await enable();
-    await expect(eve.put("app/1", "y")).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(eve.put("app/1", "y")).rejects.toEqual(rejection("PERMISSION_DENIED"));
   });
 
   it("filters a list to the readable keys, without revealing others through page cursors", async () => {
     const { ada, eve, root, http, enable } = await setUp();
     await enable();
     for (const key of ["a", "app", "app/1", "app/2", "apple", "b", "b/1", "c"]) await root.put(key, key);
-    expect(await all(ada.listKeys())).toEqual(["app/1", "app/2", "b"]);
-    expect(await all(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
-    expect(await all(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
-    expect(await all(eve.listKeys())).toEqual([]);
-    await expect(all(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(refused("PERMISSION_DENIED"));
+    expect(await collect(ada.listKeys())).toEqual(["app/1", "app/2", "b"]);
+    expect(await collect(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
+    expect(await collect(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
+    expect(await collect(eve.listKeys())).toEqual([]);
+    await expect(collect(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(rejection("PERMISSION_DENIED"));
     const headers = { authorization: `Bearer ${tokenOf("ada")}` };
     const pages = [];
     for (let after: string | null = ""; after !== null; after = pages.at(-1).next) {
@@ -90,10 +93,10 @@ describe("access control", () => {
     const never = { key: "app/1", version: 7 };
     const write = (key: string) =>
       ada.txn({ compare: [never], else: [{ put: { key: "app/1", value: "x" } }, { put: { key, value: "x" } }] });
-    await expect(write("secret")).rejects.toEqual(refused("PERMISSION_DENIED"));
-    await expect(write("none")).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(write("secret")).rejects.toEqual(rejection("PERMISSION_DENIED"));
+    await expect(write("none")).rejects.toEqual(rejection("PERMISSION_DENIED"));
     const compared = ada.txn({ compare: [{ key: "secret", value: "1" }], else: [] });
-    await expect(compared).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(compared).rejects.toEqual(rejection("PERMISSION_DENIED"));
     expect(await ada.get("app/1")).toBeUndefined();
     const messages = await Promise.all(
       ["secret", "none00"].map((key) => ada.get(key).catch(({ message }: Error) => message.replace(key, "KEY"))),
@@ -109,7 +112,7 @@ describe("access control", () => {
     await root.put("secret", "1", { lease: id });
     await ada.put("app/1", "1", { lease: id });
     expect((await ada.leases.status(id)).keys).toEqual(["app/1"]);
-    await expect(ada.leases.revoke(id)).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(ada.leases.revoke(id)).rejects.toEqual(rejection("PERMISSION_DENIED"));
     // Simulate a lease that is granted just after the permission check read it.
     vi.spyOn(replica, "read").mockResolvedValueOnce(undefined);
     expect(await ada.leases.revoke(id)).toBe(false);
@@ -131,12 +134,12 @@ describe("changes to users and roles", () => {
     await vi.waitFor(() => expect(seen).toEqual(["put app/1", "put z", "-"]));
     await enable();
     await vi.waitFor(() => expect(seen.slice(3)).toEqual(["delete z"]));
-    await change({ kind: "grant", role: "ada", grant: on("read", "kv/z") });
+    await change({ kind: "grant", role: "ada", grant: grantOf("read", "kv/z") });
     await vi.waitFor(() => expect(seen.slice(4)).toEqual(["put z"]));
     await ada.get("app/1");
     await change({ kind: "revokeToken", token: "ada-1" });
-    await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
-    await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
+    await expect(watching).rejects.toEqual(rejection("UNAUTHENTICATED"));
+    await expect(ada.get("app/1")).rejects.toEqual(rejection("UNAUTHENTICATED"));
   });
 
   it("do not give a re-created user the tokens or alarms of the deleted user with that name", async () => {
@@ -150,7 +153,7 @@ describe("changes to users and roles", () => {
     await change({ kind: "deleteUser", user: "ada", id: "" });
     await change({ kind: "addUser", user: "ada", id: "another" });
     await change({ kind: "giveRole", user: "ada", role: "ada" });
-    await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
+    await expect(ada.get("app/1")).rejects.toEqual(rejection("UNAUTHENTICATED"));
     if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
     const after = await read();
     expect(parseAlarms(after?.tag)).toEqual({});
@@ -160,7 +163,7 @@ describe("changes to users and roles", () => {
   it("apply to restored alarms, which belong to the restoring user unless that is an administrator", async () => {
     const { eve, root, replica, change, enable } = await setUp();
     await enable();
-    await change({ kind: "grant", role: "eve", grant: on("admin", "machine/reminder/") });
+    await change({ kind: "grant", role: "eve", grant: grantOf("admin", "machine/reminder/") });
     const alarm = { at: 1, transition: "ring", set: "s", code: "c" };
     const tag = JSON.stringify({ alarms: { one: alarm, two: { ...alarm, by: "id-of-ada" } } });
     const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag };
@@ -174,14 +177,14 @@ describe("changes to users and roles", () => {
   it("limit restored messages to instances that the user administers, and attribute them to that user", async () => {
     const { eve, replica, change, enable } = await setUp();
     await enable();
-    await change({ kind: "grant", role: "eve", grant: on("admin", "machine/reminder/1") });
-    await change({ kind: "grant", role: "eve", grant: on("execute", "machine/reminder/") });
+    await change({ kind: "grant", role: "eve", grant: grantOf("admin", "machine/reminder/1") });
+    await change({ kind: "grant", role: "eve", grant: grantOf("execute", "machine/reminder/") });
     const restore = (id: string) => {
       const message = { machine: "reminder", id, transition: "ring", key: "k", at: 1, code: "c", by: "id-of-ada" };
       const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag: JSON.stringify({ outbox: [message] }) };
       return eve.putState(entry, { pendingWork: "restore" });
     };
-    await expect(restore("2")).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(restore("2")).rejects.toEqual(rejection("PERMISSION_DENIED"));
     await restore("1");
     expect(replica.registers.get("machine/reminder/1")?.tag).toContain('"by":"id-of-eve"');
   });
@@ -201,15 +204,15 @@ describe("changes to users and roles", () => {
 
   it("require an administrator, cannot remove the last one, and store only token hashes", async () => {
     const { ada, root, replica, enable } = await setUp();
-    await expect(ada.auth.change({ enabled: true })).rejects.toEqual(refused("NO_ADMINISTRATOR"));
+    await expect(ada.auth.change({ enabled: true })).rejects.toEqual(rejection("NO_ADMINISTRATOR"));
     await enable();
-    await expect(ada.auth.change({ addUser: "x" })).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(ada.auth.change({ addUser: "x" })).rejects.toEqual(rejection("PERMISSION_DENIED"));
     for (const last of [
       { deleteUser: "root" },
       { revokeToken: "root-1" },
       { takeRole: { user: "root", role: "root" } },
     ]) {
-      await expect(root.auth.change(last)).rejects.toEqual(refused("NO_ADMINISTRATOR"));
+      await expect(root.auth.change(last)).rejects.toEqual(rejection("NO_ADMINISTRATOR"));
     }
     const { token = "" } = await root.auth.change({ addToken: "eve" });
     expect(token).toMatch(/^quorate_[\w-]{43}$/);
@@ -225,8 +228,8 @@ describe("permission changes during long-running requests", () => {
   it("deny a lock to a waiter that lost the permission for it", async () => {
     const { ada, root, http, replica, change, enable } = await setUp();
     await enable();
-    await change({ kind: "grant", role: "ada", grant: on("write", "kv/ada/") });
-    const places = () => parseLock(replica.registers.get("time/lock/app/1")).places;
+    await change({ kind: "grant", role: "ada", grant: grantOf("write", "kv/ada/") });
+    const lockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const waiting = Promise.all([
       ada.lock("app/1", { timeoutMs: 5_000 }).catch((error: unknown) => error),
@@ -237,17 +240,17 @@ describe("permission changes during long-running requests", () => {
         payload: '{"waitMs":5000}',
       }),
     ]);
-    await vi.waitFor(() => expect(places()).toHaveLength(3));
-    await change({ kind: "revoke", role: "ada", grant: on("write", "kv/app/") });
+    await vi.waitFor(() => expect(lockQueue()).toHaveLength(3));
+    await change({ kind: "revoke", role: "ada", grant: grantOf("write", "kv/app/") });
     await held.release();
-    expect(await waiting).toEqual([refused("PERMISSION_DENIED"), expect.objectContaining({ statusCode: 403 })]);
-    await vi.waitFor(() => expect(places()).toEqual([]));
+    expect(await waiting).toEqual([rejection("PERMISSION_DENIED"), expect.objectContaining({ statusCode: 403 })]);
+    await vi.waitFor(() => expect(lockQueue()).toEqual([]));
   });
 
   it.each([
     ["the token is revoked", "before", { kind: "revokeToken", token: "ada-1" }],
     ["authentication is enabled and the user is deleted", "meanwhile", { kind: "deleteUser", user: "ada", id: "" }],
-  ] as const)("reject a PUT if %s during the upload", async (_, enabled, wanted) => {
+  ] as const)("reject a PUT if %s during the upload", async (_, enabled, usersChange) => {
     const { http, replica, change, enable } = await setUp();
     if (enabled === "before") await enable();
     const url = `${await http.listen({ host: "127.0.0.1", port: 0 })}/v1/kv/app/1`;
@@ -257,7 +260,7 @@ describe("permission changes during long-running requests", () => {
     await once(putting, "continue");
     putting.write("half");
     if (enabled === "meanwhile") await enable();
-    await change(wanted);
+    await change(usersChange);
     putting.end("half");
     const [{ statusCode }] = (await once(putting, "response")) as [IncomingMessage];
     putting.destroy();
@@ -267,16 +270,18 @@ describe("permission changes during long-running requests", () => {
 
   it("deny a lock to an anonymous waiter once authentication is enabled", async () => {
     const { url, http, replica, root, enable } = await setUp();
-    const places = () => parseLock(replica.registers.get("time/lock/app/1")).places;
+    const lockQueue = () => parseLock(replica.registers.get("time/lock/app/1")).places;
     const held = await root.lock("app/1");
     const nobody = new GrpcClient(url.slice("http://".length), credentials.createInsecure());
     onTestFinished(() => nobody.close());
     const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
     const { id: lease } = await root.leases.grant(5_000);
-    const asked = { name: "app/1", lease, by: "", value: "", waitMs: 5_000 };
+    const acquireRequest = { name: "app/1", lease, by: "", value: "", waitMs: 5_000 };
     const waiting = Promise.all([
       new Promise((resolve) => {
-        nobody.makeUnaryRequest(path, requestSerialize, responseDeserialize, asked, (error) => resolve(error?.code));
+        nobody.makeUnaryRequest(path, requestSerialize, responseDeserialize, acquireRequest, (error) =>
+          resolve(error?.code),
+        );
       }),
       http.inject({
         method: "POST",
@@ -285,22 +290,22 @@ describe("permission changes during long-running requests", () => {
         payload: '{"waitMs":5000}',
       }),
     ]);
-    await vi.waitFor(() => expect(places()).toHaveLength(3));
+    await vi.waitFor(() => expect(lockQueue()).toHaveLength(3));
     await enable();
     await held.release();
     expect(await waiting).toEqual([status.UNAUTHENTICATED, expect.objectContaining({ statusCode: 401 })]);
-    await vi.waitFor(() => expect(places()).toEqual([]));
+    await vi.waitFor(() => expect(lockQueue()).toEqual([]));
   });
 
   it("abort a backup when its user loses the admin role", async () => {
     const { eve, replica, change, enable } = await setUp();
     await enable();
     await change({ kind: "giveRole", user: "eve", role: "admin" });
-    const [begun, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const [begun, proceed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const pages = async function* () {
       yield [];
       begun.resolve();
-      await goOn.promise;
+      await proceed.promise;
       yield [];
     };
     replica.cut = async () => ({ epoch: 2, level: 3, members: [], registers: 1, pages, close: async () => {} });
@@ -308,7 +313,7 @@ describe("permission changes during long-running requests", () => {
     const next = entries.next().catch((error: unknown) => error);
     await begun.promise;
     await change({ kind: "takeRole", user: "eve", role: "admin" });
-    goOn.resolve();
+    proceed.resolve();
     expect(await next).toMatchObject({ reason: "PERMISSION_DENIED" });
   });
 
@@ -342,7 +347,7 @@ describe("permission changes during long-running requests", () => {
     const sleep = vi.spyOn(realClock, "now").mockImplementation(() => now() + 10_000);
     onTestFinished(() => sleep.mockRestore());
     await replica.write("kv/app/1", Buffer.from("x"));
-    await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
+    await expect(watching).rejects.toEqual(rejection("UNAUTHENTICATED"));
     expect(seen).toEqual(["synced"]);
     expect(await root.get("app/1")).toBeDefined();
   });
@@ -353,7 +358,7 @@ describe("permission changes during long-running requests", () => {
     const credentials = { authorization: `Bearer ${tokenOf("ada")}`, certified: () => undefined, from: () => "there" };
     const watch = vi.spyOn(replica, "watch");
     /** Resumes a watch after a position, and resolves with the next position. */
-    const comeBack = async (after: string): Promise<string> => {
+    const resumeWatch = async (after: string): Promise<string> => {
       const own = { ...node, caller: node.access.callerWith(credentials) };
       const watched = startAuthorizedWatch(own, {
         machine: undefined,
@@ -362,14 +367,14 @@ describe("permission changes during long-running requests", () => {
         keysOnly: false,
         after,
       });
-      const told = await watched.next();
+      const events = await watched.next();
       watched.close();
-      return told?.at(-1)?.position ?? "";
+      return events?.at(-1)?.position ?? "";
     };
-    const first = await comeBack("");
-    const second = await comeBack(first);
-    await change({ kind: "grant", role: "ada", grant: on("read", "kv/z") });
-    await comeBack(second);
+    const first = await resumeWatch("");
+    const second = await resumeWatch(first);
+    await change({ kind: "grant", role: "ada", grant: grantOf("read", "kv/z") });
+    await resumeWatch(second);
     const resumed = expect.toSatisfy((after: string) => after !== "" && first.includes(after));
     expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, resumed, "reset"]);
   });
@@ -388,8 +393,8 @@ describe("the lease ID of a lock holder", () => {
         const metadata = new Metadata();
         metadata.set("authorization", `Bearer ${tokenOf(user)}`);
         const request = { name: "app/1", waitMs: 0 };
-        client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, metadata, (error, answer) =>
-          error === null ? resolve(answer) : reject(error),
+        client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, metadata, (error, response) =>
+          error === null ? resolve(response) : reject(error),
         );
       });
     expect(await holderFor("ada")).toMatchObject({ value: "root's", lease: "" });
@@ -403,7 +408,7 @@ describe("a node whose user cache is ten seconds old", () => {
   it("rejects data requests until a quorum confirms the users, but serves its status to cached users", async () => {
     const { http, replica, enable, change } = await setUp();
     await enable();
-    const ask = async (url: string, user: string): Promise<number> => {
+    const getStatusCode = async (url: string, user: string): Promise<number> => {
       return (await http.inject({ url, headers: { authorization: `Bearer ${tokenOf(user)}` } })).statusCode;
     };
     const now = realClock.now.bind(realClock);
@@ -411,11 +416,15 @@ describe("a node whose user cache is ten seconds old", () => {
     onTestFinished(() => sleep.mockRestore());
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
     // Without a quorum, the node cannot tell whether either token is valid now.
-    expect(await Promise.all([ask("/v1/kv/app/1", "ada"), ask("/v1/kv/app/1", "x")])).toEqual([503, 503]);
-    expect(await Promise.all([ask("/v1/status", "ada"), ask("/v1/status", "x")])).toEqual([200, 401]);
+    expect(await Promise.all([getStatusCode("/v1/kv/app/1", "ada"), getStatusCode("/v1/kv/app/1", "x")])).toEqual([
+      503, 503,
+    ]);
+    expect(await Promise.all([getStatusCode("/v1/status", "ada"), getStatusCode("/v1/status", "x")])).toEqual([
+      200, 401,
+    ]);
     replica.failure = undefined;
-    expect(await ask("/v1/kv/app/1", "ada")).toBe(404);
+    expect(await getStatusCode("/v1/kv/app/1", "ada")).toBe(404);
     await change({ kind: "disable" });
-    expect(await ask("/v1/kv/app/1", "x")).toBe(404);
+    expect(await getStatusCode("/v1/kv/app/1", "x")).toBe(404);
   });
 });

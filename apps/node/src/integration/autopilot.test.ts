@@ -3,7 +3,7 @@ import { Autopilot } from "@quorate/services/autopilot/autopilot";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 
 async function setUp() {
   // The test node is never started, so its own autopilot has no replica.
@@ -14,15 +14,15 @@ async function setUp() {
     role: { refresh: () => {} },
     replica: () => replica,
   });
-  const { url, http, enable, replica } = await edgesOf({ guest: [] }, { autopilot });
+  const { url, http, enable, replica } = await startTestServers({ guest: [] }, { autopilot });
   autopilot.start();
   onTestFinished(() => autopilot.stop());
   await enable();
   const client = connect({ endpoints: [url], discovery: false, token: tokenOf("root") });
   onTestFinished(() => client.close());
-  const cli = (words: string, user = "root") => {
+  const cli = (commandLine: string, user = "root") => {
     const env = { QUORATE_ENDPOINTS: url, QUORATE_DISCOVERY: "false", QUORATE_TOKEN: tokenOf(user) };
-    return runCli(["autopilot", ...words.split(" ")], { env, connect });
+    return runCli(["autopilot", ...commandLine.split(" ")], { env, connect });
   };
   const rest = async (): Promise<unknown> =>
     (await http.inject({ url: "/v1/autopilot", headers: { authorization: `Bearer ${tokenOf("guest")}` } })).json();

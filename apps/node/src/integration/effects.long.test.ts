@@ -22,7 +22,7 @@ const order = defineMachine({
 });
 
 /** Returns a function that opens a node, always on the same directory. */
-async function opener() {
+async function createNodeOpener() {
   const dir = await mkdtemp(join(tmpdir(), "quorate-effects-"));
   onTestFinished(() => rm(dir, { recursive: true }));
   const [listen, http] = ["http://127.0.0.1:0", "http://127.0.0.1:0"];
@@ -30,7 +30,7 @@ async function opener() {
 }
 
 it("a worker over gRPC finishes its running effect within the grace period of close, and claims no more", async () => {
-  await using db = await (await opener())();
+  await using db = await (await createNodeOpener())();
   const client = connect({ endpoints: [db.url] });
   onTestFinished(() => client.close());
   const [errors, started, finish] = [[] as unknown[], Promise.withResolvers<void>(), Promise.withResolvers<void>()];
@@ -59,7 +59,7 @@ it("a worker over gRPC finishes its running effect within the grace period of cl
 });
 
 it("an embedded worker releases its claims when its node closes, and a REST worker can then complete the effect", async () => {
-  const start = await opener();
+  const start = await createNodeOpener();
   const first = await start();
   const started = Promise.withResolvers<void>();
   first.work(order, {
@@ -92,7 +92,7 @@ it("an embedded worker releases its claims when its node closes, and a REST work
 });
 
 it("a REST worker's output is recorded as a failure if it would lose precision in JSON", async () => {
-  await using db = await (await opener())();
+  await using db = await (await createNodeOpener())();
   await db.machine(order, "1").execute("place");
   const post = (call: string, body: string) =>
     fetch(`${db.httpUrl}/v1/effects/order/${call}`, { method: "POST", body });

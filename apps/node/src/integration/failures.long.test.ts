@@ -6,7 +6,7 @@ import { clientError, runCli } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
 import { testPki } from "../net/tls/pki.test-support.ts";
 
-const patiently = { timeout: 20_000, interval: 25 };
+const longWait = { timeout: 20_000, interval: 25 };
 const number = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },
 } as const;
@@ -36,18 +36,18 @@ const gate = defineMachine({
   },
 });
 
-async function all(client: Pick<Client, "failures">, options?: ListFailuresOptions): Promise<Failure[]> {
+async function listFailures(client: Pick<Client, "failures">, options?: ListFailuresOptions): Promise<Failure[]> {
   const found: Failure[] = [];
   for await (const each of client.failures.list(options)) found.push(each);
   return found;
 }
 
-const until = (client: Pick<Client, "failures">, count: number): Promise<Failure[]> =>
+const waitForFailures = (client: Pick<Client, "failures">, count: number): Promise<Failure[]> =>
   vi.waitFor(async () => {
-    const found = await all(client);
+    const found = await listFailures(client);
     expect(found).toHaveLength(count);
     return found;
-  }, patiently);
+  }, longWait);
 
 /** Starts a voter with authentication, and a standby if `via` names one. The calls go to the node that `via` names. */
 async function setUp(via: "voter" | "standby" = "voter") {
@@ -92,7 +92,7 @@ it.each(["voter", "standby"] as const)(
       // The longest id, with characters that URLs and failure ids treat specially.
       const id = `${name}/a.b %2F?#`.padEnd(24, "-") + "é".repeat(500);
       await client.machine(gate, id).execute("wake");
-      const [first] = await until(client, 1);
+      const [first] = await waitForFailures(client, 1);
       expect(first).toEqual({
         failureId: expect.any(String),
         kind: "alarm",
@@ -108,17 +108,17 @@ it.each(["voter", "standby"] as const)(
         count: 1,
       });
       const json = JSON.parse(JSON.stringify([first])) as unknown;
-      expect(await all(node, { machine: gate, id, kind: "alarm" })).toEqual([first]);
+      expect(await listFailures(node, { machine: gate, id, kind: "alarm" })).toEqual([first]);
       expect((await rest("GET", "/v1/failures?machine=gate")).body).toEqual({ failures: json, next: null });
       expect(JSON.parse((await cli("failures", "list", "--json")).stdout)).toEqual({ failures: json });
       const discarded = first?.failureId ?? "";
       expect([await failures.discard(discarded), await failures.discard(discarded)], name).toEqual([true, false]);
 
       await client.machine(gate, id).execute("wake");
-      const retried = (await until(client, 1))[0]?.failureId ?? "";
+      const retried = (await waitForFailures(client, 1))[0]?.failureId ?? "";
       await client.machine(gate, id).execute("open");
       expect([await failures.retry(retried), await failures.retry(retried)], name).toEqual([true, false]);
-      await vi.waitFor(async () => expect(await added(id)).toEqual([7]), patiently);
+      await vi.waitFor(async () => expect(await added(id)).toEqual([7]), longWait);
     }
   },
 );
@@ -147,15 +147,15 @@ it("`failures retry --all` retries a machine's failures, reports the skipped one
   const { client, rest, cli, added, logOf } = await setUp();
   await client.machine(gate, "sender").execute("tell");
   for (const id of ["deleted", "other"]) await client.machine(gate, id).execute("wake");
-  expect((await until(client, 5)).at(-1)).toMatchObject({
+  expect((await waitForFailures(client, 5)).at(-1)).toMatchObject({
     id: "sender",
     to: { machine: "gate", id: "receiver" },
     input: 3,
   });
-  const metric = (text: string) =>
-    vi.waitFor(async () => expect((await rest("GET", "/metrics")).text).toContain(text), patiently);
-  await metric('quorate_machine_failures_stored{kind="message"} 3');
-  await metric('quorate_machine_failures_total{kind="alarm"} 2');
+  const waitForMetric = (text: string) =>
+    vi.waitFor(async () => expect((await rest("GET", "/metrics")).text).toContain(text), longWait);
+  await waitForMetric('quorate_machine_failures_stored{kind="message"} 3');
+  await waitForMetric('quorate_machine_failures_total{kind="alarm"} 2');
   expect(logOf("a").match(/message of state machine gate failed/g)).toHaveLength(1);
   const { stdout } = await cli("failures", "list", "--kind", "message", "--limit", "1");
   expect(stdout).toMatch(
@@ -170,11 +170,11 @@ it("`failures retry --all` retries a machine's failures, reports the skipped one
     4,
     { retried: 4, skipped: [{ reason: "KEY_NOT_FOUND" }] },
   ]);
-  await vi.waitFor(async () => expect(await added("receiver")).toEqual([1, 2, 3]), patiently);
+  await vi.waitFor(async () => expect(await added("receiver")).toEqual([1, 2, 3]), longWait);
   expect(await cli("failures", "discard", "--all")).toMatchObject({ code: 0, stdout: "discarded 1\n" });
-  await metric('quorate_machine_failures_stored{kind="alarm"} 0');
-  await metric("quorate_machine_messages_delivered_total 3");
-  await metric("quorate_machine_messages_pending 0");
+  await waitForMetric('quorate_machine_failures_stored{kind="alarm"} 0');
+  await waitForMetric("quorate_machine_messages_delivered_total 3");
+  await waitForMetric("quorate_machine_messages_pending 0");
 });
 
 it("a retried effect keeps its ID, and retrying its rejected result does not run the effect again", async () => {
@@ -191,7 +191,7 @@ it("a retried effect keeps its ID, and retrying its rejected result does not run
     { onError: () => {} },
   );
   await client.machine(gate, "a").execute("mail");
-  const [exhausted] = await until(client, 1);
+  const [exhausted] = await waitForFailures(client, 1);
   expect(exhausted).toMatchObject({
     kind: "effect",
     reason: "EFFECT_FAILED",
@@ -200,11 +200,11 @@ it("a retried effect keeps its ID, and retrying its rejected result does not run
     input: { to: "ann" },
   });
   await client.failures.retry(exhausted?.failureId ?? "");
-  const [rejected] = await until(client, 1);
+  const [rejected] = await waitForFailures(client, 1);
   expect(rejected).toMatchObject({ kind: "effect", code: "CLOSED", transition: "add", input: 5 });
   await client.machine(gate, "a").execute("open");
   await client.failures.retry(rejected?.failureId ?? "");
-  await vi.waitFor(async () => expect(await added("a")).toEqual([5]), patiently);
+  await vi.waitFor(async () => expect(await added("a")).toEqual([5]), longWait);
   expect(ids).toEqual([ids[0], ids[0]]);
   expect((await rest("GET", "/metrics")).text).toContain('quorate_machine_effect_attempts_total{outcome="failed"} 1');
 });
@@ -266,13 +266,16 @@ it.each(["voter", "standby"] as const)(
     const [reader, caller, writer] = [await userWith("read"), await userWith("execute"), await userWith("write")];
     await voter.auth.change({ enabled: true });
     for (const id of ["a1", "a2", "hidden"]) await voter.machine(gate, id).execute("wake");
-    const [first = "", second = "", hidden = ""] = (await until(voter, 3)).map(({ failureId }) => failureId);
+    const [first = "", second = "", hidden = ""] = (await waitForFailures(voter, 3)).map(({ failureId }) => failureId);
 
     const anonymous = clientWith(undefined);
-    await vi.waitFor(() => expect(all(anonymous)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }), patiently);
+    await vi.waitFor(
+      () => expect(listFailures(anonymous)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }),
+      longWait,
+    );
     await expect(anonymous.failures.retry(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
     await expect(anonymous.failures.discard(first)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
-    expect(await all(reader)).toMatchObject([{ id: "a1" }, { id: "a2" }]);
+    expect(await listFailures(reader)).toMatchObject([{ id: "a1" }, { id: "a2" }]);
     const denied = { reason: "PERMISSION_DENIED" };
     await expect(reader.failures.retry(first)).rejects.toMatchObject(denied);
     await expect(caller.failures.retry(hidden)).rejects.toMatchObject(denied);
@@ -281,7 +284,7 @@ it.each(["voter", "standby"] as const)(
 
     await caller.machine(gate, "a1").execute("open");
     expect([await caller.failures.retry(first), await writer.failures.discard(second)]).toEqual([true, true]);
-    await vi.waitFor(async () => expect((await reader.machine(gate, "a1").get()).state.added).toEqual([7]), patiently);
-    expect(await all(voter)).toMatchObject([{ id: "hidden" }]);
+    await vi.waitFor(async () => expect((await reader.machine(gate, "a1").get()).state.added).toEqual([7]), longWait);
+    expect(await listFailures(voter)).toMatchObject([{ id: "hidden" }]);
   },
 );

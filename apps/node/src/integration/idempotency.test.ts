@@ -1,7 +1,7 @@
 import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
 import { describe, expect, it, vi } from "vitest";
-import { exact, rest } from "../http/rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../http/rest.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { runAsTransaction, transactOnce } from "@quorate/services/idempotency/idempotency";
 
@@ -13,12 +13,12 @@ const counter = defineMachine({
   },
 });
 const addStep = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson: "" } as const;
-const soon = () => performance.now() + 5_000;
+const deadline = () => performance.now() + 5_000;
 
 function setUp() {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
-  const add = (key: string) => runAsTransaction(node, addStep, { idempotencyKey: key }, soon());
+  const add = (key: string) => runAsTransaction(node, addStep, { idempotencyKey: key }, deadline());
   return { replica, node, add };
 }
 
@@ -46,7 +46,7 @@ describe("an operation with an idempotency key", () => {
   it("has the same result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
     const withoutMachine = (key: string) =>
-      runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, soon());
+      runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, deadline());
     const applied = await add("applied first");
     expect(await withoutMachine("applied first")).toEqual(applied);
     await expect(withoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
@@ -75,10 +75,10 @@ describe("an operation with an idempotency key", () => {
     const { add, node } = setUp();
     await add("one");
     const put: TxnStep = { kind: "put", key: "k", value: Buffer.from("v") };
-    await expect(runAsTransaction(node, put, { idempotencyKey: "one" }, soon())).rejects.toMatchObject({
+    await expect(runAsTransaction(node, put, { idempotencyKey: "one" }, deadline())).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
-    await expect(async () => runAsTransaction(node, put, { idempotencyKey: "" }, soon())).rejects.toMatchObject({
+    await expect(async () => runAsTransaction(node, put, { idempotencyKey: "" }, deadline())).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
     });
   });
@@ -88,11 +88,11 @@ describe("an operation with an idempotency key", () => {
     const txn = (...success: TxnStep[]) =>
       ({ kind: "txn", compare: [], success, failure: [], preview: false }) as const;
     const both = txn({ kind: "get", key: "k" }, { kind: "put", key: "k", value: Buffer.from("v") });
-    const first = await transactOnce(node, "t", both, soon());
+    const first = await transactOnce(node, "t", both, deadline());
     expect(first.results).toMatchObject([{ value: undefined }, { created: true }]);
-    expect(await transactOnce(node, "t", both, soon())).toEqual(first);
+    expect(await transactOnce(node, "t", both, deadline())).toEqual(first);
     await replica.write("kv/large", Buffer.alloc(100_000));
-    const large = transactOnce(node, "u", txn({ kind: "get", key: "large" }), soon());
+    const large = transactOnce(node, "u", txn({ kind: "get", key: "large" }), deadline());
     await expect(large).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   });
 });
@@ -101,7 +101,7 @@ describe("Idempotency-Key over HTTP", () => {
   const headers = { "idempotency-key": '"a-1"' };
 
   it("deduplicates a transition and a put", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const sign = () => ask("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
     const first = await sign();
     expect([first.status, JSON.parse(first.text)]).toEqual([200, { output: 1, revision: null, version: 1 }]);
@@ -111,7 +111,7 @@ describe("Idempotency-Key over HTTP", () => {
   });
 
   it("applies a transaction once, and keeps the branch that it took", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const txn = async (key: string, payload: string) =>
       (await ask("POST", "/v1/txn", { headers: { "idempotency-key": key }, payload })).text;
     const sign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
@@ -130,32 +130,34 @@ describe("Idempotency-Key over HTTP", () => {
   ] as const)(
     "does not repeat a delete after %s %s has written the resource again",
     async (method, url, target, payload) => {
-      const { ask } = rest();
+      const { ask } = createRestFixture();
       await ask(method, url, { payload });
       expect((await ask("DELETE", target, { headers })).status).toBe(204);
       await ask(method, url, { payload });
       expect((await ask("DELETE", target, { headers })).status).toBe(204);
       expect((await ask("GET", target)).headers.etag).toBeDefined();
       const stale = { "idempotency-key": "b", "if-match": '"other"' };
-      expect(await ask("DELETE", target, { headers: stale })).toMatchObject(exact(412, "REVISION_MISMATCH"));
+      expect(await ask("DELETE", target, { headers: stale })).toMatchObject(
+        notAppliedProblem(412, "REVISION_MISMATCH"),
+      );
     },
   );
 
   it("replays the result of a precondition, whether it held or failed", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const create = (key: string, condition: object = { "if-none-match": "*" }) =>
       ask("PUT", "/v1/kv/k", { headers: { "idempotency-key": key, ...condition }, payload: "v" });
     expect([(await create("a")).status, (await create("a")).status]).toEqual([201, 201]);
     const { etag } = (await ask("GET", "/v1/kv/k")).headers;
-    expect(await create("b")).toMatchObject({ ...exact(412, "KEY_EXISTS"), headers: { etag } });
+    expect(await create("b")).toMatchObject({ ...notAppliedProblem(412, "KEY_EXISTS"), headers: { etag } });
     await ask("DELETE", "/v1/kv/k");
-    expect(await create("b")).toMatchObject(exact(412, "KEY_EXISTS"));
-    expect(await create("b", {})).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+    expect(await create("b")).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
+    expect(await create("b", {})).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
   });
 
   it("is ignored by the routes of leases and locks, with one warning each", async () => {
     const warn = vi.fn<() => void>();
-    const { ask } = rest({ log: { ...rest().node.log, warn } });
+    const { ask } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
     for (let round = 0; round < 2; round++) {
       const granted = await ask("POST", "/v1/leases", { headers, payload: '{"ttlMs":5000}' });
       const { lease } = JSON.parse(granted.text) as { lease: string };

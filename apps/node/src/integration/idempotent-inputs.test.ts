@@ -2,7 +2,7 @@ import { defineMachine } from "@quorate/machine";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
-import { rest } from "../http/rest.test-support.ts";
+import { createRestFixture } from "../http/rest.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -19,7 +19,7 @@ describe.each([
   ["a transaction", "/v1/txn", (input: string) => `{"then":[${step(input)}],"else":[${step(input)}]}`],
 ])("the retry of %s with an idempotency key", (_, url, bodyOf) => {
   function setUp() {
-    const { ask, replica } = rest({ machines: new Map([[counter.name, counter]]) });
+    const { ask, replica } = createRestFixture({ machines: new Map([[counter.name, counter]]) });
     const setLevel = (level: number) =>
       void (replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level });
     const send = async (input: string) => {

@@ -5,10 +5,10 @@ import type { CallEvents } from "@quorate/services/relay/port";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { readHolder } from "@quorate/services/leases/lock";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 
 async function setUp(user?: string) {
-  const { node, enable } = await edgesOf({ reader: [{ right: "read", on: "kv/", isPrefix: true }] });
+  const { node, enable } = await startTestServers({ reader: [{ right: "read", on: "kv/", isPrefix: true }] });
   const server = new RpcServer(node);
   const open = () => inProcessConnection(server, { authorization: () => user && `Bearer ${tokenOf(user)}` });
   const transport = { connect: () => ({ ready: Promise.resolve(open()), cancel: () => {} }), diagnose: async () => "" };
@@ -17,7 +17,7 @@ async function setUp(user?: string) {
   return { node, enable, open, client: connection.client };
 }
 
-function recorder() {
+function createCallRecorder() {
   const messages: Buffer[] = [];
   const { promise: ended, resolve } = Promise.withResolvers<Parameters<CallEvents["ended"]>[0]>();
   return { messages, ended, events: { message: (bytes: Buffer) => void messages.push(bytes), ended: resolve } };
@@ -47,7 +47,7 @@ describe("an in-process connection", () => {
     const { client, open, node } = await setUp();
     await client.lock("l", { ttlMs: 60_000 });
     const lease = await client.lease({ ttlMs: 60_000 });
-    const { events, ended } = recorder();
+    const { events, ended } = createCallRecorder();
     const { path, requestSerialize } = services.Lock.Acquire;
     const call = open().call(path, undefined, events);
     call.write(requestSerialize({ name: "l", lease: lease.id, waitMs: 30_000 }));
@@ -62,7 +62,7 @@ describe("an in-process connection", () => {
   it("buffers responses while the client is paused, and does not report success if they are dropped", async () => {
     const { open, node } = await setUp();
     const connection = open();
-    const { events, ended, messages } = recorder();
+    const { events, ended, messages } = createCallRecorder();
     const call = connection.call(services.KV.Get.path, undefined, events);
     call.pause();
     call.write(services.KV.Get.requestSerialize({ key: "k" }));
@@ -73,7 +73,7 @@ describe("an in-process connection", () => {
 
   it("rejects an unknown method and a malformed message", async () => {
     const { open } = await setUp();
-    const [unknown, malformed] = [recorder(), recorder()];
+    const [unknown, malformed] = [createCallRecorder(), createCallRecorder()];
     open().call("/quorate.v1.KV/Nothing", undefined, unknown.events);
     open().call(services.KV.Put.path, undefined, malformed.events).write(Buffer.of(0x0a, 0xff));
     expect(await unknown.ended).toMatchObject({ code: 12 });

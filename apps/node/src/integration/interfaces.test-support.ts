@@ -20,14 +20,15 @@ export const tokenOf = (user: string): string => `token-of-${user}`;
  * Starts the gRPC and HTTP servers of one node with an in-memory replica, with a user and a role for each list of
  * grants.
  */
-export async function edgesOf(
+export async function startTestServers(
   users: Readonly<Record<string, readonly Grant[]>>,
   changes: NodeChanges = {},
   certificates?: Certificates,
 ) {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, changes);
-  const change = (wanted: UsersChange): Promise<void> => updateUsers(node, wanted, operator, node.clock.now() + 1_000);
+  const change = (usersChange: UsersChange): Promise<void> =>
+    updateUsers(node, usersChange, operator, node.clock.now() + 1_000);
   const root: Grant = { right: "admin", on: "", isPrefix: true };
   for (const [user, grants] of Object.entries({ root: [root], ...users })) {
     await change({ kind: "addUser", user, id: `id-of-${user}` });

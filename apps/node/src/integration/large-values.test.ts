@@ -21,20 +21,20 @@ const bytesMax = 450_000;
 
 /** Delays each operation on a large value, and records how many of them run concurrently. */
 class SlowReplica extends MemoryReplica {
-  most = 0;
+  maxConcurrent = 0;
   #running = 0;
 
   override change<Output>(key: string, change: Change<Output>, deadline: number) {
-    return this.#slowly(key, () => super.change(key, change, deadline));
+    return this.#runDelayed(key, () => super.change(key, change, deadline));
   }
 
   override read(key: string, deadline: number) {
-    return this.#slowly(key, () => super.read(key, deadline));
+    return this.#runDelayed(key, () => super.read(key, deadline));
   }
 
-  async #slowly<Result>(key: string, operation: () => Promise<Result>): Promise<Result> {
+  async #runDelayed<Result>(key: string, operation: () => Promise<Result>): Promise<Result> {
     if (key.endsWith("small")) return await operation();
-    this.most = Math.max(this.most, ++this.#running);
+    this.maxConcurrent = Math.max(this.maxConcurrent, ++this.#running);
     await sleep(20);
     this.#running--;
     return await operation();
@@ -67,14 +67,14 @@ async function serve(requestTimeoutMs = 10_000) {
     () => kv.close(),
     () => client.close(),
   );
-  const unary = <Answer>(ask: (callback: (error: Error | null, answer?: Answer) => void) => unknown) =>
-    new Promise<Answer | undefined>((resolve, reject) => {
-      ask((error, answer) => (error === null ? resolve(answer) : reject(error)));
+  const unary = <Reply>(send: (callback: (error: Error | null, response?: Reply) => void) => unknown) =>
+    new Promise<Reply | undefined>((resolve, reject) => {
+      send((error, response) => (error === null ? resolve(response) : reject(error)));
     });
   const rest = async (key: string, init: RequestInit = {}): Promise<Uint8Array> => {
-    const answer = await fetch(url + key, init);
-    if (!answer.ok) throw new Error(await answer.text());
-    return new Uint8Array(await answer.arrayBuffer());
+    const response = await fetch(url + key, init);
+    if (!response.ok) throw new Error(await response.text());
+    return new Uint8Array(await response.arrayBuffer());
   };
   const chunks = (bytes: Bytes) => new Blob([bytes]).stream();
   const edges = {
@@ -99,27 +99,27 @@ async function serve(requestTimeoutMs = 10_000) {
 
 describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
   "memory admission for large values over %s",
-  (edge) => {
+  (transport) => {
     it("limits concurrent large reads and writes without delaying small ones", slow, async () => {
       const { replica, edges } = await serve();
-      const { put, get } = edges[edge];
+      const { put, get } = edges[transport];
       const keys = Array.from({ length: count }, (_, index) => `k${index}`);
       const puts = Promise.all(keys.map((key) => put(key, value)));
       await put("small", Uint8Array.of(1));
       await puts;
-      expect(replica.most).toBeLessThanOrEqual(2);
-      replica.most = 0;
+      expect(replica.maxConcurrent).toBeLessThanOrEqual(2);
+      replica.maxConcurrent = 0;
       const values = await Promise.all(keys.map(get));
       expect(values.every((each) => each !== undefined && Buffer.compare(value, each) === 0)).toBe(true);
-      expect(replica.most).toBeLessThanOrEqual(2);
+      expect(replica.maxConcurrent).toBeLessThanOrEqual(2);
     });
   },
 );
 
-describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s", (edge) => {
+describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s", (transport) => {
   it("rejects a large value at the timeout, and accepts it once memory is free", slow, async () => {
     const { node, edges } = await serve(200);
-    const { put, get } = edges[edge];
+    const { put, get } = edges[transport];
     void node.arriving.take(bytesMax, 0);
     await expect(put("k", value)).rejects.toThrow(/memory budget/);
     node.arriving.give(bytesMax);

@@ -6,17 +6,17 @@ import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { deleteKey } from "@quorate/services/kv/kv";
-import { keepAgesIn } from "../start/lease-age-file.ts";
+import { persistLeaseAges } from "../start/lease-age-file.ts";
 import { LeaseAges } from "@quorate/services/leases/ages";
 import { LeaseExpiry } from "@quorate/services/leases/expiry";
 import { endLease, grantLease, renewLease, readLeaseStatus } from "@quorate/services/leases/lease";
 import { ManualClock } from "@quorate/services/base/manual-clock.test-support";
 import { putWithLease } from "@quorate/services/leases/put";
 
-const never = Number.POSITIVE_INFINITY;
+const noDeadline = Number.POSITIVE_INFINITY;
 
 /** Simulates a process whose clock starts at 0 and whose lease age log is `disk.text`. */
-function start(disk: { text: string; isFull?: boolean }) {
+function startProcess(disk: { text: string; isFull?: boolean }) {
   const clock = new ManualClock();
   const ages = new LeaseAges(clock);
   const write = async (text: string) => {
@@ -37,7 +37,7 @@ function start(disk: { text: string; isFull?: boolean }) {
 it("R24: the age of a lease accumulates across restarts, and is reset by a renewal", async () => {
   const disk = { text: "" };
   for (let run = 0; run < 5; run++) {
-    const { clock, ageOf } = start(disk);
+    const { clock, ageOf } = startProcess(disk);
     expect([ageOf("a"), ageOf("b", `r${run}`)]).toEqual([run * 3_000, 0]);
     await clock.advance(3_400);
   }
@@ -45,34 +45,34 @@ it("R24: the age of a lease accumulates across restarts, and is reset by a renew
 
 it("the age of a deleted lease is not restored after a restart", async () => {
   const disk = { text: "" };
-  const { clock, ages, ageOf } = start(disk);
+  const { clock, ages, ageOf } = startProcess(disk);
   ageOf("a");
   await clock.advance(500);
-  expect(start({ ...disk }).ages.size).toBe(1);
+  expect(startProcess({ ...disk }).ages.size).toBe(1);
   ages.forget("a");
   await clock.advance(500);
-  expect(start(disk).ages.size).toBe(0);
+  expect(startProcess(disk).ages.size).toBe(0);
 });
 
 it("a truncated or corrupt lease age log never makes a lease older", async () => {
   const disk = { text: "" };
-  const { clock, ageOf } = start(disk);
+  const { clock, ageOf } = startProcess(disk);
   await clock.advance(1_000);
   ageOf("a");
   await clock.advance(2_000);
   const { text } = disk;
-  expect(start({ text }).ageOf("a")).toBe(2_000);
+  expect(startProcess({ text }).ageOf("a")).toBe(2_000);
   for (let at = 0; at < text.length; at++) {
     const [head, tail] = [text.slice(0, at), text.slice(at + 1)];
     for (const damaged of [head, `${head}9${tail}`, `${head}0${tail}`]) {
-      expect(start({ text: damaged }).ageOf("a")).toBeLessThanOrEqual(2_000);
+      expect(startProcess({ text: damaged }).ageOf("a")).toBeLessThanOrEqual(2_000);
     }
   }
 });
 
 it("the lease age log stays bounded, and is complete again after a failed write", async () => {
   const disk = { text: "", isFull: false };
-  const { clock, ageOf } = start(disk);
+  const { clock, ageOf } = startProcess(disk);
   for (let round = 0; round < 100; round++) {
     for (let index = 0; index < 1_200; index++) ageOf(`l${index}`, `r${round}`);
     disk.isFull = round === 99;
@@ -81,7 +81,7 @@ it("the lease age log stays bounded, and is complete again after a failed write"
   }
   disk.isFull = false;
   await clock.advance(500);
-  expect(start(disk).ageOf("l1199", "r99")).toBe(1_000);
+  expect(startProcess(disk).ageOf("l1199", "r99")).toBe(1_000);
 });
 
 it("lease ages are stored in the data directory, and do not prevent the replacement of a damaged store", async () => {
@@ -89,11 +89,11 @@ it("lease ages are stored in the data directory, and do not prevent the replacem
   onTestFinished(() => rm(directory, { recursive: true }));
   const clock = new ManualClock();
   const [first, second] = [new LeaseAges(clock), new LeaseAges(new ManualClock())];
-  await keepAgesIn(directory, first, pino({ level: "silent" }));
+  await persistLeaseAges(directory, first, pino({ level: "silent" }));
   first.see("a", "r1", 20_000);
   await clock.advance(500);
   await vi.waitFor(() => readFile(join(directory, "quorate-leases.json")));
-  await keepAgesIn(directory, second, pino({ level: "silent" }));
+  await persistLeaseAges(directory, second, pino({ level: "silent" }));
   expect(second.see("a", "r1", 20_000).atMs).toBe(-500);
   const names = (await readdir(directory)).flatMap((name) => [name, `${name}.new`]);
   expect(() => refuseLeftovers(directory, names)).not.toThrow();
@@ -104,23 +104,23 @@ it("R24: only a keep-alive renews a lease", async () => {
   const leaseExpiry = new LeaseExpiry(clock);
   const node = memoryNode(replica, { clock, leaseExpiry });
   replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
-  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), expiry: { lease: "l" } }, never);
-  const leftMs = async () => (await readLeaseStatus(node, "l", never)).remainingMs;
-  await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
+  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), expiry: { lease: "l" } }, noDeadline);
+  const remainingMs = async () => (await readLeaseStatus(node, "l", noDeadline)).remainingMs;
+  await grantLease(node, { id: "l", ttlMs: 20_000 }, noDeadline);
   await clock.advance(5_000);
   await Promise.all(Array.from({ length: 1_000 }, (_, index) => put(`k${index}`)));
-  await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
-  await deleteKey(node, "k0", undefined, never);
+  await grantLease(node, { id: "l", ttlMs: 20_000 }, noDeadline);
+  await deleteKey(node, "k0", undefined, noDeadline);
   await put("in place of k0");
-  expect(await leftMs()).toBe(15_000);
-  await renewLease(node, "l", never);
+  expect(await remainingMs()).toBe(15_000);
+  await renewLease(node, "l", noDeadline);
   const renewal = replica.registers.get("time/lease/l")?.revision;
   await clock.advance(1_000);
-  await deleteKey(node, "k1", undefined, never);
+  await deleteKey(node, "k1", undefined, noDeadline);
   await put("in place of k1");
-  expect(await leftMs()).toBe(19_000);
-  expect(await endLease(node, "time/lease/l", renewal, never)).toEqual({ kind: "ended" });
-  expect((await replica.list({ from: "", end: undefined, entriesMax: 10, bytesMax: 1_000 }, never)).entries).toEqual(
-    [],
-  );
+  expect(await remainingMs()).toBe(19_000);
+  expect(await endLease(node, "time/lease/l", renewal, noDeadline)).toEqual({ kind: "ended" });
+  expect(
+    (await replica.list({ from: "", end: undefined, entriesMax: 10, bytesMax: 1_000 }, noDeadline)).entries,
+  ).toEqual([]);
 });

@@ -1,31 +1,31 @@
 import { connect } from "@quorate/client";
 import { expect, it, onTestFinished } from "vitest";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 
-const write = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });
+const writeGrant = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });
 const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
 
 async function setUp() {
-  const edges = await edgesOf({
-    ada: [write("app/"), write("ada/"), write("one")],
-    eve: [write("app/"), write("eve/")],
+  const servers = await startTestServers({
+    ada: [writeGrant("app/"), writeGrant("ada/"), writeGrant("one")],
+    eve: [writeGrant("app/"), writeGrant("eve/")],
   });
-  const clientOf = (user: string) => {
-    const client = connect({ endpoints: [edges.url], token: tokenOf(user) });
+  const connectAs = (user: string) => {
+    const client = connect({ endpoints: [servers.url], token: tokenOf(user) });
     onTestFinished(() => client.close());
     return client;
   };
   const rest = (user: string, method: "POST" | "PUT" | "DELETE", url: string, body: object = {}) => {
     const headers = { authorization: `Bearer ${tokenOf(user)}` };
-    return edges.http.inject({
+    return servers.http.inject({
       method,
       url,
       headers,
       ...(method === "DELETE" ? {} : { payload: JSON.stringify(body) }),
     });
   };
-  return { ...edges, rest, ada: clientOf("ada"), eve: clientOf("eve"), root: clientOf("root") };
+  return { ...servers, rest, ada: connectAs("ada"), eve: connectAs("eve"), root: connectAs("root") };
 }
 
 it("R27: only the owner of a lease and administrators may use it", async () => {
@@ -42,7 +42,7 @@ it("R27: only the owner of a lease and administrators may use it", async () => {
     await expect(eve.leases.revoke(lease)).rejects.toMatchObject(denied);
     await expect(eve.leases.keepAlive(lease)).rejects.toMatchObject(denied);
     await expect(eve.put("eve/key", "", { lease })).rejects.toMatchObject(denied);
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       rest("eve", "DELETE", `/v1/leases/${lease}`),
       rest("eve", "POST", `/v1/leases/${lease}/keep-alive`),
       rest("eve", "PUT", `/v1/kv/eve/key?lease=${lease}`),
@@ -51,7 +51,7 @@ it("R27: only the owner of a lease and administrators may use it", async () => {
       // Even an administrator may not attach this key, because the owner could then not revoke the lease.
       rest("root", "PUT", `/v1/kv/eve/key?lease=${lease}`),
     ]);
-    expect(answers.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 403, 403, 403]);
+    expect(responses.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 403, 403, 403]);
     expect(replica.registers).toEqual(before);
     await root.put("ada/key", "", { lease });
     await Promise.all([ada.leases.keepAlive(lease), root.leases.keepAlive(lease)]);
@@ -88,7 +88,7 @@ it.each([
     await enable();
     const { lease } = (await rest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
     const { id: other } = await ada.leases.grant(60_000);
-    await change({ kind: "revoke", role: "ada", grant: write(right) });
+    await change({ kind: "revoke", role: "ada", grant: writeGrant(right) });
     await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
     expect((await rest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
     expect((await rest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
@@ -103,7 +103,7 @@ it("a lease without an owner cannot keep a lock for a user who has lost the perm
   const { id: lease } = await ada.leases.grant(60_000);
   await enable();
   expect((await rest("ada", "POST", "/v1/locks/one/acquire", { lease })).statusCode).toBe(200);
-  await change({ kind: "revoke", role: "ada", grant: write("one") });
+  await change({ kind: "revoke", role: "ada", grant: writeGrant("one") });
   await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
 });
 
@@ -112,7 +112,7 @@ it("a user who loses the permission for a key cannot renew its lease while the k
   await enable();
   const { id: lease } = await ada.leases.grant(60_000);
   await ada.put("app/key", "", { lease });
-  await change({ kind: "revoke", role: "ada", grant: write("app/") });
+  await change({ kind: "revoke", role: "ada", grant: writeGrant("app/") });
   await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
   await root.put("app/key", "detached");
   expect([await ada.leases.keepAlive(lease), await ada.leases.revoke(lease)]).toEqual([60_000, true]);

@@ -2,7 +2,7 @@ import { type ClientRequest, request } from "node:http";
 import { Client, credentials } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { edgesOf } from "./interfaces.test-support.ts";
+import { startTestServers } from "./interfaces.test-support.ts";
 import { encodeContent, parseLock } from "@quorate/services/leases/content";
 import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/leases/lease";
 import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/leases/lock";
@@ -11,16 +11,16 @@ import { stableConfigurationOf } from "@quorate/services/testing/memory-node.tes
 
 const name = "job";
 const register = `time/lock/${name}`;
-const never = Number.POSITIVE_INFINITY;
+const noDeadline = Number.POSITIVE_INFINITY;
 
 async function setUp() {
-  const { node, replica, http, port } = await edgesOf({});
+  const { node, replica, http, port } = await startTestServers({});
   const url = await http.listen({ host: "127.0.0.1", port: 0 });
   const grpc = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => grpc.close());
   const places = () => parseLock(replica.registers.get(register)).places;
   const party = (lease: string) => ({ name, lease, by: "", value: "" });
-  for (const id of ["first", "a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, never);
+  for (const id of ["first", "a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, noDeadline);
   await acquireLock(node, party("first"), 0);
   return {
     node,
@@ -39,10 +39,10 @@ async function setUp() {
     },
     overGrpc: (lease: string) => {
       const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
-      const asked = { ...party(lease), waitMs: 30_000 };
+      const acquireRequest = { ...party(lease), waitMs: 30_000 };
       const { promise: acquired, resolve } = Promise.withResolvers<boolean | undefined>();
-      const call = grpc.makeUnaryRequest(path, requestSerialize, responseDeserialize, asked, (_, answer) =>
-        resolve(answer?.acquired),
+      const call = grpc.makeUnaryRequest(path, requestSerialize, responseDeserialize, acquireRequest, (_, response) =>
+        resolve(response?.acquired),
       );
       return { call, acquired };
     },
@@ -69,7 +69,7 @@ describe("a REST lock waiter", () => {
     for (const { sent } of waiters) abort(sent);
     await node.inFlight.idle();
     expect(queue()).toEqual(["first"]);
-    expect((await listLeases(node, { after: "", limit: 0 }, never)).ids).toEqual(["a", "b", "first"]);
+    expect((await listLeases(node, { after: "", limit: 0 }, noDeadline)).ids).toEqual(["a", "b", "first"]);
   });
 
   it("that is rejected without waiting does not renew its lease", async () => {
@@ -119,10 +119,10 @@ describe("R24: a failed request never releases a lock that another request acqui
       grant: places()[1]?.grant,
       keepsPlace: false,
     };
-    await replica.change(register, lockChange(["enter", { ...entry, request: "slow" }]), never);
+    await replica.change(register, lockChange(["enter", { ...entry, request: "slow" }]), noDeadline);
     await release("first");
     expect(await retry.result).toBe(2);
-    await replica.change(register, lockChange(["withdraw", { ...entry, request: "slow", isFinal: true }]), never);
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "slow", isFinal: true }]), noDeadline);
     expect(queue()).toEqual(["a"]);
   });
 
@@ -140,12 +140,16 @@ describe("R24: a failed request never releases a lock that another request acqui
       keepsPlace: false,
     };
     for (const request of ["short", "reset"]) {
-      await replica.change(register, lockChange(["enter", { ...entry, request }]), never);
+      await replica.change(register, lockChange(["enter", { ...entry, request }]), noDeadline);
     }
-    await replica.change(register, lockChange(["withdraw", { ...entry, request: "short", isFinal: true }]), never);
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "short", isFinal: true }]), noDeadline);
     await release("first");
     expect(await waiter.result).toBe(2);
-    await replica.change(register, lockChange(["withdraw", { ...entry, request: "reset", isFinal: false }]), never);
+    await replica.change(
+      register,
+      lockChange(["withdraw", { ...entry, request: "reset", isFinal: false }]),
+      noDeadline,
+    );
     expect(queue()).toEqual(["a"]);
   });
 });
@@ -202,8 +206,8 @@ describe("R24: a lock whose holder's lease has ended", () => {
     const { node, replica, party } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
     const regrant = async () => {
-      await revokeLease(node, "first", never);
-      await grantLease(node, { id: "first", ttlMs: 60_000 }, never);
+      await revokeLease(node, "first", noDeadline);
+      await grantLease(node, { id: "first", ttlMs: 60_000 }, noDeadline);
     };
     await regrant();
     expect(await acquireLock(node, party("first"), 0)).toEqual({ fence: 2, ahead: 0 });
@@ -214,20 +218,20 @@ describe("R24: a lock whose holder's lease has ended", () => {
   it("is not revived by granting the same lease ID again if release 0.2.0 stored the lock", async () => {
     const { node, replica, party } = await setUp();
     const store = (key: string, payload: Uint8Array) =>
-      replica.change(key, () => ({ kind: "write", payload, output: undefined }), never);
+      replica.change(key, () => ({ kind: "write", payload, output: undefined }), noDeadline);
     await store("time/lease/old", encodeContent({ ttlMs: 60_000, registers: [] }));
     await store(register, encodeContent({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
-    await renewLease(node, "old", never);
+    await renewLease(node, "old", noDeadline);
     expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 7, ahead: 0 });
-    await revokeLease(node, "old", never);
-    await grantLease(node, { id: "old", ttlMs: 60_000 }, never);
+    await revokeLease(node, "old", noDeadline);
+    await grantLease(node, { id: "old", ttlMs: 60_000 }, noDeadline);
     expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 8, ahead: 0 });
   });
 
   it("can be acquired by a node of release 0.2.0 with a lease that a newer node granted", async () => {
     const { node, replica, release } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
-    await grantLease(node, { id: "mixed", ttlMs: 60_000 }, never);
+    await grantLease(node, { id: "mixed", ttlMs: 60_000 }, noDeadline);
     await release("first");
     await replica.write(
       register,

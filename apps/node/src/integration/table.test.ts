@@ -5,7 +5,7 @@ import type { FastifyInstance } from "fastify";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { grantLease } from "@quorate/services/leases/lease";
 import { stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 import { allRoutes } from "../http/routes/all.ts";
 
@@ -15,16 +15,16 @@ const counter = defineMachine({
   transitions: { add: { apply: ({ value }) => ({ state: { value: value + 1 }, output: value + 1 }) } },
 });
 
-const on = (right: Grant["right"]): Grant[] =>
+const grantsOf = (right: Grant["right"]): Grant[] =>
   ["kv/a/", "machine/counter/"].map((place) => ({ right, on: place, isPrefix: true }));
 
 /** One user for each kind of permission, all on the key prefix `a/` and the machine `counter`. */
 const roles: Readonly<Record<string, readonly Grant[]>> = {
   guest: [],
-  reader: on("read"),
-  writer: on("write"),
-  caller: on("execute"),
-  keeper: on("admin"),
+  reader: grantsOf("read"),
+  writer: grantsOf("write"),
+  caller: grantsOf("execute"),
+  keeper: grantsOf("admin"),
 };
 const callers = ["nobody", ...Object.keys(roles), "root"];
 
@@ -68,7 +68,9 @@ const definitions = new Map<string, ServiceDefinition[string]>();
 
 it("the permissions of every gRPC method and REST route match the snapshot table", async () => {
   const addService = vi.spyOn(Server.prototype, "addService");
-  const { node, replica, http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
+  const { node, replica, http, port, enable } = await startTestServers(roles, {
+    machines: new Map([["counter", counter]]),
+  });
   stubReconfigure(replica);
   for (const [definition] of addService.mock.calls) {
     for (const method of Object.values(definition)) definitions.set(method.path, method);
@@ -86,28 +88,28 @@ it("the permissions of every gRPC method and REST route match the snapshot table
   for (const path of [...definitions.keys()].toSorted()) {
     // Skip the peer RPC.
     if (path === services.Peer.Exchange.path) continue;
-    const verdicts = await Promise.all(callers.map((caller) => call(client, path, caller)));
-    rows.push(row(path.slice(1), verdicts));
+    const verdicts = await Promise.all(callers.map((caller) => grpcVerdict(client, path, caller)));
+    rows.push(formatRow(path.slice(1), verdicts));
   }
   for (const route of routes) {
-    const verdicts = await Promise.all(callers.map((caller) => request(http, route, caller)));
-    rows.push(row(route, verdicts));
+    const verdicts = await Promise.all(callers.map((caller) => restVerdict(http, route, caller)));
+    rows.push(formatRow(route, verdicts));
   }
-  const head = row("", callers);
+  const head = formatRow("", callers);
   await expect(`${[head, ...rows].join("\n")}\n`).toMatchFileSnapshot("./table.txt");
 });
 
 it("the permission table covers every route of the HTTP server", async () => {
-  const { http } = await edgesOf({});
+  const { http } = await startTestServers({});
   await http.ready();
   const printed = http.printRoutes({ commonPrefix: false, includeHooks: false });
   // Each line of the printed tree holds part of a path, and the leaves are the routes.
-  const found = routesIn(printed);
+  const found = parseRouteTree(printed);
   expect(found.filter((url) => !urls.includes(url))).toEqual([]);
   expect(found.length).toBeGreaterThan(15);
 });
 
-function row(name: string, cells: readonly string[]): string {
+function formatRow(name: string, cells: readonly string[]): string {
   return [name.padEnd(66), ...cells.map((cell) => cell.padEnd(7))].join("").trimEnd();
 }
 
@@ -115,7 +117,7 @@ function methodsOf(http: FastifyInstance, url: string): readonly string[] {
   return (["GET", "PUT", "POST", "DELETE"] as const).filter((method) => http.hasRoute({ method, url }));
 }
 
-function routesIn(tree: string): readonly string[] {
+function parseRouteTree(tree: string): readonly string[] {
   const path: string[] = [];
   const found: string[] = [];
   for (const line of tree.split("\n")) {
@@ -130,7 +132,7 @@ function routesIn(tree: string): readonly string[] {
 }
 
 /** Makes a real gRPC call. Any status other than an authentication or permission error counts as allowed. */
-async function call(client: Client, path: string, caller: string): Promise<Verdict> {
+async function grpcVerdict(client: Client, path: string, caller: string): Promise<Verdict> {
   const method = definitions.get(path) as ServiceDefinition[string];
   const metadata = new Metadata();
   if (caller !== "nobody") metadata.set("authorization", `Bearer ${tokenOf(caller)}`);
@@ -144,17 +146,20 @@ async function call(client: Client, path: string, caller: string): Promise<Verdi
     },
   );
   stream.on("error", () => undefined);
-  const said = new Promise<number>((resolve) => {
+  const finalStatus = new Promise<number>((resolve) => {
     stream.on("status", ({ code }) => resolve(code)).on("data", () => resolve(status.OK));
   });
-  if (!method.requestStream) stream.write(sampleOf(method, samples[path]));
+  if (!method.requestStream) stream.write(encodeSampleRequest(method, samples[path]));
   stream.end();
-  const code = await said;
+  const code = await finalStatus;
   stream.cancel();
   return verdictOf(code, status.UNAUTHENTICATED, status.PERMISSION_DENIED);
 }
 
-function sampleOf({ requestDeserialize, requestSerialize }: ServiceDefinition[string], given?: object): Buffer {
+function encodeSampleRequest(
+  { requestDeserialize, requestSerialize }: ServiceDefinition[string],
+  given?: object,
+): Buffer {
   if (given !== undefined) return requestSerialize(given);
   const empty: unknown = requestDeserialize(Buffer.alloc(0));
   if (Buffer.isBuffer(empty)) return empty;
@@ -165,7 +170,7 @@ function sampleOf({ requestDeserialize, requestSerialize }: ServiceDefinition[st
   });
 }
 
-async function request(http: FastifyInstance, route: string, caller: string): Promise<Verdict> {
+async function restVerdict(http: FastifyInstance, route: string, caller: string): Promise<Verdict> {
   const [method = "", pattern = ""] = route.split(" ");
   const url = pattern
     .replace(":machine", "counter")
@@ -174,13 +179,13 @@ async function request(http: FastifyInstance, route: string, caller: string): Pr
     .replace(":name", "a%2F1")
     .replace("*", "a/1");
   const headers = caller === "nobody" ? {} : { authorization: `Bearer ${tokenOf(caller)}` };
-  const answer = await http.inject({
+  const response = await http.inject({
     method: method as "GET",
     url: url + (queries[url] ?? ""),
     headers,
     ...(bodies[url] && { payload: bodies[url] }),
   });
-  return verdictOf(answer.statusCode, 401, 403);
+  return verdictOf(response.statusCode, 401, 403);
 }
 
 function verdictOf(code: number, unknown: number, denied: number): Verdict {

@@ -1,7 +1,7 @@
 import { connect } from "@quorate/client";
 import type { Replica } from "@quorate/replica";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 
 /** Writes keys in one transaction. The value of each key is its name. */
 function writeAll(replica: Pick<Replica, "transact">, deadline: number, keys: readonly string[]): Promise<void> {
@@ -10,7 +10,7 @@ function writeAll(replica: Pick<Replica, "transact">, deadline: number, keys: re
 }
 
 it("a watch ends a transaction's event group at the last key that the user may read, over gRPC and REST", async () => {
-  const { url, http, replica, node, enable } = await edgesOf({
+  const { url, http, replica, node, enable } = await startTestServers({
     ada: [{ right: "read", on: "kv/app/", isPrefix: true }],
   });
   await enable();
@@ -29,13 +29,13 @@ it("a watch ends a transaction's event group at the last key that the user may r
   onTestFinished(() => abort.abort());
   const sink = new WritableStream<Uint8Array>({ write: (chunk) => void (text += Buffer.from(chunk).toString()) });
   void body?.pipeTo(sink, { signal: abort.signal }).catch(() => undefined);
-  const patience = { timeout: 20_000 };
-  await vi.waitFor(() => expect([seen, text]).toEqual([["synced"], expect.stringContaining("synced")]), patience);
+  const longWait = { timeout: 20_000 };
+  await vi.waitFor(() => expect([seen, text]).toEqual([["synced"], expect.stringContaining("synced")]), longWait);
 
   await writeAll(replica, node.clock.now() + 20_000, ["a", "app/1", "app/2", "z"]);
 
   const sent = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data = ""]) => JSON.parse(data));
-  await vi.waitFor(() => expect([seen.length, sent().length]).toEqual([3, 2]), patience);
+  await vi.waitFor(() => expect([seen.length, sent().length]).toEqual([3, 2]), longWait);
   const expected = ["app/1 true", "app/2 undefined"];
   expect([seen.slice(1), sent().map(({ key, more }) => `${key} ${more}`)]).toEqual([expected, expected]);
 });

@@ -1,7 +1,7 @@
 import { connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished } from "vitest";
-import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -11,7 +11,7 @@ const counter = defineMachine({
 
 async function setUp() {
   const grants = (["read", "write"] as const).map((right) => ({ right, on: "kv/app/", isPrefix: true }));
-  const { url, enable, http } = await edgesOf(
+  const { url, enable, http } = await startTestServers(
     { ada: grants, bob: grants },
     { machines: new Map([["counter", counter]]) },
   );

@@ -11,7 +11,7 @@ export interface ConnectionLimits {
 }
 
 /** Whether a new connection is served, takes a spare slot, or is closed. */
-export type Place = "served" | "spare" | "none";
+export type ConnectionSlot = "served" | "spare" | "none";
 
 /** After this long, a connection that has sent nothing, or was rejected, may be closed to free its slot. */
 const evictAfterMs = 1_000;
@@ -25,7 +25,7 @@ export class ConnectionLimiter {
   /** Open connections with their arrival times, oldest first. */
   readonly #open: Map<Socket, number> = new Map();
   /** Rejected connections by remote address; they are closed when their slots are needed. */
-  readonly #refused: Map<string, Socket> = new Map();
+  readonly #rejected: Map<string, Socket> = new Map();
   #warnedAt = Number.NEGATIVE_INFINITY;
 
   constructor(limits: ConnectionLimits, log: Logger) {
@@ -34,49 +34,49 @@ export class ConnectionLimiter {
   }
 
   /** Tracks a connection until it closes, if a slot is free. */
-  admit(socket: Socket): Place {
+  admit(socket: Socket): ConnectionSlot {
     const { clients, spare } = this.#limits;
     // First evict idle connections that have sent nothing.
-    if (this.#open.size >= clients) this.#close(this.#open.keys(), ({ bytesRead }) => bytesRead === 0);
-    if (this.#open.size >= clients) this.#warn();
-    if (this.#open.size >= clients + spare) this.#close(this.#refused.values(), () => true);
+    if (this.#open.size >= clients) this.#evict(this.#open.keys(), ({ bytesRead }) => bytesRead === 0);
+    if (this.#open.size >= clients) this.#warnOfOverload();
+    if (this.#open.size >= clients + spare) this.#evict(this.#rejected.values(), () => true);
     if (this.#open.size >= clients + spare) return "none";
     this.#open.set(socket, performance.now());
-    const place = this.#open.size > clients ? "spare" : "served";
+    const slot = this.#open.size > clients ? "spare" : "served";
     const remote = `${socket.remoteAddress}:${socket.remotePort}`;
-    if (place === "spare") this.#refused.set(remote, socket);
+    if (slot === "spare") this.#rejected.set(remote, socket);
     socket.once("close", () => {
       this.#open.delete(socket);
-      if (this.#refused.get(remote) === socket) this.#refused.delete(remote);
+      if (this.#rejected.get(remote) === socket) this.#rejected.delete(remote);
     });
-    return place;
+    return slot;
   }
 
   /** Resolves when both sides have closed every connection. Connections still open at the timeout are destroyed. */
-  async gone(timeoutMs: number): Promise<void> {
+  async waitUntilClosed(timeoutMs: number): Promise<void> {
     // A connection that sent nothing has no response to lose.
     for (const socket of this.#open.keys()) if (socket.bytesRead === 0) socket.destroy();
-    const late = new AbortController();
-    setMaxListeners(0, late.signal);
+    const timeout = new AbortController();
+    setMaxListeners(0, timeout.signal);
     // This timer keeps the event loop alive; an otherwise idle process would exit here.
-    const timer = setTimeout(() => late.abort(), timeoutMs);
-    await Promise.allSettled([...this.#open.keys()].map((socket) => once(socket, "close", { signal: late.signal })));
+    const timer = setTimeout(() => timeout.abort(), timeoutMs);
+    await Promise.allSettled([...this.#open.keys()].map((socket) => once(socket, "close", { signal: timeout.signal })));
     clearTimeout(timer);
-    this.cut();
+    this.destroyAll();
   }
 
   /** Destroys all connections, including those that have not completed a handshake. */
-  cut(): void {
+  destroyAll(): void {
     for (const socket of this.#open.keys()) socket.destroy();
   }
 
   /** Marks the connection from this address (`HOST:PORT`) as a peer's, so that it is never evicted. */
-  keep(remote: string): void {
-    this.#refused.delete(remote);
+  markAsPeer(remote: string): void {
+    this.#rejected.delete(remote);
   }
 
   /** Closes matching connections, oldest first, except recent ones. */
-  #close(sockets: Iterable<Socket>, matches: (socket: Socket) => boolean): void {
+  #evict(sockets: Iterable<Socket>, matches: (socket: Socket) => boolean): void {
     const since = performance.now() - evictAfterMs;
     for (const socket of sockets) {
       if ((this.#open.get(socket) ?? 0) > since) return;
@@ -86,7 +86,7 @@ export class ConnectionLimiter {
     }
   }
 
-  #warn(): void {
+  #warnOfOverload(): void {
     const now = performance.now();
     if (now - this.#warnedAt < warnIntervalMs) return;
     this.#warnedAt = now;

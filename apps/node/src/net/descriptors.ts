@@ -6,12 +6,12 @@ export function descriptorsMax(): number {
     const [, soft = ""] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
     return soft === "" ? Number.POSITIVE_INFINITY : Number(soft);
   } catch {
-    return reported();
+    return limitFromProcessReport();
   }
 }
 
 /** Outside Linux, only the diagnostic report of Node.js has the limit; it takes a few milliseconds. */
-function reported(): number {
+function limitFromProcessReport(): number {
   const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } };
   const soft = Number(userLimits?.open_files?.soft);
   return Number.isNaN(soft) ? Number.POSITIVE_INFINITY : soft;

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import type { Logger } from "../base/log.ts";
 
 /** Wraps the handler of a connection so that an exception closes that connection instead of ending the process. */
-export function isolated<Connection extends Socket>(
+export function isolateErrors<Connection extends Socket>(
   log: Logger,
   handle: (socket: Connection) => void,
 ): (socket: Connection) => void {

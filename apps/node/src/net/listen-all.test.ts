@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, createServer } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
-import { listenEverywhere } from "./listen-all.ts";
+import { listenOnAllAddresses } from "./listen-all.ts";
 import { Listener } from "./listener.ts";
 
 const opened: { close(): unknown }[] = [];
@@ -9,7 +9,7 @@ afterEach(() => {
   for (const each of opened.splice(0)) each.close();
 });
 
-async function taken(host: string): Promise<number> {
+async function occupyPort(host: string): Promise<number> {
   const server: Server = createServer();
   opened.push(server);
   server.listen({ host, port: 0 });
@@ -17,7 +17,7 @@ async function taken(host: string): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-function listener(): Listener {
+function createListener(): Listener {
   const made = new Listener((socket) => socket.end(), { allowHalfOpen: false });
   opened.push(made);
   return made;
@@ -29,13 +29,13 @@ describe("listening on a URL", () => {
     ["127.0.0.1", "0.0.0.0"],
     ["0.0.0.0", "127.0.0.1"],
   ])("fails with EADDRINUSE if the port is bound on %s and requested on %s", async (other, host) => {
-    const port = await taken(other);
-    await expect(listener().listen({ host, port })).rejects.toMatchObject({ code: "EADDRINUSE" });
+    const port = await occupyPort(other);
+    await expect(createListener().listen({ host, port })).rejects.toMatchObject({ code: "EADDRINUSE" });
   });
 
   it("binds the same port on every address of the host", async () => {
     const bound: string[] = [];
-    const port = await listenEverywhere({ host: "localhost", port: 0 }, (address, wanted) => {
+    const port = await listenOnAllAddresses({ host: "localhost", port: 0 }, (address, wanted) => {
       bound.push(`${address} ${wanted}`);
       return Promise.resolve(7);
     });
@@ -46,6 +46,6 @@ describe("listening on a URL", () => {
 
   it("fails if the host's only address is unavailable", async () => {
     const absent = Object.assign(new Error("no such address"), { code: "EADDRNOTAVAIL" });
-    await expect(listenEverywhere({ host: "[::1]", port: 1 }, () => Promise.reject(absent))).rejects.toBe(absent);
+    await expect(listenOnAllAddresses({ host: "[::1]", port: 1 }, () => Promise.reject(absent))).rejects.toBe(absent);
   });
 });

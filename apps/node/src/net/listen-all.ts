@@ -6,21 +6,21 @@ import type { NodeUrl } from "@quorate/services/values";
 export type Bind = (address: string, port: number) => Promise<number>;
 
 /** The errors for an address that this host lacks, such as ::1 with IPv6 disabled. */
-const absent: ReadonlySet<unknown> = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT"]);
+const unavailableAddressCodes: ReadonlySet<unknown> = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT"]);
 
 /**
  * Listens on every address of the URL's host. `localhost` has two, and binding only one would let another process
  * receive some of the clients. Resolves with the port, or rejects with the system's error.
  */
-export async function listenEverywhere({ host, port }: NodeUrl, bind: Bind): Promise<number> {
-  const addresses = await addressesOf(host);
+export async function listenOnAllAddresses({ host, port }: NodeUrl, bind: Bind): Promise<number> {
+  const addresses = await resolveAddresses(host);
   let bound: number | undefined;
   let missing: unknown;
   for (const address of addresses) {
     try {
       bound = await bind(address, bound ?? port);
     } catch (error) {
-      if (!absent.has((error as NodeJS.ErrnoException).code)) throw error;
+      if (!unavailableAddressCodes.has((error as NodeJS.ErrnoException).code)) throw error;
       missing = error;
     }
   }
@@ -29,7 +29,7 @@ export async function listenEverywhere({ host, port }: NodeUrl, bind: Bind): Pro
 }
 
 /** Resolves a host name. Rejects with the system's error, which can take a minute. */
-export async function addressesOf(name: string): Promise<readonly string[]> {
+export async function resolveAddresses(name: string): Promise<readonly string[]> {
   const host = name.replace(/^\[(.*)\]$/, "$1");
   if (isIP(host) !== 0) return [host];
   // Clients try both, regardless of the hosts file.

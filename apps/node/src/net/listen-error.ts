@@ -6,7 +6,7 @@ const listenProblems: readonly (readonly [code: string, reason: string])[] = [
 ];
 
 /** Explains why an address cannot be bound, and what to do. */
-export function listenProblem(error: unknown): string {
+export function explainListenError(error: unknown): string {
   const raw = error instanceof Error ? error.message : String(error);
   const [, reason = raw] = listenProblems.find(([code]) => raw.includes(code)) ?? [];
   return reason;

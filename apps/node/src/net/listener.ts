@@ -1,38 +1,38 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
 import type { NodeUrl } from "@quorate/services/values";
-import { listenEverywhere } from "./listen-all.ts";
+import { listenOnAllAddresses } from "./listen-all.ts";
 
 /**
  * Listen options. The port is exclusive, because `node:cluster` workers share ports by default, and a connection to
  * this node would reach another worker's node.
  */
-export function boundTo(host: string, port: number): { host: string; port: number; exclusive: true } {
+export function exclusiveListenOptions(host: string, port: number): { host: string; port: number; exclusive: true } {
   return { host, port, exclusive: true };
 }
 
 /** Accepts connections on every address of a URL and passes them to a handler. */
 export class Listener {
   readonly #servers: Server[] = [];
-  readonly #take: (socket: Socket) => void;
+  readonly #onConnection: (socket: Socket) => void;
   readonly #allowHalfOpen: boolean;
 
   /** `allowHalfOpen` is for protocols whose clients may close their side before reading the response. */
-  constructor(take: (socket: Socket) => void, { allowHalfOpen }: { readonly allowHalfOpen: boolean }) {
-    this.#take = take;
+  constructor(onConnection: (socket: Socket) => void, { allowHalfOpen }: { readonly allowHalfOpen: boolean }) {
+    this.#onConnection = onConnection;
     this.#allowHalfOpen = allowHalfOpen;
   }
 
   /** Resolves with the port, or rejects with the system's error. */
   async listen(url: NodeUrl): Promise<number> {
-    return await listenEverywhere(url, (address, port) => this.listenAt(address, port));
+    return await listenOnAllAddresses(url, (address, port) => this.listenAt(address, port));
   }
 
   /** Like {@link listen}, for one address. */
   async listenAt(address: string, port: number): Promise<number> {
-    const server = createServer({ allowHalfOpen: this.#allowHalfOpen, noDelay: true }, this.#take);
+    const server = createServer({ allowHalfOpen: this.#allowHalfOpen, noDelay: true }, this.#onConnection);
     this.#servers.push(server);
-    server.listen(boundTo(address, port));
+    server.listen(exclusiveListenOptions(address, port));
     await once(server, "listening");
     return (server.address() as AddressInfo).port;
   }

@@ -13,7 +13,7 @@ import {
   runTransition,
   versionOf,
 } from "@quorate/machine";
-import { stampOf } from "./file-stamp.ts";
+import { fileStampOf } from "./file-stamp.ts";
 import { loadMachines } from "./load.ts";
 import { ModuleRecord } from "./module-record.ts";
 import {
@@ -25,12 +25,12 @@ import {
   describeMachine,
   momentOf,
 } from "@quorate/services/runner";
-import { type Request, type Response, packed } from "./messages.ts";
+import { type Request, type Response, packResult } from "./messages.ts";
 
 // The child process that runs machine code. If that code loops, leaks or crashes, the node replaces the process.
 
 /** Results are reported after this much work, so that the node can continue and does not treat the process as hung. */
-const answerMs = 0.5;
+const respondAfterMs = 0.5;
 /** A run returns early after this time or this many characters; the node resubmits the remaining steps. */
 const runMsMax = 50;
 const runLengthMax = 4 * 1024 * 1024;
@@ -45,7 +45,7 @@ type RunArguments = readonly [
 ];
 
 const send = process.send?.bind(process);
-const later = setImmediate;
+const realSetImmediate = setImmediate;
 let machines: ReadonlyMap<string, AnyMachine> | undefined;
 let waiting: Job[] = [];
 /**
@@ -55,11 +55,11 @@ let waiting: Job[] = [];
 let isWorking = true;
 /** The 1-based number of the running job, or 0. The lifeline thread reports it to the node. */
 const progress = new Int32Array(new SharedArrayBuffer(4));
-let begun = 0;
+let startedJobs = 0;
 /** After an uncaught exception, Node.js itself sets a timer to resume. */
-let isAfterStray = false;
+let isAfterUncaughtError = false;
 
-guard();
+restrictProcess();
 const lifeline = startLifeline();
 process.on("message", (request: Request) => {
   if (request.kind === "load") return void load(request);
@@ -71,46 +71,51 @@ async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): 
   try {
     // Even the top level of a machine file can loop forever.
     await lifeline;
-    const read = new ModuleRecord(sources, (path) => answer({ kind: "dependency", path, stamp: stampOf(path) }));
+    const read = new ModuleRecord(sources, (path) =>
+      sendResponse({ kind: "dependency", path, stamp: fileStampOf(path) }),
+    );
     machines = await loadMachines(files, timeoutMs, read);
-    answer({ kind: "loaded", machines: [...machines.values()].map(describeMachine), sources: read.snapshot() }, () => {
-      isWorking = false;
-      runQueuedJobs();
-    });
+    sendResponse(
+      { kind: "loaded", machines: [...machines.values()].map(describeMachine), sources: read.snapshot() },
+      () => {
+        isWorking = false;
+        runQueuedJobs();
+      },
+    );
   } catch (error) {
-    answer({ kind: "refused", message: error instanceof Error ? error.message : String(error) });
+    sendResponse({ kind: "refused", message: error instanceof Error ? error.message : String(error) });
   }
 }
 
 function runQueuedJobs(): void {
   if (machines === undefined || waiting.length === 0) return;
   isWorking = true;
-  const pauseAt = performance.now() + answerMs;
+  const pauseAt = performance.now() + respondAfterMs;
   const done: Done[] = [];
   for (const job of waiting) {
-    Atomics.store(progress, 0, ++begun);
-    done.push(work(machines, job));
+    Atomics.store(progress, 0, ++startedJobs);
+    done.push(runJob(machines, job));
     if (performance.now() > pauseAt) break;
   }
   waiting = waiting.slice(done.length);
   Atomics.store(progress, 0, 0);
   // Respond after the jobs' pending microtasks, so that an endless chain of them is attributed to these jobs.
-  later(() => {
-    answer({ kind: "done", done: done.map(packed) });
+  realSetImmediate(() => {
+    sendResponse({ kind: "done", done: done.map(packResult) });
     isWorking = false;
     runQueuedJobs();
   });
 }
 
-function work(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
+function runJob(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   const machine = loaded.get(job.machine);
   if (machine === undefined) throw new Error(`state machine ${job.machine} is not loaded`);
-  const endBy = performance.now() + runMsMax;
+  const deadline = performance.now() + runMsMax;
   if (job.kind === "check") {
     const checks: Checked[] = [];
     for (const step of job.steps) {
-      checks.push(checked(machine, step));
-      if (performance.now() > endBy) break;
+      checks.push(checkInput(machine, step));
+      if (performance.now() > deadline) break;
     }
     return { kind: "checked", results: checks };
   }
@@ -119,33 +124,35 @@ function work(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   let length = 0;
   for (const step of job.steps) {
     const [transition, input] = step;
-    const result = bounded(run(machine, transition, state, input ?? undefined, momentOf(step, job.id), version));
+    const result = enforceLengthLimit(
+      runStep(machine, transition, state, input ?? undefined, momentOf(step, job.id), version),
+    );
     results.push(result);
     if (result.kind === "applied" && result.state !== undefined) {
       state = result.isDeleted === true ? undefined : result.state;
       version = versionOf(machine);
       length += result.state.length + inputsLength(result);
     }
-    if (length > runLengthMax || performance.now() > endBy) break;
+    if (length > runLengthMax || performance.now() > deadline) break;
   }
   return { kind: "ran", results };
 }
 
 /** An empty transition name only migrates the state. */
-function run(machine: AnyMachine, transition: string, ...rest: RunArguments): TransitionRun {
+function runStep(machine: AnyMachine, transition: string, ...rest: RunArguments): TransitionRun {
   const [state, , , version] = rest;
   if (transition !== "" || state === undefined) return runTransition(machine, transition, ...rest);
   return migrated(machine, state, version);
 }
 
-function checked(machine: AnyMachine, [transition, input, , , , , version]: Step): Checked {
+function checkInput(machine: AnyMachine, [transition, input, , , , , version]: Step): Checked {
   const result = serializeCheckResult(
     checkTransition(machine, transition, typeof input === "string" ? JSON.parse(input) : undefined, version),
   );
   return result.kind === "ok" && result.input === input ? 0 : result;
 }
 
-function bounded(run: TransitionRun): TransitionRun {
+function enforceLengthLimit(run: TransitionRun): TransitionRun {
   if (run.kind === "rejected") return run;
   const length = Math.max(run.state?.length ?? 0, run.output.length, inputsLength(run));
   if (length <= textLengthMax) return run;
@@ -170,30 +177,30 @@ function inputsLength({ alarms, send: messages, effects }: TransitionRun & { kin
 }
 
 /** Sends a message to the node. `onFlushed` is called once it has been written. */
-function answer(response: Response, written?: () => void): void {
-  send?.(response, undefined, undefined, written);
+function sendResponse(response: Response, onFlushed?: () => void): void {
+  send?.(response, undefined, undefined, onFlushed);
 }
 
 /** Removes the ways in which machine code could accidentally exit this process or keep running after its transition. */
-function guard(): void {
+function restrictProcess(): void {
   // Terminals and service managers signal the whole process group; only the node may stop this process.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
   process.exit = process.abort = () => {
     throw new TypeError("state machine code must not exit the process");
   };
   const guarded = Object.fromEntries(
-    (["setTimeout", "setInterval", "setImmediate"] as const).map((name) => [name, onlyWhileLoading(name)]),
+    (["setTimeout", "setInterval", "setImmediate"] as const).map((name) => [name, restrictTimerToLoading(name)]),
   );
   Object.assign(globalThis, guarded);
   Object.assign(timers, guarded);
   syncBuiltinESMExports();
   process.on("uncaughtException", (error: unknown) => {
-    isAfterStray = true;
-    answer({ kind: "stray", error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
+    isAfterUncaughtError = true;
+    sendResponse({ kind: "stray", error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
   });
   // Node.js would print a warning as plain text into the JSON log of the node.
   process.removeAllListeners("warning");
-  process.on("warning", ({ name, message }) => answer({ kind: "warning", message: `${name}: ${message}` }));
+  process.on("warning", ({ name, message }) => sendResponse({ kind: "warning", message: `${name}: ${message}` }));
   // Under memory pressure, the kernel should kill this process before the node.
   try {
     writeFileSync("/proc/self/oom_score_adj", "1000");
@@ -216,11 +223,11 @@ async function startLifeline(): Promise<void> {
   }
 }
 
-function onlyWhileLoading(name: "setTimeout" | "setInterval" | "setImmediate"): unknown {
+function restrictTimerToLoading(name: "setTimeout" | "setInterval" | "setImmediate"): unknown {
   return new Proxy(timers[name], {
     apply(timer, self, given) {
-      const isAllowed = machines === undefined || isAfterStray;
-      isAfterStray = false;
+      const isAllowed = machines === undefined || isAfterUncaughtError;
+      isAfterUncaughtError = false;
       if (isAllowed) return Reflect.apply(timer, self, given) as unknown;
       throw new TypeError(
         `a transition must not call ${name}; it must be a pure function of its state and input. To run a transition later, return an alarm`,

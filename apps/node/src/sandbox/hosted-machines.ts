@@ -18,14 +18,14 @@ export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): P
   if (options.files.length === 0) return new Map();
   try {
     const runner = await Runner.open({ ...options, timeoutMs: loadMs });
-    return new Map(runner.machines.map((facts) => [facts.name, hosted(facts, runner)]));
+    return new Map(runner.machines.map((facts) => [facts.name, createHostedMachine(facts, runner)]));
   } catch (cause) {
     throw new StartRefusal(ExitCode.error, "INVALID_MACHINES", (cause as Error).message, { cause });
   }
 }
 
 /** A machine whose code runs in the processes of `runner`. */
-export function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
+export function createHostedMachine(facts: MachineFacts, runner: Runner): HostedMachine {
   const { name: machine, transitions, version, fingerprint } = facts;
   const subjectOf = (id: string, isForwarded: boolean): Subject => ({
     machine,
@@ -58,7 +58,7 @@ export function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
       return await runner.check(subjectOf(id, false), checkStepOf(transition, text, inputVersion));
     },
     change: (id, step, host) => change(id, step, false, host),
-    mayTravel: (id, step) => runner.mayTravel(subjectOf(id, false), step),
+    mayTravel: (id, step) => runner.mayForward(subjectOf(id, false), step),
     forwardedChange(id, step, host) {
       return runner.isSuspect(subjectOf(id, true), step) ? undefined : change(id, step, true, host);
     },

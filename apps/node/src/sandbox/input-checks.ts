@@ -4,9 +4,9 @@ import type { Checked, Step } from "@quorate/services/runner";
 export type CheckAll = (machine: string, steps: readonly Step[], submittedAt: number) => Promise<readonly Checked[]>;
 
 /** The maximum batch, so that the first operations need not wait for all checks. */
-const togetherMax = 256;
+const batchSizeMax = 256;
 
-interface Gathered {
+interface CheckBatch {
   readonly steps: Step[];
   readonly settle: ((result: Checked | undefined) => void)[];
 }
@@ -14,31 +14,31 @@ interface Gathered {
 /** Batches the input checks of one tick, because the round trip to the process costs more than most checks. */
 export class InputChecks {
   readonly #checkAll: CheckAll;
-  readonly #gathered = new Map<string, Gathered>();
+  readonly #batches = new Map<string, CheckBatch>();
 
   constructor(checkAll: CheckAll) {
     this.#checkAll = checkAll;
   }
 
   /** Resolves with undefined if the check did not run, or its batch stopped the process. */
-  do(machine: string, step: Step, submittedAt: number): Promise<Checked | undefined> {
-    let gathered = this.#gathered.get(machine);
-    if (gathered === undefined) {
-      gathered = { steps: [], settle: [] };
-      this.#gathered.set(machine, gathered);
-      const started = gathered;
+  check(machine: string, step: Step, submittedAt: number): Promise<Checked | undefined> {
+    let batch = this.#batches.get(machine);
+    if (batch === undefined) {
+      batch = { steps: [], settle: [] };
+      this.#batches.set(machine, batch);
+      const started = batch;
       queueMicrotask(() => void this.#flush(machine, started, submittedAt));
     }
-    const { steps, settle } = gathered;
+    const { steps, settle } = batch;
     steps.push(step);
-    if (steps.length === togetherMax) void this.#flush(machine, gathered, submittedAt);
+    if (steps.length === batchSizeMax) void this.#flush(machine, batch, submittedAt);
     return new Promise((resolve) => settle.push(resolve));
   }
 
-  async #flush(machine: string, gathered: Gathered, submittedAt: number): Promise<void> {
-    if (this.#gathered.get(machine) !== gathered) return;
-    this.#gathered.delete(machine);
-    const { steps, settle } = gathered;
+  async #flush(machine: string, batch: CheckBatch, submittedAt: number): Promise<void> {
+    if (this.#batches.get(machine) !== batch) return;
+    this.#batches.delete(machine);
+    const { steps, settle } = batch;
     // The caller runs a single check itself, so that a failure is attributed to it.
     const results = steps.length === 1 ? [] : await this.#checkAll(machine, steps, submittedAt);
     for (const [index, resolve] of settle.entries()) resolve(results[index]);

@@ -1,15 +1,15 @@
 import type { MachineProcess } from "./machine-process.ts";
 import type { Done, Job } from "@quorate/services/runner";
-import { type Failure, type Limits, Watchdog } from "./watchdog.ts";
+import { type JobFailure, type Limits, Watchdog } from "./watchdog.ts";
 
 const checksPerTimeout = 10;
 
 /** A job that did not complete, because its process was killed or exited. */
 export interface Stopped {
   readonly kind: "stopped";
-  readonly why: Failure;
+  readonly why: JobFailure;
   /** Whether the job ran alone in that process. */
-  readonly wasApart: boolean;
+  readonly wasIsolated: boolean;
 }
 
 export interface JobQueueOptions {
@@ -23,16 +23,16 @@ export interface JobQueueOptions {
    * Takes over a process whose job is slow, with the jobs sent to it, and returns a replacement. The isolated queue,
    * which runs one job at a time, does not have this function.
    */
-  readonly trade?: (child: MachineProcess, sent: Task[][]) => MachineProcess | undefined;
+  readonly swapProcess?: (child: MachineProcess, sent: Task[][]) => MachineProcess | undefined;
   /** How long to wait before the next message. */
-  readonly restMs: () => number;
+  readonly pauseMs: () => number;
   /** A job that has been queued this long is not started. */
   readonly queueTimeoutMs: number;
-  readonly failed: (why: Failure) => void;
+  readonly onFailure: (why: JobFailure) => void;
 }
 
 /** The submitter of a job. */
-export interface Client {
+export interface JobSubmitter {
   /** Whether the job came from this node's own client. Only such a job is retried in isolation. */
   readonly isOwn: boolean;
   /** When the job was first queued, in either queue. */
@@ -45,7 +45,7 @@ export interface Client {
 
 export interface Task {
   readonly job: Job;
-  readonly client: Client;
+  readonly client: JobSubmitter;
   /** The job was in a batch that stopped a process, so it is sent alone to identify the cause. */
   readonly isSuspect?: true;
   /** The job has been resubmitted to another process, so its result here is discarded. */
@@ -57,20 +57,20 @@ export interface Task {
 export class JobQueue {
   readonly #options: JobQueueOptions;
   #child: MachineProcess | undefined;
-  #watch: Watchdog | undefined;
+  #watchdog: Watchdog | undefined;
   #waiting: Task[] = [];
   #sent: Task[][] = [];
   #isFlushing = false;
-  #lateTimer: NodeJS.Timeout | undefined;
+  #queueTimer: NodeJS.Timeout | undefined;
   /** The number of responses received. */
   #responses = 0;
 
   constructor(options: JobQueueOptions, child: MachineProcess) {
     this.#options = options;
-    this.#use(child);
+    this.#attachProcess(child);
   }
 
-  do(job: Job, client: Client): Promise<Done | Stopped> {
+  submit(job: Job, client: JobSubmitter): Promise<Done | Stopped> {
     return new Promise((settle) => {
       this.#waiting.push({ job, client, settle });
       // Jobs that arrive in the same tick are sent together.
@@ -81,52 +81,52 @@ export class JobQueue {
   /** Kills the process if it has no jobs. The next job starts another. Returns whether the queue was idle. */
   releaseIfIdle(): boolean {
     if (this.#sent.length > 0 || this.#waiting.length > 0) return false;
-    this.#child?.end();
+    this.#child?.kill();
     this.#child = undefined;
     return true;
   }
 
   /** Swaps its own process, if idle, for a busy one and its jobs. */
-  trade(child: MachineProcess, sent: Task[][]): MachineProcess | undefined {
-    const idle = this.#idle();
-    if (idle === undefined) return undefined;
-    this.#use(child);
+  swapProcess(child: MachineProcess, sent: Task[][]): MachineProcess | undefined {
+    const idleProcess = this.#idleProcess();
+    if (idleProcess === undefined) return undefined;
+    this.#attachProcess(child);
     this.#sent = sent;
-    this.#watchOver(child);
-    return idle;
+    this.#startWatchdog(child);
+    return idleProcess;
   }
 
   /** Removes and returns the queue's process if it is idle, and starts a replacement. */
-  handOver(): MachineProcess | undefined {
-    const idle = this.#idle();
-    if (idle !== undefined) this.#use(this.#options.start());
-    return idle;
+  takeIdleProcess(): MachineProcess | undefined {
+    const idleProcess = this.#idleProcess();
+    if (idleProcess !== undefined) this.#attachProcess(this.#options.start());
+    return idleProcess;
   }
 
-  #watchOver(child: MachineProcess): void {
-    this.#watch = new Watchdog(child, this.#options.limits, (why) => void this.#exceeded(child, why));
+  #startWatchdog(child: MachineProcess): void {
+    this.#watchdog = new Watchdog(child, this.#options.limits, (why) => void this.#onLimitExceeded(child, why));
   }
 
   /**
    * Handles an exceeded limit by querying the process for the running job. The job may have finished meanwhile, or the
    * process may not respond.
    */
-  async #exceeded(child: MachineProcess, why: Failure): Promise<void> {
-    const heard = this.#responses;
-    const index = await child.busyWith();
+  async #onLimitExceeded(child: MachineProcess, why: JobFailure): Promise<void> {
+    const responsesBefore = this.#responses;
+    const index = await child.runningJobIndex();
     // The process has exited, and that was already handled.
     if (this.#child !== child || this.#sent.length === 0) return;
-    if (this.#responses === heard || why !== "time") this.#fail(why, index);
-    else this.#watchOver(child);
+    if (this.#responses === responsesBefore || why !== "time") this.#fail(why, index);
+    else this.#startWatchdog(child);
   }
 
-  #idle(): MachineProcess | undefined {
+  #idleProcess(): MachineProcess | undefined {
     return this.#sent.length === 0 ? this.#child : undefined;
   }
 
-  #use(child: MachineProcess): void {
+  #attachProcess(child: MachineProcess): void {
     this.#child = child;
-    child.events = { done: (done) => this.#answered(done), ended: (why) => this.#fail(why) };
+    child.events = { done: (done) => this.#onResults(done), ended: (why) => this.#fail(why) };
   }
 
   #flushIn(ms: number): void {
@@ -141,93 +141,93 @@ export class JobQueue {
   }
 
   #flush(): void {
-    const { jobsMax, messagesMax, start, restMs } = this.#options;
-    this.#dropLate();
+    const { jobsMax, messagesMax, start, pauseMs } = this.#options;
+    this.#scheduleQueueTimeout();
     while (this.#waiting.length > 0 && this.#sent.length < messagesMax) {
-      const rest = restMs();
-      if (rest > 0) return this.#flushIn(rest);
-      if (this.#child === undefined) this.#use(start());
+      const delayMs = pauseMs();
+      if (delayMs > 0) return this.#flushIn(delayMs);
+      if (this.#child === undefined) this.#attachProcess(start());
       const child = this.#child as MachineProcess;
       // Suspects were sent first, so they are at the head of the queue.
       const tasks = this.#waiting.splice(0, this.#waiting[0]?.isSuspect === true ? 1 : jobsMax);
       this.#sent.push(tasks);
       child.send(tasks.map(({ job }) => job));
-      if (this.#watch === undefined) this.#watchOver(child);
+      if (this.#watchdog === undefined) this.#startWatchdog(child);
     }
   }
 
   /** Fails jobs that have been queued too long, even if the process hangs. */
-  #dropLate(): void {
-    if (this.#waiting.length === 0 || this.#lateTimer !== undefined) return;
+  #scheduleQueueTimeout(): void {
+    if (this.#waiting.length === 0 || this.#queueTimer !== undefined) return;
     const { queueTimeoutMs } = this.#options;
-    const look = (): void => {
-      this.#lateTimer = undefined;
+    const expireJobs = (): void => {
+      this.#queueTimer = undefined;
       const oldest = performance.now() - queueTimeoutMs;
-      this.#sendAway("late", true, ({ client }) => client.submittedAt <= oldest);
-      this.#dropLate();
+      this.#failQueuedJobs("late", true, ({ client }) => client.submittedAt <= oldest);
+      this.#scheduleQueueTimeout();
     };
-    this.#lateTimer = setTimeout(look, queueTimeoutMs / checksPerTimeout).unref();
+    this.#queueTimer = setTimeout(expireJobs, queueTimeoutMs / checksPerTimeout).unref();
   }
 
-  #sendAway(why: Failure, wasApart: boolean, isMeant: (task: Task) => boolean): void {
+  #failQueuedJobs(why: JobFailure, wasIsolated: boolean, matches: (task: Task) => boolean): void {
     this.#waiting = this.#waiting.filter((task) => {
-      if (!isMeant(task)) return true;
-      task.settle({ kind: "stopped", why, wasApart });
+      if (!matches(task)) return true;
+      task.settle({ kind: "stopped", why, wasIsolated });
       return false;
     });
   }
 
-  #answered(done: readonly Done[]): void {
+  #onResults(done: readonly Done[]): void {
     this.#responses++;
-    this.#watch?.heard();
+    this.#watchdog?.reset();
     for (const each of done) {
       const [first] = this.#sent;
       const task = first?.shift();
       if (first?.length === 0) this.#sent.shift();
       task?.settle(each);
     }
-    if (this.#sent.length === 0) this.#unwatch();
+    if (this.#sent.length === 0) this.#stopWatchdog();
     if (!this.#isFlushing) this.#flush();
   }
 
-  #unwatch(): void {
-    this.#watch?.stop();
-    this.#watch = undefined;
+  #stopWatchdog(): void {
+    this.#watchdog?.stop();
+    this.#watchdog = undefined;
   }
 
   /**
    * Handles a failed process. The cause is the job at `index`, if known. Otherwise it is in the first batch, because
    * responses are ordered, and those jobs are retried one by one. All other jobs continue in another process.
    */
-  #fail(why: Failure, index?: number): void {
-    const { start, failed, trade } = this.#options;
+  #fail(why: JobFailure, index?: number): void {
+    const { start, onFailure, swapProcess } = this.#options;
     const [suspects = []] = this.#sent;
     const all = this.#sent.flat();
-    const guilty = index === undefined ? (suspects.length === 1 ? suspects[0] : undefined) : all[index];
+    const culprit = index === undefined ? (suspects.length === 1 ? suspects[0] : undefined) : all[index];
     const child = this.#child;
-    this.#unwatch();
+    this.#stopWatchdog();
     this.#child = undefined;
     this.#sent = [];
-    const others = all.filter((task) => task !== guilty && task.isForgotten !== true);
-    const marked = guilty === undefined ? new Set(suspects) : undefined;
-    const again = others.map((task) => (marked?.has(task) === true ? ({ ...task, isSuspect: true } as const) : task));
-    const isApart = trade === undefined;
-    guilty?.client.blame(isApart && why !== "late");
-    this.#waiting = [...again, ...this.#waiting];
-    this.#sendAway(isApart ? "barred" : why, isApart, ({ client }) => client.isSuspect());
-    failed(why);
+    const others = all.filter((task) => task !== culprit && task.isForgotten !== true);
+    const marked = culprit === undefined ? new Set(suspects) : undefined;
+    const retried = others.map((task) => (marked?.has(task) === true ? ({ ...task, isSuspect: true } as const) : task));
+    const isIsolated = swapProcess === undefined;
+    culprit?.client.blame(isIsolated && why !== "late");
+    this.#waiting = [...retried, ...this.#waiting];
+    this.#failQueuedJobs(isIsolated ? "barred" : why, isIsolated, ({ client }) => client.isSuspect());
+    onFailure(why);
     // The other jobs may run twice; only one result is used.
     const sent = all.map((task) =>
-      task === guilty ? task : ({ ...task, settle: () => undefined, isForgotten: true } as const),
+      task === culprit ? task : ({ ...task, settle: () => undefined, isForgotten: true } as const),
     );
-    const mayGoOn = why === "time" && guilty?.client.isOwn === true && child !== undefined;
-    const other = mayGoOn ? trade?.(child, [sent]) : undefined;
+    const mayContinue = why === "time" && culprit?.client.isOwn === true && child !== undefined;
+    const other = mayContinue ? swapProcess?.(child, [sent]) : undefined;
     if (other === undefined) {
-      child?.end();
-      guilty?.settle({ kind: "stopped", why, wasApart: isApart });
+      child?.kill();
+      culprit?.settle({ kind: "stopped", why, wasIsolated: isIsolated });
     }
     // A process that exited while idle is replaced only when the next job arrives.
-    if (other !== undefined || all.length > 0) this.#use(other ?? start());
+    if (other !== undefined || all.length > 0) this.#attachProcess(other ?? start());
     if (!this.#isFlushing) this.#flush();
   }
 }

@@ -7,7 +7,10 @@ import { MachineProcess } from "./machine-process.ts";
 import { noModules } from "./module-record.ts";
 
 /** Starts a machine process whose lifeline thread first runs `inThread`. Its machine file creates `marker`, then runs `code`. */
-function start(inThread: (marker: string) => string, code = ""): { process: MachineProcess; marker: string } {
+function startMachineProcess(
+  inThread: (marker: string) => string,
+  code = "",
+): { process: MachineProcess; marker: string } {
   const folder = mkdtempSync(join(tmpdir(), "quorate-lifeline-"));
   const [preload, file, marker] = [join(folder, "preload.cjs"), join(folder, "machine.mjs"), join(folder, "loaded")];
   writeFileSync(preload, `if (!require("node:worker_threads").isMainThread) { ${inThread(JSON.stringify(marker))} }`);
@@ -21,14 +24,14 @@ function start(inThread: (marker: string) => string, code = ""): { process: Mach
   });
   onTestFinished(() => {
     vi.unstubAllEnvs();
-    process.end();
+    process.kill();
     rmSync(folder, { recursive: true });
   });
   return { process, marker };
 }
 
 it("a machine process runs no machine code if its lifeline thread cannot start", async () => {
-  const { process, marker } = start(() => 'throw new Error("no thread");');
+  const { process, marker } = startMachineProcess(() => 'throw new Error("no thread");');
   await expect(process.loaded).rejects.toThrow(
     "cannot start the thread that supervises machine code: Error: no thread",
   );
@@ -38,6 +41,6 @@ it("a machine process runs no machine code if its lifeline thread cannot start",
 it("a machine process exits if its lifeline thread fails while machine code is in an endless loop", async () => {
   const failOnceLoaded = (marker: string) =>
     `setInterval(() => { if (require("node:fs").existsSync(${marker})) throw new Error("thread failed"); }, 10);`;
-  const { process } = start(failOnceLoaded, "for (;;);");
+  const { process } = startMachineProcess(failOnceLoaded, "for (;;);");
   await expect(process.loaded).rejects.toThrow("the machine process exited unexpectedly");
 });

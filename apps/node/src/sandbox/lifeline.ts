@@ -9,11 +9,11 @@ pipe.on("error", () => undefined);
 pipe.on("close", kill);
 // If this thread fails, the main thread may be too busy to notice.
 process.on("exit", kill);
-pipe.on("data", (question: Buffer) => {
-  if (!question.includes("!")) return void pipe.write(`${Atomics.load(progress, 0)}\n`);
+pipe.on("data", (request: Buffer) => {
+  if (!request.includes("!")) return void pipe.write(`${Atomics.load(progress, 0)}\n`);
   // Node.js can be built without the inspector. The node's request then times out.
   import("./main-thread-position.ts")
-    .then(({ locateMainThread }) => locateMainThread((place = "") => pipe.write(`${place}\n`)))
+    .then(({ locateMainThread }) => locateMainThread((position = "") => pipe.write(`${position}\n`)))
     .catch(() => undefined);
 });
 // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread's port has no origin

@@ -8,16 +8,16 @@ const commonJsSigns = /outside a module|Unexpected token 'export'/;
 export function describeLoadError(error: unknown, modules: ModuleRecord): string {
   if (!(error instanceof Error)) return String(error);
   const { message } = error;
-  const isLocated = modules.userFiles.some((path) => lineAfter(path, message) !== undefined);
-  const place = isLocated ? undefined : (placeInStack(error, modules) ?? placeOfSyntaxError(error, modules));
+  const isLocated = modules.userFiles.some((path) => lineNumberAfter(path, message) !== undefined);
+  const location = isLocated ? undefined : (locateInStack(error, modules) ?? locateSyntaxError(error, modules));
   const hint = commonJsSigns.test(message)
     ? '; a .js file needs "type": "module" in its package.json, or the extension .mjs'
     : "";
-  return `${message}${place === undefined ? "" : ` at ${place}`}${hint}`;
+  return `${message}${location === undefined ? "" : ` at ${location}`}${hint}`;
 }
 
 /** The file and line of the first import of `specifier` in a module; undefined if the specifier is computed. */
-export function placeOfImport(specifier: string, parentUrl: string, modules: ModuleRecord): string | undefined {
+export function locateImport(specifier: string, parentUrl: string, modules: ModuleRecord): string | undefined {
   const lines = modules.sources.texts()[parentUrl]?.split("\n") ?? [];
   const literals = ['"', "'"].map((quote) => Buffer.from(`${quote}${specifier}${quote}`).toString("latin1"));
   const index = lines.findIndex((line) => literals.some((literal) => line.includes(literal)));
@@ -25,10 +25,10 @@ export function placeOfImport(specifier: string, parentUrl: string, modules: Mod
 }
 
 /** The innermost frame in the user's code. Frames in libraries, such as that of `defineMachine`, do not help. */
-function placeInStack({ stack = "" }: Error, { userFiles }: ModuleRecord): string | undefined {
+function locateInStack({ stack = "" }: Error, { userFiles }: ModuleRecord): string | undefined {
   for (const frame of stack.split("\n")) {
     for (const path of userFiles) {
-      const line = lineAfter(path, frame) ?? lineAfter(pathToFileURL(path).href, frame);
+      const line = lineNumberAfter(path, frame) ?? lineNumberAfter(pathToFileURL(path).href, frame);
       if (line !== undefined) return `${path}:${line}`;
     }
   }
@@ -36,7 +36,7 @@ function placeInStack({ stack = "" }: Error, { userFiles }: ModuleRecord): strin
 }
 
 /** Node.js does not expose the position of a syntax error in a JavaScript module, so the compiler finds it. */
-function placeOfSyntaxError(error: Error, { userFiles, sources }: ModuleRecord): string | undefined {
+function locateSyntaxError(error: Error, { userFiles, sources }: ModuleRecord): string | undefined {
   if (!(error instanceof SyntaxError)) return undefined;
   const texts = sources.texts();
   for (const path of userFiles.filter((each) => /\.[cm]?js$/.test(each))) {
@@ -44,12 +44,12 @@ function placeOfSyntaxError(error: Error, { userFiles, sources }: ModuleRecord):
     try {
       compile(Buffer.from(texts[url] ?? "", "latin1").toString(), url);
     } catch (found) {
-      return `${path}:${lineAfter(path, (found as Error).message)}`;
+      return `${path}:${lineNumberAfter(path, (found as Error).message)}`;
     }
   }
   return undefined;
 }
 
-function lineAfter(file: string, text: string): string | undefined {
+function lineNumberAfter(file: string, text: string): string | undefined {
   return /^\d+/.exec(text.split(`${file}:`)[1] ?? "")?.[0];
 }

@@ -9,10 +9,10 @@ import { afterAll, describe, expect, it } from "vitest";
 const folder = mkdtempSync(join(tmpdir(), "quorate-machines-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const counter = (name: string) =>
+const counterSource = (name: string) =>
   `defineMachine({ name: "${name}", initial: 0, transitions: { add: { apply: (state: number) => ({ state: state + 1 }) } } })`;
 
-function file(name: string, content: string): string {
+function writeSource(name: string, content: string): string {
   const path = join(folder, name);
   mkdirSync(join(path, ".."), { recursive: true });
   writeFileSync(path, content);
@@ -52,45 +52,45 @@ async function loadEach(deployments: readonly (readonly string[])[]): Promise<re
 
 describe("loadMachines", () => {
   it("loads every exported machine from TypeScript and JavaScript files in any directory", async () => {
-    const typescript = file(
+    const typescript = writeSource(
       "deep/two.ts",
       `import { defineMachine } from "@quorate/machine";
-       export default ${counter("first")};
-       export const second = ${counter("second")};
+       export default ${counterSource("first")};
+       export const second = ${counterSource("second")};
        export const unrelated: number = 5;`,
     );
-    const javascript = file(
+    const javascript = writeSource(
       "one.mjs",
-      `import { defineMachine } from "@quorate/machine"; export const third = ${counter("third").replace(": number", "")};`,
+      `import { defineMachine } from "@quorate/machine"; export const third = ${counterSource("third").replace(": number", "")};`,
     );
     await expect(load(typescript, javascript)).resolves.toMatchObject({ names: ["first", "second", "third"] });
   });
 
   it("loads a TypeScript file as an ES module even in a CommonJS package", async () => {
-    file("npm/package.json", '{ "type": "commonjs" }');
-    file("npm/name.ts", 'export const called: string = "modern";');
-    const machine = file(
+    writeSource("npm/package.json", '{ "type": "commonjs" }');
+    writeSource("npm/name.ts", 'export const called: string = "modern";');
+    const machine = writeSource(
       "npm/machine.ts",
       `import { defineMachine } from "@quorate/machine"; import { called } from "./name.ts";
-       export default ${counter("x").replace('"x"', "called")};`,
+       export default ${counterSource("x").replace('"x"', "called")};`,
     );
     await expect(load(machine)).resolves.toMatchObject({ names: ["modern"] });
-    const javascript = file("npm/machine.js", "export const one = 1;");
+    const javascript = writeSource("npm/machine.js", "export const one = 1;");
     expect((await load(javascript))?.error).toContain('"type": "module"');
   });
 
   it("supports enums, namespaces, path aliases, JSON and extensionless imports", async () => {
-    file("app/tsconfig.json", '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } /* comment */ }');
-    file("app/src/bare.ts", "export enum Bare { Name = 'a' } export interface Shape { readonly name: string }");
-    file("app/src/as-js.ts", "export namespace Names { export const b = 'b' }");
-    file("app/src/as-mjs.mts", "export class Named { constructor(readonly name: string) {} }");
-    file("app/src/folder/index.ts", 'export * from "../order.model";');
-    file("app/src/order.model.ts", "export const enum Model { Name = 'd' }");
-    file("app/src/aliased.ts", "export default <string>'e';");
-    file("app/src/data.json", '{ "name": "f" }');
-    file("app/src/plain.js", "export const plain = 'g';");
-    file("app/src/types.d.ts", "export type Name = string;");
-    const machine = file(
+    writeSource("app/tsconfig.json", '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } /* comment */ }');
+    writeSource("app/src/bare.ts", "export enum Bare { Name = 'a' } export interface Shape { readonly name: string }");
+    writeSource("app/src/as-js.ts", "export namespace Names { export const b = 'b' }");
+    writeSource("app/src/as-mjs.mts", "export class Named { constructor(readonly name: string) {} }");
+    writeSource("app/src/folder/index.ts", 'export * from "../order.model";');
+    writeSource("app/src/order.model.ts", "export const enum Model { Name = 'd' }");
+    writeSource("app/src/aliased.ts", "export default <string>'e';");
+    writeSource("app/src/data.json", '{ "name": "f" }');
+    writeSource("app/src/plain.js", "export const plain = 'g';");
+    writeSource("app/src/types.d.ts", "export type Name = string;");
+    const machine = writeSource(
       "app/src/machine.ts",
       `import { defineMachine, AnyMachine } from "@quorate/machine";
        import { Bare, Shape } from "./bare";
@@ -103,17 +103,17 @@ describe("loadMachines", () => {
        import { Name } from "./types";
        const shape: Shape = new Named("c");
        const name: Name = [Bare.Name, Names.b, shape.name, Model.Name, aliased, data.name, plain].join("");
-       export const machine: AnyMachine = ${counter("x").replace('"x"', "name")};`,
+       export const machine: AnyMachine = ${counterSource("x").replace('"x"', "name")};`,
     );
     await expect(load(machine)).resolves.toMatchObject({ names: ["abcdefg"] });
   });
 
   it("includes extensionless imports in the fingerprint, also behind a symbolic link", async () => {
     const deploy = (limit: number) => {
-      file(`linked-${limit}/limit.ts`, `export enum Limit { Max = ${limit} }`);
-      const machine = file(
+      writeSource(`linked-${limit}/limit.ts`, `export enum Limit { Max = ${limit} }`);
+      const machine = writeSource(
         `linked-${limit}/machine.ts`,
-        `import { defineMachine } from "@quorate/machine"; export * from "./limit"; export default ${counter("m")};`,
+        `import { defineMachine } from "@quorate/machine"; export * from "./limit"; export default ${counterSource("m")};`,
       );
       const link = join(folder, `link-${limit}.ts`);
       symlinkSync(machine, link);
@@ -125,7 +125,7 @@ describe("loadMachines", () => {
   });
 
   it("reports errors with the line of the TypeScript source", async () => {
-    const machine = file(
+    const machine = writeSource(
       "lines.ts",
       `interface Unused {\n}\n\nenum A { B, C, D }\nexport const fail = () => {\n  throw new Error(new Error().stack);\n};\nfail();`,
     );
@@ -133,33 +133,33 @@ describe("loadMachines", () => {
   });
 
   it("times out and names the file if a top-level await never resolves", async () => {
-    const endless = file("endless.ts", "await new Promise(() => {}); export default 1;");
+    const endless = writeSource("endless.ts", "await new Promise(() => {}); export default 1;");
     const { error } = (await load(endless)) ?? {};
     expect(error).toContain(`--machines ${endless}: cannot be loaded: importing the module timed out after 300ms`);
   });
 
   it("loads a machine once if it is exported under two names", async () => {
-    const twice = file(
+    const twice = writeSource(
       "twice.ts",
-      `import { defineMachine } from "@quorate/machine"; export const a = ${counter("once")}; export default a;`,
+      `import { defineMachine } from "@quorate/machine"; export const a = ${counterSource("once")}; export default a;`,
     );
     await expect(load(twice, twice)).resolves.toMatchObject({ names: ["once"] });
   });
 
   it("computes a fingerprint that is independent of the directory and changes with any imported file", async () => {
     const deploy = (folder: string, limit: string, unrelated = "") => {
-      file(`${folder}/lib/limits.ts`, `export const limit: number = ${limit};`);
-      file(`${folder}/lib/index.ts`, 'export * from "./limits.ts";');
-      const machine = file(
+      writeSource(`${folder}/lib/limits.ts`, `export const limit: number = ${limit};`);
+      writeSource(`${folder}/lib/index.ts`, 'export * from "./limits.ts";');
+      const machine = writeSource(
         `${folder}/machine.ts`,
         `import { defineMachine } from "@quorate/machine"; import { limit } from "./lib/index.ts";
          export default defineMachine({ name: "m", initial: 0, transitions: {
            add: { apply: (state: number) => ({ state: Math.min(limit, state + 1) }) } } });`,
       );
-      const other = file(
+      const other = writeSource(
         `${folder}/other.ts`,
         `import "./lib/index.ts"; ${unrelated}
-        import { defineMachine } from "@quorate/machine"; export default ${counter("other")};`,
+        import { defineMachine } from "@quorate/machine"; export default ${counterSource("other")};`,
       );
       return [other, machine];
     };
@@ -182,7 +182,7 @@ describe("loadMachines", () => {
   it.each([
     [
       "a duplicate machine name",
-      `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
+      `import { defineMachine } from "@quorate/machine"; export default ${counterSource("same")};`,
       '"same" is already loaded',
     ],
     ["no exported machine", "export const answer = 42;", "exports no state machine (it exports answer)"],
@@ -200,11 +200,11 @@ describe("loadMachines", () => {
       "cannot be loaded",
     ],
   ])("rejects a file with %s, and names the file", async (_, content, message) => {
-    const first = file(
+    const first = writeSource(
       "same-1.ts",
-      `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
+      `import { defineMachine } from "@quorate/machine"; export default ${counterSource("same")};`,
     );
-    const second = file("refused.ts", content);
+    const second = writeSource("refused.ts", content);
     const { error } = (await load(first, second)) ?? {};
     expect(error).toContain(`--machines ${second}: `);
     expect(error).toContain(message);

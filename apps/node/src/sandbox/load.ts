@@ -6,7 +6,7 @@ import { ExitCode } from "../base/exit-code.ts";
 import { rememberSource } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import { describeLoadError } from "./load-error.ts";
-import { hookLoading } from "./module-hooks.ts";
+import { installModuleHooks } from "./module-hooks.ts";
 import { ModuleRecord } from "./module-record.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 
@@ -21,12 +21,12 @@ export async function loadMachines(
 ): Promise<ReadonlyMap<string, AnyMachine>> {
   const machines = new Map<string, AnyMachine>();
   if (files.length === 0) return machines;
-  const hooks = hookLoading(modules);
+  const hooks = installModuleHooks(modules);
   try {
     for (const file of new Set(files)) {
-      for (const machine of await machinesIn(file, timeoutMs, modules)) {
+      for (const machine of await importMachines(file, timeoutMs, modules)) {
         if (machines.has(machine.name)) {
-          throw refusal(
+          throw invalidMachinesError(
             `--machines ${file}: state machine names must be unique, but "${machine.name}" is already loaded`,
           );
         }
@@ -41,14 +41,16 @@ export async function loadMachines(
   return machines;
 }
 
-async function machinesIn(file: string, timeoutMs: number, modules: ModuleRecord): Promise<readonly AnyMachine[]> {
+async function importMachines(file: string, timeoutMs: number, modules: ModuleRecord): Promise<readonly AnyMachine[]> {
   modules.dependOn(file);
-  if (!modules.isReplay && !existsSync(file)) throw refusal(`--machines ${file}: no such file`);
+  if (!modules.isReplay && !existsSync(file)) throw invalidMachinesError(`--machines ${file}: no such file`);
   let exported: Record<string, unknown>;
   try {
-    exported = await importWithin(file, timeoutMs);
+    exported = await importWithTimeout(file, timeoutMs);
   } catch (error) {
-    throw refusal(`--machines ${file}: cannot be loaded: ${describeLoadError(error, modules)}`, { cause: error });
+    throw invalidMachinesError(`--machines ${file}: cannot be loaded: ${describeLoadError(error, modules)}`, {
+      cause: error,
+    });
   }
   const machines = new Set(Object.values(exported).filter(isMachineDefinition));
   if (machines.size === 0) {
@@ -58,26 +60,26 @@ async function machinesIn(file: string, timeoutMs: number, modules: ModuleRecord
       chart === undefined
         ? "add export default defineMachine({ … })"
         : `wrap the XState machine "${chart}" with fromXState from @quorate/xstate, and export the result`;
-    throw refusal(`--machines ${file}: exports no state machine (it exports ${names}); ${advice}`);
+    throw invalidMachinesError(`--machines ${file}: exports no state machine (it exports ${names}); ${advice}`);
   }
   return [...machines];
 }
 
-async function importWithin(file: string, timeoutMs: number): Promise<Record<string, unknown>> {
+async function importWithTimeout(file: string, timeoutMs: number): Promise<Record<string, unknown>> {
   const timeout = new AbortController();
-  const late = sleep(timeoutMs, undefined, { signal: timeout.signal }).then(() => {
+  const timedOut = sleep(timeoutMs, undefined, { signal: timeout.signal }).then(() => {
     throw new Error(
       `importing the module timed out after ${formatDurationMs(timeoutMs)}; check for a top-level await that never resolves`,
     );
   });
-  late.catch(() => undefined);
+  timedOut.catch(() => undefined);
   try {
-    return await Promise.race([import(pathToFileURL(file).href) as Promise<Record<string, unknown>>, late]);
+    return await Promise.race([import(pathToFileURL(file).href) as Promise<Record<string, unknown>>, timedOut]);
   } finally {
     timeout.abort();
   }
 }
 
-function refusal(message: string, options?: ErrorOptions): StartRefusal {
+function invalidMachinesError(message: string, options?: ErrorOptions): StartRefusal {
   return new StartRefusal(ExitCode.error, "INVALID_MACHINES", message, options);
 }

@@ -8,7 +8,7 @@ import type { Logger } from "../base/log.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import type { ModuleSnapshot } from "./module-record.ts";
-import { type Request, type Response, unpacked } from "./messages.ts";
+import { type Request, type Response, unpackResult } from "./messages.ts";
 
 /** The memory limit of one process. */
 export const memoryBytesMax: number = 256 * 1024 * 1024;
@@ -17,7 +17,7 @@ export const memoryBytesMax: number = 256 * 1024 * 1024;
 const heapMebibytes = 384;
 
 /** Flags that a child must not inherit: heap sizes, profilers and the inspector port. */
-const ownFlags = /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|cpu-prof|heap-prof)/;
+const uninheritedFlags = /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|cpu-prof|heap-prof)/;
 
 /** Machine output goes to the node's stderr. The last descriptor is the lifeline, which closes when the node exits. */
 const stdio = ["ignore", 2, 2, "ipc", "pipe"] as const;
@@ -26,9 +26,9 @@ const program = fileURLToPath(new URL(`./child${extname(import.meta.url)}`, impo
 const ticksPerSecond = 100;
 const pageBytes = 4096;
 /** The timeout for asking which job is running; the lifeline thread may be dead too. */
-const busyMs = 1_000;
+const runningJobTimeoutMs = 1_000;
 /** The timeout for asking where a load is stuck, which starts a debugger. */
-const locateMs = 3_000;
+const locateTimeoutMs = 3_000;
 /** How often a loading process is checked against its limits. */
 const loadCheckMs = 250;
 
@@ -72,21 +72,21 @@ export interface LoadSupervisor {
 }
 
 /** All child processes that are still running. */
-const living = new Set<ChildProcess>();
+const runningProcesses = new Set<ChildProcess>();
 
 /** How long to wait for a killed process, which may be stuck in disk I/O. */
-const endMs = 5_000;
+const exitTimeoutMs = 5_000;
 
 /**
  * Kills all machine processes and waits for them to exit. After `execve` they would remain children that are never
  * reaped.
  */
 export async function killMachineProcesses(): Promise<void> {
-  const signal = AbortSignal.timeout(endMs);
+  const signal = AbortSignal.timeout(exitTimeoutMs);
   // A queue may start a replacement meanwhile.
-  while (living.size > 0 && !signal.aborted) {
-    const ends = [...living].map((each) => once(each, "exit", { signal }));
-    for (const each of living) each.kill("SIGKILL");
+  while (runningProcesses.size > 0 && !signal.aborted) {
+    const ends = [...runningProcesses].map((each) => once(each, "exit", { signal }));
+    for (const each of runningProcesses) each.kill("SIGKILL");
     await Promise.allSettled(ends);
   }
 }
@@ -99,15 +99,15 @@ export class MachineProcess {
   events: MachineProcessEvents | undefined;
   readonly #process: ChildProcess;
   readonly #log: Logger;
-  #isOver = false;
+  #isKilled = false;
   #isStuck = false;
   /** The number of completed jobs. */
-  #answered = 0;
+  #completedJobs = 0;
 
   constructor(options: LoadOptions) {
-    const flags = process.execArgv.filter((flag) => !ownFlags.test(flag));
+    const flags = process.execArgv.filter((flag) => !uninheritedFlags.test(flag));
     const args = [...flags, `--max-old-space-size=${heapMebibytes}`, "--max-semi-space-size=8", program];
-    this.#process = started(args);
+    this.#process = spawnChild(args);
     this.#log = options.log;
     this.loaded = this.#load(options);
     // A spare process has no waiter, so its rejection must not be unhandled.
@@ -124,24 +124,26 @@ export class MachineProcess {
   }
 
   /** The index of the running job among the pending ones; undefined if it is unknown. */
-  async busyWith(): Promise<number | undefined> {
-    const asked = this.#answered;
+  async runningJobIndex(): Promise<number | undefined> {
+    const completedBefore = this.#completedJobs;
     if (!this.isLoaded) return undefined;
-    const number = Number.parseInt(await this.#askLifeline("?", busyMs), 10);
-    return number > asked && asked === this.#answered ? number - asked - 1 : undefined;
+    const number = Number.parseInt(await this.#queryLifeline("?", runningJobTimeoutMs), 10);
+    return number > completedBefore && completedBefore === this.#completedJobs
+      ? number - completedBefore - 1
+      : undefined;
   }
 
   /** Sends a request to the lifeline thread. Resolves with an empty string if the thread does not respond in time. */
-  #askLifeline(question: "?" | "!", timeoutMs: number): Promise<string> {
+  #queryLifeline(query: "?" | "!", timeoutMs: number): Promise<string> {
     const pipe = this.#lifeline;
     return new Promise((resolve) => {
       if (pipe === undefined) return resolve("");
-      const late = setTimeout(() => resolve(""), timeoutMs);
+      const timer = setTimeout(() => resolve(""), timeoutMs);
       pipe.once("data", (text: Buffer) => {
-        clearTimeout(late);
+        clearTimeout(timer);
         resolve(text.toString().trim());
       });
-      pipe.write(question);
+      pipe.write(query);
     });
   }
 
@@ -152,8 +154,8 @@ export class MachineProcess {
   }
 
   /** Kills the process. */
-  end(): void {
-    this.#isOver = true;
+  kill(): void {
+    this.#isKilled = true;
     this.#process.kill("SIGKILL");
   }
 
@@ -175,9 +177,9 @@ export class MachineProcess {
     return new Promise((resolve, reject) => {
       const fail = (message: string, signal?: NodeJS.Signals | null): void => {
         stopChecking();
-        if (this.#isOver) return;
+        if (this.#isKilled) return;
         const wasLoaded = this.isLoaded;
-        this.end();
+        this.kill();
         reject(new Error(message));
         // V8 aborts a process whose heap is full.
         const why = signal === "SIGABRT" ? "memory" : "death";
@@ -199,7 +201,7 @@ export class MachineProcess {
           resolve(response);
         }
         if (response.kind === "refused") fail(response.message);
-        this.#hear(response);
+        this.#handleResponse(response);
       });
       this.#post({ kind: "load", files, timeoutMs, sources });
     });
@@ -207,21 +209,23 @@ export class MachineProcess {
 
   /** Fails a load that is stuck or cancelled. Returns a function that stops the checks. */
   #checkLoad(timeoutMs: number, supervisor: LoadSupervisor | undefined, fail: (message: string) => void): () => void {
-    const stuck = async (problem: string): Promise<void> => {
+    const failStuckLoad = async (problem: string): Promise<void> => {
       clearInterval(checks);
       this.#isStuck = true;
-      const place = await this.#askLifeline("!", locateMs);
-      fail(`loading the machine files ${problem}${place === "" ? "" : `; check for an endless loop at ${place}`}`);
+      const location = await this.#queryLifeline("!", locateTimeoutMs);
+      fail(
+        `loading the machine files ${problem}${location === "" ? "" : `; check for an endless loop at ${location}`}`,
+      );
     };
     // The child enforces `timeoutMs` itself, unless its thread is blocked or the host is overloaded.
-    const lateMs = 6 * timeoutMs;
+    const hardTimeoutMs = 6 * timeoutMs;
     const cpuMsMax = supervisor?.cpuMsMax ?? Number.POSITIVE_INFINITY;
     const startedAt = performance.now();
     const checks = setInterval(() => {
       const elapsedMs = performance.now() - startedAt;
-      if (elapsedMs >= lateMs) void stuck(`timed out after ${formatDurationMs(lateMs)}`);
+      if (elapsedMs >= hardTimeoutMs) void failStuckLoad(`timed out after ${formatDurationMs(hardTimeoutMs)}`);
       else if (elapsedMs >= cpuMsMax && (this.usage()?.cpuMs ?? elapsedMs) >= cpuMsMax) {
-        void stuck(`exceeded the CPU time limit of ${formatDurationMs(cpuMsMax)}`);
+        void failStuckLoad(`exceeded the CPU time limit of ${formatDurationMs(cpuMsMax)}`);
       }
     }, loadCheckMs);
     const cancel = (): void => fail("loading the machine files was cancelled");
@@ -232,11 +236,11 @@ export class MachineProcess {
     };
   }
 
-  #hear(response: Response): void {
-    if (this.#isOver) return;
+  #handleResponse(response: Response): void {
+    if (this.#isKilled) return;
     if (response.kind === "done") {
-      this.#answered += response.done.length;
-      this.events?.done(response.done.map(unpacked));
+      this.#completedJobs += response.done.length;
+      this.events?.done(response.done.map(unpackResult));
     }
     if (response.kind === "warning") this.#log.warn(`machine process: ${response.message}`);
     if (response.kind !== "stray") return;
@@ -252,14 +256,14 @@ export class MachineProcess {
 }
 
 /** `spawn` throws for some failures instead of emitting an error, and the node must survive all of them (R30). */
-function started(args: readonly string[]): ChildProcess {
+function spawnChild(args: readonly string[]): ChildProcess {
   try {
     const child = spawn(process.execPath, args, { stdio: [...stdio], serialization: "json" });
-    if (child.pid !== undefined) living.add(child);
-    return child.on("exit", () => living.delete(child));
+    if (child.pid !== undefined) runningProcesses.add(child);
+    return child.on("exit", () => runningProcesses.delete(child));
   } catch (error) {
-    const none = new ChildProcess();
-    process.nextTick(() => none.emit("error", error));
-    return none;
+    const failedChild = new ChildProcess();
+    process.nextTick(() => failedChild.emit("error", error));
+    return failedChild;
   }
 }

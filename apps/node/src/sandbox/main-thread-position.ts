@@ -6,19 +6,21 @@ import { fileURLToPath } from "node:url";
  * Pauses the main thread from a worker thread, and reports the innermost file and line of the user's code that it is
  * running. The main thread stays paused, so the process must be killed afterwards.
  */
-export function locateMainThread(report: (place: string | undefined) => void): void {
+export function locateMainThread(report: (location: string | undefined) => void): void {
   const session = new Session();
   const scripts = new Map<string, Debugger.ScriptParsedEventDataType>();
   session.connectToMainThread();
   session.on("Debugger.scriptParsed", ({ params }) => scripts.set(params.scriptId, params));
   session.on("Debugger.paused", ({ params }) => {
-    const places = params.callFrames.map(({ location }) => placeOf(location, scripts.get(location.scriptId)));
-    report(places.find((place) => place !== undefined));
+    const locations = params.callFrames.map(({ location }) =>
+      userCodeLocationOf(location, scripts.get(location.scriptId)),
+    );
+    report(locations.find((location) => location !== undefined));
   });
   session.post("Debugger.enable", () => session.post("Debugger.pause"));
 }
 
-function placeOf(
+function userCodeLocationOf(
   { lineNumber, columnNumber = 0 }: Debugger.Location,
   script: Debugger.ScriptParsedEventDataType | undefined,
 ): string | undefined {

@@ -1,6 +1,6 @@
 import { defineMachine, message, runTransition } from "@quorate/machine";
 import { expect, it } from "vitest";
-import { packed, unpacked } from "./messages.ts";
+import { packResult, unpackResult } from "./messages.ts";
 
 it("a packed result preserves the receiver's machine version of a sent message", () => {
   const take = { apply: (state: number) => ({ state }) };
@@ -8,6 +8,6 @@ it("a packed result preserves the receiver's machine version of a sent message",
   const send = { apply: (state: number) => ({ state, send: [message(receiver, "a", "take")] }) };
   const sender = defineMachine({ name: "sender", initial: 0, transitions: { send } });
   const results = [runTransition(sender, "send", undefined, undefined)];
-  const received = unpacked(JSON.parse(JSON.stringify(packed({ kind: "ran", results }))));
+  const received = unpackResult(JSON.parse(JSON.stringify(packResult({ kind: "ran", results }))));
   expect(received).toMatchObject({ results: [{ send: [{ machine: "receiver", version: 3 }] }] });
 });

@@ -32,7 +32,7 @@ export type PackedDone = (Done & { kind: "checked" }) | readonly PackedRun[];
 /** The new state, or 0 if unchanged, and the output. Less common results are sent in full. */
 type PackedRun = readonly [state: string | 0, output: string, alarms?: AlarmChanges] | TransitionRun;
 
-export function packed(done: Done): PackedDone {
+export function packResult(done: Done): PackedDone {
   if (done.kind === "checked") return done;
   return done.results.map((run) => {
     if (run.kind === "rejected") return run;
@@ -48,11 +48,11 @@ function withVersion(message: SentMessage): SentMessage {
   return message.version === undefined ? message : { ...message, version: message.version };
 }
 
-export function unpacked(done: PackedDone): Done {
-  return "kind" in done ? done : { kind: "ran", results: done.map(unpackedRun) };
+export function unpackResult(done: PackedDone): Done {
+  return "kind" in done ? done : { kind: "ran", results: done.map(unpackRun) };
 }
 
-function unpackedRun(run: PackedRun): TransitionRun {
+function unpackRun(run: PackedRun): TransitionRun {
   if ("kind" in run) return run;
   const [state, output, alarms] = run;
   const applied = { kind: "applied", state: state === 0 ? undefined : state, output } as const;

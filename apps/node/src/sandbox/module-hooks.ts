@@ -1,5 +1,5 @@
 import { type LoadHookSync, type ResolveHookSync, registerHooks } from "node:module";
-import { placeOfImport } from "./load-error.ts";
+import { locateImport } from "./load-error.ts";
 import { type ModuleRecord, isUserFile } from "./module-record.ts";
 import { compile, findImport } from "./typescript.ts";
 
@@ -7,11 +7,11 @@ import { compile, findImport } from "./typescript.ts";
  * Installs the module hooks under which machine files load, and records every module in `modules`. A machine file needs
  * no node_modules beside it, because `@quorate/machine` resolves to the node's own copy.
  */
-export function hookLoading(modules: ModuleRecord): { deregister(): void } {
-  const own = import.meta.resolve("@quorate/machine");
+export function installModuleHooks(modules: ModuleRecord): { deregister(): void } {
+  const machinePackageUrl = import.meta.resolve("@quorate/machine");
   // The compiler is loaded on demand from inside a hook, and must not count as a source of the machine.
   let isInternal = false;
-  const internally = <Result>(run: () => Result): Result => {
+  const runInternally = <Result>(run: () => Result): Result => {
     isInternal = true;
     try {
       return run();
@@ -26,11 +26,11 @@ export function hookLoading(modules: ModuleRecord): { deregister(): void } {
       const { parentURL } = context;
       // Installed packages keep Node's own rules.
       if (!isUserFile(parentURL)) throw error;
-      const found = internally(() => findImport(specifier, parentURL, (path) => modules.dependOn(path)));
+      const found = runInternally(() => findImport(specifier, parentURL, (path) => modules.dependOn(path)));
       if (found !== undefined) return { url: found, shortCircuit: true };
-      const place = placeOfImport(specifier, parentURL, modules);
-      if (place !== undefined && error instanceof Error) {
-        error.message = `${error.message.replace(/( imported from |\nRequire stack:).*/s, "")} imported from ${place}`;
+      const location = locateImport(specifier, parentURL, modules);
+      if (location !== undefined && error instanceof Error) {
+        error.message = `${error.message.replace(/( imported from |\nRequire stack:).*/s, "")} imported from ${location}`;
       }
       throw error;
     }
@@ -38,7 +38,7 @@ export function hookLoading(modules: ModuleRecord): { deregister(): void } {
   const resolve: ResolveHookSync = (specifier, context, next) => {
     if (isInternal) return next(specifier, context);
     // This package is not recorded as a source, because the release determines its behaviour.
-    if (specifier === "@quorate/machine") return { url: own, shortCircuit: true };
+    if (specifier === "@quorate/machine") return { url: machinePackageUrl, shortCircuit: true };
     const { parentURL } = context;
     const isImport = [...context.conditions].includes("import");
     const key = JSON.stringify([parentURL, specifier, isImport]);
@@ -56,7 +56,7 @@ export function hookLoading(modules: ModuleRecord): { deregister(): void } {
     const text = /\.m?ts$/.test(url) ? source.toString() : "";
     // The syntax decides: `npm init` declares a folder CommonJS, whatever its TypeScript files are.
     if (/\b(import|export)\b/.test(text) && !/^\s*(module\.exports|exports\.\w+)\s*=/m.test(text)) {
-      return { format: "module", source: internally(() => compile(text, url)), shortCircuit: true };
+      return { format: "module", source: runInternally(() => compile(text, url)), shortCircuit: true };
     }
     if (!isOnDisk) return { format: modules.earlier.formats[url], source, shortCircuit: true };
     const isModule = context.format === "commonjs-typescript" && url.endsWith(".ts");

@@ -57,7 +57,7 @@ export class ModuleRecord {
       this.dependOn(path);
       this.userFiles.push(path);
       // The nearest package.json decides whether a .js file is an ES module.
-      if (path.endsWith(".js")) for (const file of inAncestors(path, "package.json")) this.dependOn(file);
+      if (path.endsWith(".js")) for (const file of pathsInAncestors(path, "package.json")) this.dependOn(file);
     }
     let content: Buffer;
     let exists = true;
@@ -78,9 +78,9 @@ export class ModuleRecord {
 }
 
 /** The path `name` in each directory that contains `file`, innermost first. */
-export function inAncestors(file: string, name: string): readonly string[] {
+export function pathsInAncestors(file: string, name: string): readonly string[] {
   const directory = dirname(file);
-  return directory === file ? [] : [join(directory, name), ...inAncestors(directory, name)];
+  return directory === file ? [] : [join(directory, name), ...pathsInAncestors(directory, name)];
 }
 
 /** Whether the URL is a file outside of installed packages. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Step } from "@quorate/services/transitions/job";
-import { Quarantine, type Try } from "./quarantine.ts";
+import { Quarantine, type TransitionAttempt } from "./quarantine.ts";
 
-function tryOf(input: string, state: string): Try {
+function attemptOf(input: string, state: string): TransitionAttempt {
   const step: Step = ["match", input];
   return { machine: "m", step, on: { state } };
 }
@@ -10,15 +10,15 @@ function tryOf(input: string, state: string): Try {
 describe("a transition that was killed while running in isolation", () => {
   it("is blocked for every input if it has never completed", () => {
     const suspects = new Quarantine();
-    suspects.bar(tryOf("1", "a"));
-    expect(suspects.isBarred(tryOf("2", "b"))).toBe(true);
+    suspects.block(attemptOf("1", "a"));
+    expect(suspects.isBlocked(attemptOf("2", "b"))).toBe(true);
   });
 
   it("is blocked only for the same input and state if it has completed before", () => {
     const suspects = new Quarantine();
-    suspects.clear("m", "match", "good");
-    suspects.bar(tryOf("1", "a"));
-    const tries = [tryOf("1", "a"), tryOf("2", "a"), tryOf("1", "b")];
-    expect(tries.map((each) => suspects.isBarred(each))).toEqual([true, false, false]);
+    suspects.recordCompletion("m", "match", "good");
+    suspects.block(attemptOf("1", "a"));
+    const attempts = [attemptOf("1", "a"), attemptOf("2", "a"), attemptOf("1", "b")];
+    expect(attempts.map((each) => suspects.isBlocked(each))).toEqual([true, false, false]);
   });
 });

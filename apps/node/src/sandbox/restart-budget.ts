@@ -1,26 +1,26 @@
 /** Killed processes may waste this share of one CPU, after an initial allowance. */
-const share = 0.25;
-const freeMs = 5_000;
+const wastedCpuShare = 0.25;
+const allowanceMs = 5_000;
 /** The approximate cost of killing a process and starting another. */
 const startMs = 300;
 
 /** Tracks the CPU time wasted on killed processes, so that runaway transitions cannot saturate the host. */
 export class RestartBudget {
-  #ms = 0;
+  #debtMs = 0;
   #at = 0;
 
   /** Records a process that was killed after running for `silentMs`. */
   add(silentMs: number): void {
-    this.#ms = this.#left() + silentMs + startMs;
+    this.#debtMs = this.#remainingDebtMs() + silentMs + startMs;
     this.#at = performance.now();
   }
 
   /** How long to wait before running the next suspect. */
-  get restMs(): number {
-    return Math.max(0, (this.#left() - freeMs) / share);
+  get pauseMs(): number {
+    return Math.max(0, (this.#remainingDebtMs() - allowanceMs) / wastedCpuShare);
   }
 
-  #left(): number {
-    return Math.max(0, this.#ms - (performance.now() - this.#at) * share);
+  #remainingDebtMs(): number {
+    return Math.max(0, this.#debtMs - (performance.now() - this.#at) * wastedCpuShare);
   }
 }

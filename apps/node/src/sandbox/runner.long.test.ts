@@ -93,10 +93,10 @@ describe("Runner", () => {
   });
 
   it("allows forwarding a transition only after it has completed locally", async () => {
-    const mayTravel = (transition: string) => runner.mayTravel(subjectOf("a"), [transition]);
-    expect(mayTravel("once")).toBe(false);
+    const mayForward = (transition: string) => runner.mayForward(subjectOf("a"), [transition]);
+    expect(mayForward("once")).toBe(false);
     await run("once");
-    expect(mayTravel("once")).toBe(true);
+    expect(mayForward("once")).toBe(true);
   });
 
   it("rejects an output above the length limit without sending it to the node", async () => {

@@ -6,9 +6,9 @@ import { InputChecks } from "./input-checks.ts";
 import { noModules } from "./module-record.ts";
 import { type LoadSupervisor, MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import { JobQueue, type Stopped } from "./job-queue.ts";
-import { Quarantine, type Try } from "./quarantine.ts";
+import { Quarantine, type TransitionAttempt } from "./quarantine.ts";
 import { RestartBudget } from "./restart-budget.ts";
-import type { Failure } from "./watchdog.ts";
+import type { JobFailure } from "./watchdog.ts";
 
 /** The instance whose transitions are run, and whether another node forwarded them. */
 export interface Subject {
@@ -49,19 +49,19 @@ export class Runner {
   readonly machines: readonly MachineFacts[];
   readonly #shared: JobQueue;
   /** The queue for isolated jobs. Its process doubles as the spare, so that no job waits for a process to start. */
-  readonly #apart: JobQueue;
-  readonly #suspects = new Quarantine();
+  readonly #isolated: JobQueue;
+  readonly #quarantine = new Quarantine();
   readonly #failureLog: FailureLog;
   /** If a batch fails, no input is blamed, and each is then checked separately. */
   readonly #checks = new InputChecks(async (machine, steps, submittedAt) => {
     const client = { isOwn: false, submittedAt, blame: () => undefined, isSuspect: () => false };
-    const done = await this.#shared.do({ kind: "check", machine, steps }, client);
+    const done = await this.#shared.submit({ kind: "check", machine, steps }, client);
     return done.kind === "checked" ? done.results : [];
   });
 
   /** Loads the files. Rejects with the reason why they cannot be used. */
   static async open(options: RunnerOptions, supervisor?: LoadSupervisor): Promise<Runner> {
-    const first = start(options, noModules, supervisor);
+    const first = startMachineProcess(options, noModules, supervisor);
     return new Runner(options, first, await first.loaded);
   }
 
@@ -69,20 +69,20 @@ export class Runner {
     this.machines = machines;
     this.#failureLog = options.failureLog;
     const { operationMs } = options;
-    const another = (): MachineProcess => start(options, sources);
-    const waste = new RestartBudget();
-    this.#apart = new JobQueue(
+    const startProcess = (): MachineProcess => startMachineProcess(options, sources);
+    const restartBudget = new RestartBudget();
+    this.#isolated = new JobQueue(
       {
         // Together with the queue time this leaves part of the request timeout, so that the client receives the reason.
         limits: { ...limits, silentMs: 0.3 * operationMs },
         jobsMax: 1,
         messagesMax: 1,
         queueTimeoutMs: 0.5 * operationMs,
-        start: another,
-        restMs: () => waste.restMs,
-        failed: (why) => waste.add(why === "time" ? limits.cpuMs : 0),
+        start: startProcess,
+        pauseMs: () => restartBudget.pauseMs,
+        onFailure: (why) => restartBudget.add(why === "time" ? limits.cpuMs : 0),
       },
-      another(),
+      startProcess(),
     );
     this.#shared = new JobQueue(
       {
@@ -90,10 +90,10 @@ export class Runner {
         jobsMax: 512,
         messagesMax: 2,
         queueTimeoutMs: operationMs,
-        start: () => this.#apart.handOver() ?? another(),
-        trade: (child, sent) => this.#apart.trade(child, sent),
-        restMs: () => 0,
-        failed: () => undefined,
+        start: () => this.#isolated.takeIdleProcess() ?? startProcess(),
+        swapProcess: (child, sent) => this.#isolated.swapProcess(child, sent),
+        pauseMs: () => 0,
+        onFailure: () => undefined,
       },
       first,
     );
@@ -101,111 +101,115 @@ export class Runner {
 
   /** Kills the processes that have no jobs, and returns whether all were idle. A later job starts a new process. */
   releaseIfIdle(): boolean {
-    return [this.#shared.releaseIfIdle(), this.#apart.releaseIfIdle()].every(Boolean);
+    return [this.#shared.releaseIfIdle(), this.#isolated.releaseIfIdle()].every(Boolean);
   }
 
   /** Whether this transition was killed recently. */
   isSuspect({ machine, id }: Subject, [transition]: Step): boolean {
-    return this.#suspects.has(machine, transition, id);
+    return this.#quarantine.isSuspect(machine, transition, id);
   }
 
   /** Whether the transition may be forwarded. One that might not terminate stays on this node. */
-  mayTravel({ machine, id }: Subject, [transition]: Step): boolean {
-    return this.#suspects.trusts(machine, transition, id);
+  mayForward({ machine, id }: Subject, [transition]: Step): boolean {
+    return this.#quarantine.isTrusted(machine, transition, id);
   }
 
   /** Validates an input against its transition's schema. */
   async check(subject: Subject, step: Step): Promise<CheckedText | RunnerRejection> {
     const { machine, submittedAt } = subject;
     const result =
-      (this.isSuspect(subject, step) ? undefined : await this.#checks.do(machine, step, submittedAt)) ??
-      (await this.#checkByItself(subject, step));
+      (this.isSuspect(subject, step) ? undefined : await this.#checks.check(machine, step, submittedAt)) ??
+      (await this.#checkIndividually(subject, step));
     return result === 0 ? { kind: "ok", input: step[1] ?? undefined } : result;
   }
 
-  async #checkByItself(subject: Subject, step: Step): Promise<Checked | RunnerRejection> {
+  async #checkIndividually(subject: Subject, step: Step): Promise<Checked | RunnerRejection> {
     const job = { kind: "check", machine: subject.machine, steps: [step] } as const;
-    const done = (await this.#together(subject, job, [step])) ?? (await this.#alone(subject, job, step));
+    const done = (await this.#runShared(subject, job, [step])) ?? (await this.#runIsolated(subject, job, step));
     const [result] = done.kind === "checked" ? done.results : [];
-    return result ?? this.#convicted(subject, step, done);
+    return result ?? this.#rejectStoppedStep(subject, step, done);
   }
 
   /** Runs transitions in sequence from `start`. May return fewer results if time runs out. */
   async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
     const { machine, id, isForwarded } = subject;
-    const done = await this.#together(subject, { kind: "run", machine, id, ...start, steps }, steps);
-    if (done?.kind === "ran") return this.#cleared(subject, steps, done.results);
-    if (done?.kind === "stopped" && steps.length === 1) return [this.#convicted(subject, steps[0] as Step, done)];
-    if (!isForwarded) return this.#runApart(subject, start, steps);
+    const done = await this.#runShared(subject, { kind: "run", machine, id, ...start, steps }, steps);
+    if (done?.kind === "ran") return this.#recordCompleted(subject, steps, done.results);
+    if (done?.kind === "stopped" && steps.length === 1)
+      return [this.#rejectStoppedStep(subject, steps[0] as Step, done)];
+    if (!isForwarded) return this.#runStepsIsolated(subject, start, steps);
     // Decline the job, so that the forwarding node runs it and reports the failure once.
-    for (const [transition] of steps) this.#suspects.add(machine, transition, id);
+    for (const [transition] of steps) this.#quarantine.recordKill(machine, transition, id);
     await new Promise((resolve) => setTimeout(resolve, declinedMs));
     return [];
   }
 
   /** Returns undefined if a step is suspect and must run in isolation. */
-  async #together(subject: Subject, job: Job, steps: readonly Step[]): Promise<Done | Stopped | undefined> {
+  async #runShared(subject: Subject, job: Job, steps: readonly Step[]): Promise<Done | Stopped | undefined> {
     const isSuspect = (): boolean => steps.some((step) => this.isSuspect(subject, step));
     if (isSuspect()) return undefined;
     const blame = (isCertain: boolean): void => {
-      for (const [transition] of steps) this.#suspects.add(subject.machine, transition, subject.id);
+      for (const [transition] of steps) this.#quarantine.recordKill(subject.machine, transition, subject.id);
       const [step, ...others] = steps;
-      if (isCertain && step !== undefined && others.length === 0) this.#suspects.bar(tryOf(job, step));
+      if (isCertain && step !== undefined && others.length === 0) this.#quarantine.block(attemptOf(job, step));
     };
     const { submittedAt, isForwarded } = subject;
-    const done = await this.#shared.do(job, { isOwn: !isForwarded, submittedAt, blame, isSuspect });
-    return done.kind === "stopped" && !done.wasApart ? undefined : done;
+    const done = await this.#shared.submit(job, { isOwn: !isForwarded, submittedAt, blame, isSuspect });
+    return done.kind === "stopped" && !done.wasIsolated ? undefined : done;
   }
 
   /** Runs the job in isolation, unless it is blocked. */
-  async #alone({ submittedAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
-    const tried = tryOf(job, step);
-    const isSuspect = (): boolean => this.#suspects.isBarred(tried);
-    if (isSuspect()) return { kind: "stopped", why: "barred", wasApart: true };
+  async #runIsolated({ submittedAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
+    const attempt = attemptOf(job, step);
+    const isSuspect = (): boolean => this.#quarantine.isBlocked(attempt);
+    if (isSuspect()) return { kind: "stopped", why: "barred", wasIsolated: true };
     const blame = (isCertain: boolean): void => {
-      if (isCertain) this.#suspects.bar(tried);
+      if (isCertain) this.#quarantine.block(attempt);
     };
-    return await this.#apart.do(job, { isOwn: true, submittedAt, blame, isSuspect });
+    return await this.#isolated.submit(job, { isOwn: true, submittedAt, blame, isSuspect });
   }
 
-  #cleared(
+  #recordCompleted(
     { machine, id }: Subject,
     steps: readonly Step[],
     results: readonly RunnerResult[],
   ): readonly RunnerResult[] {
-    for (const [transition] of steps.slice(0, results.length)) this.#suspects.clear(machine, transition, id);
+    for (const [transition] of steps.slice(0, results.length))
+      this.#quarantine.recordCompletion(machine, transition, id);
     return results;
   }
 
-  async #runApart(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
-    const rulings: RunnerResult[] = [];
+  async #runStepsIsolated(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
+    const results: RunnerResult[] = [];
     let at = start;
     for (const step of steps) {
       const job = { kind: "run", machine: subject.machine, id: subject.id, ...at, steps: [step] } as const;
-      const done = await this.#alone(subject, job, step);
-      const [ruling] =
-        done.kind === "ran" ? this.#cleared(subject, [step], done.results) : [this.#convicted(subject, step, done)];
-      if (ruling === undefined) return rulings;
-      rulings.push(ruling);
+      const done = await this.#runIsolated(subject, job, step);
+      const [result] =
+        done.kind === "ran"
+          ? this.#recordCompleted(subject, [step], done.results)
+          : [this.#rejectStoppedStep(subject, step, done)];
+      if (result === undefined) return results;
+      results.push(result);
       // The remaining steps are resubmitted, so that the earlier ones need not wait.
-      if ("isFinal" in ruling) return rulings;
-      if (ruling.kind !== "applied" || ruling.state === undefined) continue;
-      at = { state: ruling.isDeleted === true ? undefined : ruling.state, version: this.#versionOf(subject.machine) };
+      if ("isFinal" in result) return results;
+      if (result.kind !== "applied" || result.state === undefined) continue;
+      at = { state: result.isDeleted === true ? undefined : result.state, version: this.#versionOf(subject.machine) };
     }
-    return rulings;
+    return results;
   }
 
   #versionOf(machine: string): number {
     return this.machines.find(({ name }) => name === machine)?.version ?? 1;
   }
 
-  #convicted(subject: Subject, step: Step, done: Done | Stopped): RunnerRejection {
+  #rejectStoppedStep(subject: Subject, step: Step, done: Done | Stopped): RunnerRejection {
     const { machine, id } = subject;
     const [transition] = step;
     const why = done.kind === "stopped" ? done.why : undefined;
     const isLate = why === "late" && !this.isSuspect(subject, step);
-    if (why !== "late" && why !== "barred") this.#suspects.add(machine, transition, id);
-    const message = why === undefined ? "the machine process returned an unexpected response" : whyStopped[why];
+    if (why !== "late" && why !== "barred") this.#quarantine.recordKill(machine, transition, id);
+    const message = why === undefined ? "the machine process returned an unexpected response" : messageByFailure[why];
     const isUntried = why === "late" || why === "barred" || why === "start";
     const rejection = { kind: "rejected", message, isMistake: true, isFinal: true, isLate, isUntried } as const;
     // Log here, because the client may have timed out. A blocked transition was logged already.
@@ -214,11 +218,11 @@ export class Runner {
   }
 }
 
-function tryOf(job: Job, step: Step): Try {
+function attemptOf(job: Job, step: Step): TransitionAttempt {
   return { machine: job.machine, step, on: job.kind === "run" ? { state: job.state } : "input" };
 }
 
-function start(
+function startMachineProcess(
   { files, timeoutMs, log }: RunnerOptions,
   sources: Loaded["sources"],
   supervisor?: LoadSupervisor,
@@ -226,7 +230,7 @@ function start(
   return new MachineProcess({ files, timeoutMs, sources, log, supervisor });
 }
 
-const whyStopped: Readonly<Record<Failure, string>> = {
+const messageByFailure: Readonly<Record<JobFailure, string>> = {
   time: `it exceeded the CPU time limit of ${formatDurationMs(limits.cpuMs)} and was killed`,
   memory: `it exceeded the memory limit of ${memoryBytesMax / 1024 ** 2} MiB and was killed`,
   death: "the machine process exited or was killed",

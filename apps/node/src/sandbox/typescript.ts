@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as Tsconfig from "get-tsconfig";
-import { inAncestors } from "./module-record.ts";
+import { pathsInAncestors } from "./module-record.ts";
 
 // Node only strips types: it rejects enums and namespaces, keeps imports of types, and needs exact file names in imports.
 
@@ -41,9 +41,9 @@ export function compile(source: string, url: string): string {
  */
 export function findImport(specifier: string, parentUrl: string, dependOn: (path: string) => void): string | undefined {
   const isPath = /^(\.\.?(\/|$)|\/)/.test(specifier);
-  if (!isPath) for (const path of packageFilesOf(specifier, parentUrl)) dependOn(path);
-  const paths = isPath ? [fileURLToPath(new URL(specifier, parentUrl))] : aliasesOf(specifier, parentUrl);
-  const found = paths.flatMap(candidatesOf).find((path) => {
+  if (!isPath) for (const path of packageDefinitionFiles(specifier, parentUrl)) dependOn(path);
+  const paths = isPath ? [fileURLToPath(new URL(specifier, parentUrl))] : resolvePathAliases(specifier, parentUrl);
+  const found = paths.flatMap(candidateFilesOf).find((path) => {
     dependOn(path);
     return isFile(path);
   });
@@ -51,20 +51,20 @@ export function findImport(specifier: string, parentUrl: string, dependOn: (path
 }
 
 /** The files that can define a bare specifier: an installed package, `imports` in package.json, or an alias. */
-function packageFilesOf(specifier: string, parentUrl: string): readonly string[] {
+function packageDefinitionFiles(specifier: string, parentUrl: string): readonly string[] {
   const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
   const names = [join("node_modules", name, "package.json"), "package.json", "tsconfig.json"];
-  return names.flatMap((each) => inAncestors(fileURLToPath(parentUrl), each));
+  return names.flatMap((each) => pathsInAncestors(fileURLToPath(parentUrl), each));
 }
 
 /** Applies `paths` and `baseUrl` of the nearest tsconfig.json. */
-function aliasesOf(specifier: string, parentUrl: string): readonly string[] {
+function resolvePathAliases(specifier: string, parentUrl: string): readonly string[] {
   const { getTsconfig, createPathsMatcher } = require("get-tsconfig") as typeof Tsconfig;
   const tsconfig = getTsconfig(dirname(fileURLToPath(parentUrl)));
   return (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? [];
 }
 
-function candidatesOf(path: string): readonly string[] {
+function candidateFilesOf(path: string): readonly string[] {
   const completed = [path, join(path, "index")].flatMap((base) => [`${base}.ts`, `${base}.js`]);
   return [path, path.replace(/\.([cm]?)js$/, ".$1ts"), ...completed];
 }

@@ -1,7 +1,7 @@
 import { type MachineProcess, memoryBytesMax } from "./machine-process.ts";
 
 /** Why a job did not complete: its process failed, or it was never started. */
-export type Failure = "time" | "memory" | "death" | "start" | "late" | "barred";
+export type JobFailure = "time" | "memory" | "death" | "start" | "late" | "barred";
 
 /** How long a process may work without responding. Time lost to a busy host counts only against `silentMs`. */
 export interface Limits {
@@ -24,26 +24,26 @@ const checksPerMemoryCheck = 50;
 export class Watchdog {
   readonly #child: MachineProcess;
   readonly #limits: Limits;
-  readonly #exceeded: (why: Failure) => void;
+  readonly #onExceeded: (why: JobFailure) => void;
   readonly #timer: NodeJS.Timeout;
-  #lookedAt: number = performance.now();
+  #checkedAt: number = performance.now();
   /** Time since the last response, not counting time in which the node itself was paused. */
   #silentMs = 0;
   #waitingMs = 0;
   /** The CPU time of the process when it was first found unresponsive. */
   #usedMs: number | undefined;
-  #looks = 0;
+  #checkCount = 0;
 
   /** `onExceeded` is called at most once. */
-  constructor(child: MachineProcess, limits: Limits, exceeded: (why: Failure) => void) {
+  constructor(child: MachineProcess, limits: Limits, onExceeded: (why: JobFailure) => void) {
     this.#child = child;
     this.#limits = limits;
-    this.#exceeded = exceeded;
-    this.#timer = setInterval(() => this.#look(), checkMs).unref();
+    this.#onExceeded = onExceeded;
+    this.#timer = setInterval(() => this.#check(), checkMs).unref();
   }
 
   /** Resets the limits after a response. */
-  heard(): void {
+  reset(): void {
     this.#silentMs = 0;
     this.#waitingMs = 0;
     this.#usedMs = undefined;
@@ -53,18 +53,18 @@ export class Watchdog {
     clearInterval(this.#timer);
   }
 
-  #look(): void {
+  #check(): void {
     const now = performance.now();
-    const passedMs = now - this.#lookedAt;
-    this.#lookedAt = now;
+    const passedMs = now - this.#checkedAt;
+    this.#checkedAt = now;
     // Startup time does not count.
     if (!this.#child.isLoaded) return;
     // If this process was paused, the child may have been too.
     const awakeMs = Math.min(passedMs, awakeMsMax);
     this.#silentMs += awakeMs;
-    if (this.#silentMs <= checkMs && ++this.#looks % checksPerMemoryCheck !== 0) return;
+    if (this.#silentMs <= checkMs && ++this.#checkCount % checksPerMemoryCheck !== 0) return;
     const usage = this.#child.usage();
-    if (usage !== undefined && usage.bytes > memoryBytesMax) return this.#end("memory");
+    if (usage !== undefined && usage.bytes > memoryBytesMax) return this.#reportExceeded("memory");
     this.#usedMs ??= usage?.cpuMs;
     if (usage?.isWaiting === true) this.#waitingMs += awakeMs;
     const usedMs = usage === undefined ? this.#silentMs : usage.cpuMs - (this.#usedMs ?? 0);
@@ -73,12 +73,12 @@ export class Watchdog {
     if (!isTooLong && this.#silentMs < silentMs) return;
     // The response may have arrived but not been read yet.
     setImmediate(() => {
-      if (this.#silentMs > 0) this.#end(isTooLong ? "time" : "late");
+      if (this.#silentMs > 0) this.#reportExceeded(isTooLong ? "time" : "late");
     });
   }
 
-  #end(why: Failure): void {
+  #reportExceeded(why: JobFailure): void {
     this.stop();
-    this.#exceeded(why);
+    this.#onExceeded(why);
   }
 }

@@ -10,40 +10,40 @@ import { type HttpServer, createHttpServer } from "../http/server.ts";
 import type { OriginOptions } from "../http/origin-checks.ts";
 import { startAuth } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
-import { certificateFacts } from "../diagnostics/certificates.ts";
+import { describeCertificates } from "../diagnostics/certificates.ts";
 import { type HostDiagnostics, type Services, type ServicesOptions, createServices } from "@quorate/services/internal";
 import { parseListenUrl } from "@quorate/services/values";
-import { examineHost, onceAtATime } from "../diagnostics/host.ts";
-import { trustFacts } from "../diagnostics/security.ts";
+import { examineHost, coalesceConcurrentCalls } from "../diagnostics/host.ts";
+import { describeTrust } from "../diagnostics/security.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { FailoverWatch } from "../telemetry/failover-watch.ts";
+import { FailoverMonitor } from "../telemetry/failover-watch.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
-import { PeerWatch } from "../telemetry/peers.ts";
+import { PeerMonitor } from "../telemetry/peers.ts";
 import { SlowLog } from "../telemetry/slow-log.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { encryptWith, relayEncryption } from "../net/tls/dial.ts";
+import { encryptWith, proxyEncryption } from "../net/tls/dial.ts";
 import { peerVerification } from "../net/tls/settings.ts";
-import { httpReceiver } from "../http/relayed.ts";
+import { proxiedRequestDecoder } from "../http/relayed.ts";
 import { allRoutes } from "../http/routes/all.ts";
-import { depart } from "./standby/depart.ts";
-import { Exits } from "./exits.ts";
+import { announceDeparture } from "./standby/depart.ts";
+import { ShutdownController } from "./exits.ts";
 import type { Host } from "./host.ts";
-import { damagedIn } from "./recovery/recovery.ts";
-import { budget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
+import { listDamagedStores } from "./recovery/recovery.ts";
+import { nodeMemoryBudget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
 
 /** The components of a node around its replica. They return NOT_READY until the replica is attached. */
-export interface Parts {
+export interface NodeComponents {
   readonly metrics: Metrics;
   readonly slow: SlowLog;
   readonly transport: GrpcTransport;
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
-  readonly exits: Exits;
+  readonly exits: ShutdownController;
   readonly certificates: Certificates;
   readonly peerSecurity: PeerSecurity;
   /** The dependencies that all services share. */
@@ -54,20 +54,21 @@ export interface Parts {
 }
 
 /** The dependencies that are created before the components. */
-export interface Given extends Pick<ServicesOptions, "machines" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
+export interface NodeDependencies
+  extends Pick<ServicesOptions, "machines" | "isSoleCode" | "failureLog" | "clock" | "tracing"> {
   readonly log: ProcessLogger;
   readonly host: Host;
   readonly certificates: Certificates;
 }
 
 /** Wires the components together, without listening yet. */
-export function compose(options: StartOptions, { host, certificates, ...given }: Given): Parts {
+export function composeNode(options: StartOptions, { host, certificates, ...given }: NodeDependencies): NodeComponents {
   const { clock, log } = given;
   let replica: Replica | undefined;
   const status = () => replica?.status();
-  const peers = new PeerWatch(status, log);
+  const peers = new PeerMonitor(status, log);
   const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
-  const network = http2Transport(relayEncryption(certificates));
+  const network = http2Transport(proxyEncryption(certificates));
   const node: Services = createServices({
     ...given,
     ...serviceOptionsOf(options),
@@ -77,7 +78,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     host: hostDiagnostics(options, { peers, status, certificates }),
     onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
-  const metrics = metricsOf(node, options, { peers, status, certificates });
+  const metrics = createNodeMetrics(node, options, { peers, status, certificates });
   const peerSecurity: PeerSecurity = new PeerSecurity(node, {
     directory: options.dataDirectory,
     certificates,
@@ -88,7 +89,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   const transport: GrpcTransport = createGrpcTransport({
     authentication: peerSecurity.authenticator,
     encrypt: encryptWith(certificates),
-    identity: identityOf(options.name, status),
+    identity: peerIdentityProvider(options.name, status),
     clock,
     random: systemRandom,
     limits: transportLimits,
@@ -97,7 +98,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   const limiter = new ConnectionLimiter(connectionLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
   const operator = { metrics, draining: () => node.health.stopped };
-  const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), httpReceiver(allRoutes(operator))];
+  const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), proxiedRequestDecoder(allRoutes(operator))];
   const grpc: GrpcServer = createGrpcServer(node, transport.service(), limiter, peerOptions, atGrpc, receiveHttp);
   const http = createHttpServer(node, {
     ...operator,
@@ -112,10 +113,13 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   };
   const stoppable = { ...node, host, log, replica: () => replica, transport: { close }, grpc, http, limiter };
   const departing = { grpc, host, dataDirectory: options.dataDirectory };
-  const exits = new Exits({ ...stoppable, depart: (isLeaving) => depart(node, departing, isLeaving) });
+  const exits = new ShutdownController({
+    ...stoppable,
+    depart: (isLeaving) => announceDeparture(node, departing, isLeaving),
+  });
   const attach = (opened: Replica): void => {
     replica = opened;
-    peers.opened();
+    peers.onStoreOpened();
     node.start(opened);
     startAuth(node, options.dataDirectory);
     peerSecurity.refresh();
@@ -138,18 +142,22 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
     ttlBytesMax: Math.floor(getHeapStatistics().heap_size_limit / 2),
     version: packageVersion(),
     random: systemRandom,
-    budgets: byteBudgets(budget(options)),
+    budgets: byteBudgets(nodeMemoryBudget(options)),
   };
 }
 
 /** The sources of metrics and diagnostics besides the services. */
-interface Observed extends Pick<Given, "certificates"> {
-  readonly peers: PeerWatch;
+interface DiagnosticSources extends Pick<NodeDependencies, "certificates"> {
+  readonly peers: PeerMonitor;
   readonly status: () => ReturnType<Replica["status"]> | undefined;
 }
 
-function metricsOf(node: Services, options: StartOptions, { peers, status, certificates }: Observed): Metrics {
-  const watch = new FailoverWatch(node.log);
+function createNodeMetrics(
+  node: Services,
+  options: StartOptions,
+  { peers, status, certificates }: DiagnosticSources,
+): Metrics {
+  const watch = new FailoverMonitor(node.log);
   const onAdopted = (): void => watch.observe(status()?.configuration);
   // The first role change is the opening of the store, which gives the watch its baseline.
   node.role.onChange(onAdopted);
@@ -159,21 +167,21 @@ function metricsOf(node: Services, options: StartOptions, { peers, status, certi
     onAdopted,
     version: node.version,
     status,
-    peers: () => peers.among(status()),
+    peers: () => peers.peerStates(status()),
     watchers: node.watchers,
     inFlight: () => node.inFlight.count,
     forwardedTransactions: () => node.router.forwarded,
     probes: () => node.access.ownReads,
-    damaged: () => damagedIn(options.dataDirectory).length,
+    damaged: () => listDamagedStores(options.dataDirectory).length,
     dataDirectory: options.dataDirectory,
     certificates,
-    isAsked: options.listenHttp !== undefined,
+    isScraped: options.listenHttp !== undefined,
   });
 }
 
 function hostDiagnostics(
   { dataDirectory: directory, valueBytesMax, machineFiles }: StartOptions,
-  { peers, status, certificates }: Observed,
+  { peers, status, certificates }: DiagnosticSources,
 ): HostDiagnostics {
   const ownAddress = (): string | undefined => {
     const { configuration, store } = status() ?? {};
@@ -181,10 +189,12 @@ function hostDiagnostics(
   };
   return {
     nodeVersion: process.versions.node,
-    host: onceAtATime(() => examineHost({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 })),
-    certificates: () => certificateFacts(certificates, ownAddress()),
-    trust: () => trustFacts(certificates, Date.now()),
-    unreached: () => peers.among(status()).flatMap(([address, up]) => (up ? [] : [address])),
+    host: coalesceConcurrentCalls(() =>
+      examineHost({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 }),
+    ),
+    certificates: () => describeCertificates(certificates, ownAddress()),
+    trust: () => describeTrust(certificates, Date.now()),
+    unreached: () => peers.peerStates(status()).flatMap(([address, up]) => (up ? [] : [address])),
   };
 }
 
@@ -200,7 +210,10 @@ function originOptionsOf(options: StartOptions): Required<OriginOptions> {
  * The identity that this node presents to peers. The process ID is for their logs; ballots carry the replica's own
  * (R1).
  */
-function identityOf(node: string, status: () => ReturnType<Replica["status"]> | undefined): () => PeerIdentity {
+function peerIdentityProvider(
+  node: string,
+  status: () => ReturnType<Replica["status"]> | undefined,
+): () => PeerIdentity {
   const process = crypto.randomUUID() as string as ProposerId;
   return () => {
     const current = status();

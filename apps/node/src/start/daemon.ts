@@ -2,36 +2,40 @@ import type { Clock } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import type { Tracing } from "@quorate/services/internal";
-import type { Exits } from "./exits.ts";
+import type { ShutdownController } from "./exits.ts";
 import type { Host } from "./host.ts";
-import { startAgain } from "./recovery/start-again.ts";
+import { restartProcess } from "./recovery/start-again.ts";
 import { onStopSignal } from "./signals.ts";
 
 /** `timeout` and terminals signal both the process and its group, so one stop request can arrive twice. */
-const echoMs = 100;
+const duplicateSignalMs = 100;
 
 /** The host of a standalone server: the process exits when its node stops. */
 export function daemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
     failed: () => process.exit(ExitCode.error),
-    ended: (error) => void exitAfter(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
-    startAgain: (store) => void startAgain(store, log),
+    ended: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
+    startAgain: (store) => void restartProcess(store, log),
   };
 }
 
 /** Flushes the spans of the shutdown before exiting. */
-async function exitAfter(tracing: Tracing | undefined, exitCode: ExitCode): Promise<never> {
+async function flushAndExit(tracing: Tracing | undefined, exitCode: ExitCode): Promise<never> {
   if (tracing !== undefined) await tracing.close();
   process.exit(exitCode);
 }
 
 /** The first signal stops the node gracefully; a second one exits immediately. */
-export function stopOnSignals(exits: Pick<Exits, "stop">, clock: Pick<Clock, "now">, log: ProcessLogger): void {
+export function stopOnSignals(
+  exits: Pick<ShutdownController, "stop">,
+  clock: Pick<Clock, "now">,
+  log: ProcessLogger,
+): void {
   let first: { readonly signal: string; readonly at: number } | undefined;
   onStopSignal((signal) => {
     const at = clock.now();
     if (first !== undefined) {
-      if (first.signal === signal && at - first.at < echoMs) return;
+      if (first.signal === signal && at - first.at < duplicateSignalMs) return;
       log.warn({ signal }, "received a second signal; exiting immediately");
       process.exit(ExitCode.error);
     }

@@ -3,7 +3,7 @@ import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { InFlight } from "@quorate/services/base/in-flight";
 import { daemonHost, stopOnSignals } from "./daemon.ts";
-import { Exits, type ExitsOptions } from "./exits.ts";
+import { ShutdownController, type ShutdownOptions } from "./exits.ts";
 
 const signals = ["SIGTERM", "SIGINT"] as const;
 let codes: (number | string | null | undefined)[];
@@ -23,10 +23,10 @@ afterEach(() => {
   for (const signal of signals) process.removeAllListeners(signal);
 });
 
-function removedNode(close: () => Promise<void>): void {
+function setUpRemovedNode(close: () => Promise<void>): void {
   const log = pino({ level: "silent" });
   const clock = { now: () => now };
-  const exits = new Exits({
+  const exits = new ShutdownController({
     name: "n1",
     replica: () => undefined,
     log,
@@ -40,14 +40,14 @@ function removedNode(close: () => Promise<void>): void {
     http: { stop: () => Promise.resolve() },
     limiter: { gone: () => Promise.resolve() },
     clock,
-  } as unknown as ExitsOptions);
+  } as unknown as ShutdownOptions);
   stopOnSignals(exits, clock, log);
   exits.stopAfterRemoval(0);
 }
 
 describe("a removed node during its grace period", () => {
   it("shuts down gracefully, without waiting, on the first signal", async () => {
-    removedNode(() => Promise.resolve());
+    setUpRemovedNode(() => Promise.resolve());
     const startedAt = performance.now();
     process.emit("SIGTERM", "SIGTERM");
     await expect.poll(() => codes, { interval: 10 }).toEqual([0]);
@@ -55,7 +55,7 @@ describe("a removed node during its grace period", () => {
   });
 
   it("exits immediately with code 1 on a second signal", async () => {
-    removedNode(() => sleep(60_000, undefined, { ref: false }));
+    setUpRemovedNode(() => sleep(60_000, undefined, { ref: false }));
     process.emit("SIGTERM", "SIGTERM");
     expect(codes).toEqual([]);
     now += 100;
@@ -64,7 +64,7 @@ describe("a removed node during its grace period", () => {
   });
 
   it("treats a duplicate signal within 100 ms, as `timeout` sends it, as one signal", async () => {
-    removedNode(() => sleep(60_000, undefined, { ref: false }));
+    setUpRemovedNode(() => sleep(60_000, undefined, { ref: false }));
     process.emit("SIGTERM", "SIGTERM");
     now += 99;
     process.emit("SIGTERM", "SIGTERM");

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AcceptorStore, Replica, ReplicaEvent } from "@quorate/replica";
-import { type ProcessLogger, logSettled } from "../base/log.ts";
+import { type ProcessLogger, flushLog } from "../base/log.ts";
 import type { Host } from "./host.ts";
-import { type Stoppable, stopAtOnce, stopGracefully } from "./shutdown.ts";
+import { type Stoppable, stopImmediately, stopGracefully } from "./shutdown.ts";
 
 /** How long a removed node keeps returning NOT_A_MEMBER, so that its clients can switch to other members. */
-const farewellMs = 1_500;
+const removalGraceMs = 1_500;
 
-export interface ExitsOptions extends Omit<Stoppable, "replica"> {
+export interface ShutdownOptions extends Omit<Stoppable, "replica"> {
   readonly name: string;
   readonly replica: () => Replica | undefined;
   readonly log: ProcessLogger;
@@ -17,14 +17,14 @@ export interface ExitsOptions extends Omit<Stoppable, "replica"> {
 }
 
 /** Stops a running node: on request, after its removal from the cluster, or after a fatal error. */
-export class Exits {
-  readonly #options: ExitsOptions;
+export class ShutdownController {
+  readonly #options: ShutdownOptions;
   readonly #stopping = new AbortController();
-  readonly #farewell = new AbortController();
-  #begun = false;
+  readonly #removalGrace = new AbortController();
+  #isStopping = false;
   #isLeaving = false;
 
-  constructor(options: ExitsOptions) {
+  constructor(options: ShutdownOptions) {
     this.#options = options;
   }
 
@@ -35,9 +35,9 @@ export class Exits {
 
   /** Stops gracefully, without the delay that follows a removal. A voter that is leaving first hands over its vote. */
   stop(isLeaving = false): void {
-    if (!this.#begun) this.#isLeaving = isLeaving;
-    this.#farewell.abort();
-    this.#begin(0);
+    if (!this.#isStopping) this.#isLeaving = isLeaving;
+    this.#removalGrace.abort();
+    this.#beginShutdown(0);
   }
 
   observe(event: ReplicaEvent): void {
@@ -46,10 +46,10 @@ export class Exits {
 
   /** Stops a node that was removed from its cluster `elapsedMs` ago. */
   stopAfterRemoval(elapsedMs: number): void {
-    if (this.#begun) return;
+    if (this.#isStopping) return;
     const { name, log } = this.#options;
     log.info(`${name} was removed from the cluster and is stopping; its data directory can be deleted`);
-    this.#begin(Math.max(0, farewellMs - elapsedMs));
+    this.#beginShutdown(Math.max(0, removalGraceMs - elapsedMs));
   }
 
   /** Stops without draining, because nothing may be served after a fatal error (R18). */
@@ -57,11 +57,11 @@ export class Exits {
     const { host, log } = this.#options;
     log.fatal({ err: error }, "stopping immediately after a fatal storage or consensus error");
     host.failed(error);
-    void this.#abandon(error);
+    void this.#haltAndReport(error);
   }
 
   /** Restarts the node after a store failure that reopening the store resolves. */
-  startAgain(store: Pick<AcceptorStore, "close">, error: unknown): void {
+  restart(store: Pick<AcceptorStore, "close">, error: unknown): void {
     const { host } = this.#options;
     if (host.startAgain === undefined) this.fail(error);
     else host.startAgain(store);
@@ -69,20 +69,20 @@ export class Exits {
 
   /** Releases all resources immediately. Never rejects. */
   async halt(): Promise<void> {
-    this.#begun = true;
+    this.#isStopping = true;
     this.#stopping.abort();
-    this.#farewell.abort();
-    await stopAtOnce({ ...this.#options, replica: this.#options.replica() });
+    this.#removalGrace.abort();
+    await stopImmediately({ ...this.#options, replica: this.#options.replica() });
   }
 
-  async #abandon(error: unknown): Promise<void> {
+  async #haltAndReport(error: unknown): Promise<void> {
     await this.halt();
     this.#options.host.ended(error);
   }
 
-  #begin(afterMs: number): void {
-    if (this.#begun) return;
-    this.#begun = true;
+  #beginShutdown(afterMs: number): void {
+    if (this.#isStopping) return;
+    this.#isStopping = true;
     this.#stopping.abort();
     void this.#stop(afterMs);
   }
@@ -92,17 +92,17 @@ export class Exits {
     try {
       if (afterMs > 0) {
         health.stop();
-        await sleep(afterMs, undefined, { signal: this.#farewell.signal }).catch(() => undefined);
+        await sleep(afterMs, undefined, { signal: this.#removalGrace.signal }).catch(() => undefined);
       }
       await this.#options.depart?.(this.#isLeaving);
       await stopGracefully({ ...this.#options, replica: replica() });
     } catch (error) {
       log.error({ err: error }, "graceful shutdown failed");
-      await logSettled();
+      await flushLog();
       return host.ended(error);
     }
     log.info("stopped");
-    await logSettled();
+    await flushLog();
     host.ended();
   }
 }

@@ -10,11 +10,11 @@ import type { LeaseAges } from "@quorate/services/internal";
 const fileName = "quorate-leases.json";
 
 /** Keeps the ages of leases in a file of the data directory. Call it before the store reports its leases. */
-export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger): Promise<void> {
+export async function persistLeaseAges(directory: string, ages: LeaseAges, log: Logger): Promise<void> {
   const path = join(directory, fileName);
-  const draft = `${path}.new`;
+  const temporaryPath = `${path}.new`;
   let isFailing = false;
-  const reporting = async (writing: Promise<void>): Promise<void> => {
+  const logIfFailed = async (writing: Promise<void>): Promise<void> => {
     try {
       await writing;
       isFailing = false;
@@ -28,14 +28,15 @@ export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger
       throw error;
     }
   };
-  ages.resume(await linesOf(path).catch(() => []), {
-    append: (lines) => reporting(writeFile(path, lines, { flag: "a", mode: 0o600 })),
-    replace: (lines) => reporting(writeFile(draft, lines, { mode: 0o600 }).then(() => rename(draft, path))),
+  ages.resume(await readLines(path).catch(() => []), {
+    append: (lines) => logIfFailed(writeFile(path, lines, { flag: "a", mode: 0o600 })),
+    replace: (lines) =>
+      logIfFailed(writeFile(temporaryPath, lines, { mode: 0o600 }).then(() => rename(temporaryPath, path))),
   });
 }
 
 /** Reads the file line by line, because with millions of TTLs it is larger than the longest possible string. */
-async function linesOf(path: string): Promise<readonly string[]> {
+async function readLines(path: string): Promise<readonly string[]> {
   const file = await open(path);
   try {
     const lines: string[] = [];

@@ -1,19 +1,24 @@
 import { once } from "node:events";
 import { levelOf, rolesLevel } from "@quorate/membership";
 import type { Logger } from "../base/log.ts";
-import type { Parts } from "./compose.ts";
+import type { NodeComponents } from "./compose.ts";
 import { becomeMember } from "./joining/bootstrap.ts";
-import { followAddress } from "./joining/moved.ts";
-import { standbyNote } from "./member-note.ts";
+import { updatePeerUrlIfChanged } from "./joining/moved.ts";
+import { standbyFile } from "./member-note.ts";
 import type { RunningNode } from "./open.ts";
-import { eraseRemovedStore, returnsAsStandby } from "./standby/return.ts";
+import { eraseRemovedStore, shouldReturnAsStandby } from "./standby/return.ts";
 import { type Contacts, type StandbyNode, serveAsStandby } from "./standby/serve.ts";
 
 /**
  * Takes an open node through its roles: it bootstraps or registers as a standby, serves as a member, and after its removal
  * either stops or becomes a standby (G8). Calls `onReady` once. Resolves when the node stops.
  */
-export async function live(node: RunningNode, parts: Parts, log: Logger, onReady: () => void): Promise<void> {
+export async function runLifecycle(
+  node: RunningNode,
+  parts: NodeComponents,
+  log: Logger,
+  onReady: () => void,
+): Promise<void> {
   const { replica, options, address, encrypt, stopping } = node;
   const { node: services, exits, diagnose } = parts;
   const self: StandbyNode = { replica, options, address, signal: stopping, encrypt, log, services, diagnose };
@@ -23,11 +28,11 @@ export async function live(node: RunningNode, parts: Parts, log: Logger, onReady
     isReady = true;
   };
   try {
-    for (let contacts = contactsOf(self); ; contacts = await eraseRemovedStore(self)) {
+    for (let contacts = standbyContactsOf(self); ; contacts = await eraseRemovedStore(self)) {
       if (!isRemoved(self)) await (contacts === undefined ? becomeMember(self) : serveAsStandby(self, contacts, ready));
       if (!isRemoved(self)) await serveAsMember(self, ready);
       const removedAt = performance.now();
-      if (!(await returnsAsStandby(self))) return exits.stopAfterRemoval(performance.now() - removedAt);
+      if (!(await shouldReturnAsStandby(self))) return exits.stopAfterRemoval(performance.now() - removedAt);
       stopping.throwIfAborted();
     }
   } catch (error) {
@@ -37,7 +42,7 @@ export async function live(node: RunningNode, parts: Parts, log: Logger, onReady
 }
 
 /** Returns the nodes to register with, or undefined unless the node starts as a standby. */
-function contactsOf({ replica, options: { role, bootstrapMode } }: StandbyNode): Contacts | undefined {
+function standbyContactsOf({ replica, options: { role, bootstrapMode } }: StandbyNode): Contacts | undefined {
   if (replica.status().stage.kind === "member") return undefined;
   if (bootstrapMode.kind === "registered") return { cluster: bootstrapMode.cluster, seeds: bootstrapMode.urls };
   return role === "standby" && bootstrapMode.kind === "join" ? { seeds: bootstrapMode.urls } : undefined;
@@ -65,8 +70,8 @@ async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void
   const signal = AbortSignal.any([self.signal, removed.signal]);
   const stopListening = services.role.onChange(() => void (isRemoved(self) && removed.abort()));
   try {
-    if ((await standbyNote.read(options.dataDirectory)) !== undefined) await standbyNote.remove(options.dataDirectory);
-    await followAddress({ ...self, signal });
+    if ((await standbyFile.read(options.dataDirectory)) !== undefined) await standbyFile.remove(options.dataDirectory);
+    await updatePeerUrlIfChanged({ ...self, signal });
     if (!signal.aborted) await once(signal, "abort");
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -32,13 +32,13 @@ export interface Damage {
 }
 
 /** A member that its cluster has removed. */
-export interface Removed {
+export interface RemovedMember {
   readonly node: string;
   readonly store: string;
 }
 
 /** The cluster that a standby has registered with. It is recorded here because a standby's store is blank. */
-export interface StandbyNote {
+export interface StandbyRegistration {
   readonly cluster: string;
   /** The standby's own advertised URL. */
   readonly url: string;
@@ -64,7 +64,7 @@ const damage: v.GenericSchema<unknown, Damage> = v.object({
 });
 
 /** A small JSON file next to the store, written atomically. */
-class Note<Content> {
+class MetadataFile<Content> {
   readonly #name: string;
   readonly #schema: v.GenericSchema<unknown, Content>;
 
@@ -92,11 +92,14 @@ class Note<Content> {
   }
 }
 
-export const memberNote: Note<Membership> = new Note("quorate-member.json", membership);
+export const memberFile: MetadataFile<Membership> = new MetadataFile("quorate-member.json", membership);
 /** Tells a supervisor that the member was removed and its data directory is obsolete. */
-export const removedNote: Note<Removed> = new Note("quorate-removed.json", v.object({ node: text, store: text }));
-export const standbyNote: Note<StandbyNote> = new Note(
+export const removedFile: MetadataFile<RemovedMember> = new MetadataFile(
+  "quorate-removed.json",
+  v.object({ node: text, store: text }),
+);
+export const standbyFile: MetadataFile<StandbyRegistration> = new MetadataFile(
   "quorate-standby.json",
   v.object({ cluster: text, url: text, seeds: v.array(text) }),
 );
-export const damageNote: Note<Damage> = new Note("quorate-damage.json", damage);
+export const damageFile: MetadataFile<Damage> = new MetadataFile("quorate-damage.json", damage);

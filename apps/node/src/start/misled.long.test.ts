@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type NodeProcess, startBare, startNode } from "./process.test-support.ts";
+import { type NodeProcess, startWithFlags, startNode } from "./process.test-support.ts";
 import { LogThrottle } from "../base/log-throttle.ts";
 import { freePort } from "../net/ports.test-support.ts";
 
@@ -25,7 +25,7 @@ describe("a node with a misconfigured URL", () => {
     const port = await freePort();
     const urls = ["--listen-url", `http://127.0.0.1:${port}`, "--listen-http-url", "http://127.0.0.1:0"];
     const data = ["--name", "n2", "--data-dir", join(folder, "n2")];
-    node = startBare([...data, ...urls, "--join", `http://localhost:${port}`]);
+    node = startWithFlags([...data, ...urls, "--join", `http://localhost:${port}`]);
     expect(await node.ended()).toBe(64);
     expect(node.stderr()).toMatch(/points to n2 itself.*\n.*running member.*--form/);
   });
@@ -44,13 +44,13 @@ describe("a node with a misconfigured URL", () => {
 });
 
 it("LogThrottle logs a new message immediately, and a repeated one after a minute", () => {
-  const obstacle = new LogThrottle();
-  const told = [
+  const throttle = new LogThrottle();
+  const messages = [
     ["a", 0],
     ["a", 1_000],
     ["b", 2_000],
     ["b", 61_000],
     ["b", 62_000],
   ] as const;
-  expect(told.map(([text, atMs]) => obstacle.isNews(text, atMs))).toEqual([true, false, true, false, true]);
+  expect(messages.map(([text, atMs]) => throttle.shouldLog(text, atMs))).toEqual([true, false, true, false, true]);
 });

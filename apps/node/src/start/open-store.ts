@@ -3,20 +3,20 @@ import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@q
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
-import { keepAgesIn } from "./lease-age-file.ts";
-import { namesIn } from "../telemetry/slow-log.ts";
+import { persistLeaseAges } from "./lease-age-file.ts";
+import { memberNameResolver } from "../telemetry/slow-log.ts";
 import { combinedHooks } from "../telemetry/tracing.ts";
 import { logEvent, logDiskSpace } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
-import { restoreIfAsked } from "./joining/restoring.ts";
+import { restoreIfRequested } from "./joining/restoring.ts";
 import { encryptWith } from "../net/tls/dial.ts";
-import type { Parts } from "./compose.ts";
-import { budget, replicaLimits } from "./settings/limits.ts";
+import type { NodeComponents } from "./compose.ts";
+import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type Damage, standbyNote } from "./member-note.ts";
-import { Irreplaceable, isDamage, noteDamage, rememberMember, resumeRecovery } from "./recovery/recovery.ts";
-import { refuseCopy } from "./joining/copied.ts";
+import { type Damage, standbyFile } from "./member-note.ts";
+import { Irreplaceable, isDamage, recordDamage, recordMembership, resumeRecovery } from "./recovery/recovery.ts";
+import { rejectCopiedDirectory } from "./joining/copied.ts";
 
 /** How often a node with a full disk retries. */
 const fullDiskRetryMs = 1_000;
@@ -37,21 +37,21 @@ export interface OpenedStore {
  * Opens the replica on its store. A damaged store is moved aside, and a new one is opened to replace it in the cluster
  * (R29). Throws a {@link StartRefusal} if neither is possible.
  */
-export async function openStore(parts: Parts, wanted: OpenStoreOptions): Promise<OpenedStore> {
-  const options = await withStandbyNote(wanted.options, parts.node.log);
-  const given = { ...wanted, options };
+export async function openStore(parts: NodeComponents, requested: OpenStoreOptions): Promise<OpenedStore> {
+  const options = await applyStandbyRegistration(requested.options, parts.node.log);
+  const given = { ...requested, options };
   const { dataDirectory } = options;
   const { log } = parts.node;
   try {
     const damage = await resumeRecovery(dataDirectory);
     if (damage !== undefined) return await openReplacement(parts, given, damage);
     try {
-      await restoreIfAsked({ ...given, log });
+      await restoreIfRequested({ ...given, log });
       return { replica: await openWhenSpaceIsFree(parts, given), options };
     } catch (error) {
       if (!isDamage(error)) throw error;
       log.error({ reason: reasonOf(error), err: error }, "the store is damaged");
-      await noteDamage(dataDirectory, causeOf(error)).catch((why: unknown) => refuse(error, why));
+      await recordDamage(dataDirectory, causeOf(error)).catch((why: unknown) => throwIrreplaceable(error, why));
     }
     const found = await resumeRecovery(dataDirectory);
     if (found === undefined)
@@ -66,21 +66,24 @@ export async function openStore(parts: Parts, wanted: OpenStoreOptions): Promise
 }
 
 /** The data directory of a standby ignores the bootstrap flags, like that of a member. */
-async function withStandbyNote(options: StartOptions, log: Parts["node"]["log"]): Promise<StartOptions> {
-  const note = await standbyNote.read(options.dataDirectory);
-  if (note === undefined) return options;
+async function applyStandbyRegistration(
+  options: StartOptions,
+  log: NodeComponents["node"]["log"],
+): Promise<StartOptions> {
+  const registration = await standbyFile.read(options.dataDirectory);
+  if (registration === undefined) return options;
   const { bootstrapMode: given, role, dataDirectory } = options;
   if (role !== "standby") {
     log.warn(
       `${dataDirectory} belongs to a standby, so the node starts as one; \`quorate member add\` makes it a voter`,
     );
   }
-  const urls = [...new Set([...note.seeds, ...(given.kind === "join" ? given.urls : [])])];
-  const bootstrapMode = { kind: "registered", cluster: note.cluster, urls } as const;
-  return { ...options, bootstrapMode, advertiseUrl: addressOfMember(options, note.url) };
+  const urls = [...new Set([...registration.seeds, ...(given.kind === "join" ? given.urls : [])])];
+  const bootstrapMode = { kind: "registered", cluster: registration.cluster, urls } as const;
+  return { ...options, bootstrapMode, advertiseUrl: addressOfMember(options, registration.url) };
 }
 
-async function openReplacement(parts: Parts, given: OpenStoreOptions, damage: Damage): Promise<OpenedStore> {
+async function openReplacement(parts: NodeComponents, given: OpenStoreOptions, damage: Damage): Promise<OpenedStore> {
   const { lost, folder, reason } = damage;
   const { dataDirectory } = given.options;
   const bootstrapMode = { kind: "replacement", lost } as const;
@@ -93,14 +96,14 @@ async function openReplacement(parts: Parts, given: OpenStoreOptions, damage: Da
 }
 
 /** Opening a store writes to it, so on a full disk the node retries until there is space. */
-async function openWhenSpaceIsFree(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
+async function openWhenSpaceIsFree(parts: NodeComponents, given: OpenStoreOptions): Promise<Replica> {
   const { exits, node } = parts;
-  for (let isSaid = false; ; isSaid = true) {
+  for (let isLogged = false; ; isLogged = true) {
     try {
-      return await openOn(parts, given);
+      return await openReplicaOnStore(parts, given);
     } catch (error) {
-      if (!isFull(error)) throw error;
-      if (!isSaid)
+      if (!isDiskFull(error)) throw error;
+      if (!isLogged)
         node.log.error(`the disk of ${given.options.dataDirectory} is full; the node will start when space is freed`);
     }
     await sleep(fullDiskRetryMs);
@@ -108,47 +111,47 @@ async function openWhenSpaceIsFree(parts: Parts, given: OpenStoreOptions): Promi
   }
 }
 
-async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
+async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions): Promise<Replica> {
   const { metrics, slow, exits, transport, certificates, node } = parts;
   const { options, failpoint } = given;
   const { clock, log, leaseExpiry } = node;
   const { dataDirectory, name } = options;
-  let remembered: Promise<void> = Promise.resolve();
-  const remember = (): void => {
-    remembered = remembered
-      .then(async () => rememberMember(name, dataDirectory, (await opening).status()))
+  let memberFileSaved: Promise<void> = Promise.resolve();
+  const saveMemberFile = (): void => {
+    memberFileSaved = memberFileSaved
+      .then(async () => recordMembership(name, dataDirectory, (await opening).status()))
       .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-member.json to the data directory"));
   };
   const observe = (event: ReplicaEvent): void => {
     metrics.observe(event);
-    if (event.kind === "batch-synced") slow.synced(event.durationMs);
+    if (event.kind === "batch-synced") slow.recordSync(event.durationMs);
     logEvent(event, log);
     if (event.kind === "adopted" || event.kind === "retired") {
-      remember();
+      saveMemberFile();
       // The replica reports these events before its status shows them.
       queueMicrotask(() => node.role.refresh());
     }
     if (event.kind === "adopted") parts.peerSecurity.refresh();
-    if (event.kind === "fatal" && isFull(event.error)) {
+    if (event.kind === "fatal" && isDiskFull(event.error)) {
       log.error({ err: event.error }, "the disk is full; restarting to reopen the store");
-      return exits.startAgain(store, event.error);
+      return exits.restart(store, event.error);
     }
     if (event.kind !== "fatal" || !isDamage(event.error)) return exits.observe(event);
     const reason = reasonOf(event.error);
     log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
-    const noted = blankIdentity(opening).then((blank) => noteDamage(dataDirectory, causeOf(event.error), blank));
-    noted.then(
-      () => exits.startAgain(store, event.error),
+    const recorded = blankIdentity(opening).then((blank) => recordDamage(dataDirectory, causeOf(event.error), blank));
+    recorded.then(
+      () => exits.restart(store, event.error),
       (why: unknown) => {
         log.error(`cannot replace the damaged store: ${messageOf(why)}`);
         exits.observe(event);
       },
     );
   };
-  await keepAgesIn(dataDirectory, leaseExpiry.ages, log);
+  await persistLeaseAges(dataDirectory, leaseExpiry.ages, log);
   const store = openLevelStore({
     directory: dataDirectory,
-    writeBufferBytesMax: budget(options).writeBuffer,
+    writeBufferBytesMax: nodeMemoryBudget(options).writeBuffer,
     onFailure: (error) => observe({ kind: "fatal", error }),
     onRoom: (room) => logDiskSpace(room, log),
   });
@@ -168,19 +171,19 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     ...node.replicaOptions,
     delays: combinedHooks(
       slow.delays,
-      node.tracing?.delays((store) => namesIn(node.replica().status(), name)(store)),
+      node.tracing?.delays((store) => memberNameResolver(node.replica().status(), name)(store)),
     ),
-    beforeVoting: () => refuseCopy(options, encryptWith(certificates)),
+    beforeVoting: () => rejectCopiedDirectory(options, encryptWith(certificates)),
   });
   const replica = await opening;
-  remember();
+  saveMemberFile();
   // A removed node exits immediately, so wait for the file.
-  if (replica.status().stage.kind === "retired") await remembered;
+  if (replica.status().stage.kind === "retired") await memberFileSaved;
   return replica;
 }
 
 /** Reports the store's error, and why the store cannot be replaced automatically. */
-function refuse(damage: unknown, why: unknown): never {
+function throwIrreplaceable(damage: unknown, why: unknown): never {
   if (!(damage instanceof StoreError) || !(why instanceof Irreplaceable)) throw why;
   const message = `${damage.message.replace(/\nNext: .*$/s, "")}\nNext: ${why.message}.`;
   throw new StartRefusal(ExitCode.error, damage.code, message, { cause: damage });
@@ -192,7 +195,7 @@ async function blankIdentity(opening: Promise<Replica>): Promise<{ node: string;
   return status?.stage.kind === "blank" ? status : undefined;
 }
 
-function isFull(error: unknown): boolean {
+function isDiskFull(error: unknown): boolean {
   return error instanceof StoreError && error.code === "NOSPACE";
 }
 

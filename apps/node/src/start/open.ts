@@ -6,25 +6,25 @@ import { ExitCode } from "../base/exit-code.ts";
 import { FailureLog, type Machines, type Tracing, inlineMachines } from "@quorate/services/internal";
 import { formatUrl } from "@quorate/services/values";
 import { openMachines } from "../sandbox/hosted-machines.ts";
-import { listenProblem } from "../net/listen-error.ts";
+import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import { openCertificates } from "../net/tls/open.ts";
-import { problemsOfOwn } from "../net/tls/own-certificate.ts";
+import { findOwnCertificateProblems } from "../net/tls/own-certificate.ts";
 import { hasCertificate } from "../net/tls/settings.ts";
-import { addressOf } from "./joining/address.ts";
+import { advertisedAddressOf } from "./joining/address.ts";
 import { checkStage } from "./joining/bootstrap.ts";
-import { type Parts, compose } from "./compose.ts";
+import { type NodeComponents, composeNode } from "./compose.ts";
 import type { Host } from "./host.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
 import { loadMemberToken } from "./security/member-token.ts";
-import { returnsAsStandby } from "./standby/return.ts";
+import { shouldReturnAsStandby } from "./standby/return.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "./settings/sources.ts";
 
 /** The dependencies of a node, besides its options. */
-export interface Surroundings {
+export interface NodeEnvironment {
   readonly host: Host;
   readonly log: ProcessLogger;
   readonly clock: Clock;
@@ -53,10 +53,10 @@ export interface RunningNode {
 }
 
 /** Loads the machines and assembles a node. Throws a {@link StartRefusal} if a file exports no machine. */
-export async function assemble(
+export async function assembleNode(
   options: StartOptions,
-  { definitions, reloadable, ...others }: Surroundings,
-): Promise<Parts> {
+  { definitions, reloadable, ...others }: NodeEnvironment,
+): Promise<NodeComponents> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
   const failureLog = reloadable?.failureLog ?? new FailureLog(others.clock, log);
@@ -66,7 +66,7 @@ export async function assemble(
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;
   });
-  const parts = compose(options, {
+  const parts = composeNode(options, {
     ...others,
     machines,
     isSoleCode: reloadable !== undefined,
@@ -83,26 +83,30 @@ export async function assemble(
 }
 
 /** Opens a node: listeners, then the store. Throws a {@link StartRefusal} or UsageError if it cannot run. */
-export async function openNode(parts: Parts, wanted: StartOptions, failpoint: Failpoint): Promise<RunningNode> {
+export async function openNode(
+  parts: NodeComponents,
+  requested: StartOptions,
+  failpoint: Failpoint,
+): Promise<RunningNode> {
   // Bind the ports first, because the replica needs its final address.
-  const listening = await listen(parts, wanted);
+  const listening = await listen(parts, requested);
   const { replica, options } = await openStore(parts, { options: listening, failpoint });
   try {
     await loadMemberToken(parts.node, options.dataDirectory);
     const { stage } = replica.status();
     const isRemoved = stage.kind === "retired" && stage.removed;
-    if (!isRemoved || !(await returnsAsStandby({ services: parts.node, replica, options })))
+    if (!isRemoved || !(await shouldReturnAsStandby({ services: parts.node, replica, options })))
       checkStage({ replica, options });
   } catch (error) {
     await replica.close();
     throw error;
   }
   parts.attach(replica);
-  const address = addressOf(options, replica.status());
+  const address = advertisedAddressOf(options, replica.status());
   const { certificates } = parts;
   if (options.listen.secure === true) {
     const warn = (): void => {
-      for (const problem of problemsOfOwn(certificates.now.peers, address)) parts.node.log.warn(problem);
+      for (const problem of findOwnCertificateProblems(certificates.now.peers, address)) parts.node.log.warn(problem);
     };
     warn();
     certificates.onRenewal(warn);
@@ -111,20 +115,20 @@ export async function openNode(parts: Parts, wanted: StartOptions, failpoint: Fa
   return { replica, options, address, httpUrl, encrypt: encryptWith(certificates), stopping: parts.exits.stopping };
 }
 
-async function listen({ grpc, http }: Parts, wanted: StartOptions): Promise<StartOptions> {
-  const port = await bound("--listen-url", formatUrl(wanted.listen), grpc.listen(wanted.listen));
-  const listening = { ...wanted, listen: { ...wanted.listen, port } };
-  const { listenHttp } = wanted;
+async function listen({ grpc, http }: NodeComponents, requested: StartOptions): Promise<StartOptions> {
+  const port = await awaitBoundPort("--listen-url", formatUrl(requested.listen), grpc.listen(requested.listen));
+  const listening = { ...requested, listen: { ...requested.listen, port } };
+  const { listenHttp } = requested;
   if (listenHttp === undefined) return listening;
-  const httpPort = await bound("--listen-http-url", formatUrl(listenHttp), http.listenAt(listenHttp));
+  const httpPort = await awaitBoundPort("--listen-http-url", formatUrl(listenHttp), http.listenAt(listenHttp));
   return { ...listening, listenHttp: { ...listenHttp, port: httpPort } };
 }
 
-async function bound(flag: string, url: string, port: Promise<number>): Promise<number> {
+async function awaitBoundPort(flag: string, url: string, port: Promise<number>): Promise<number> {
   try {
     return await port;
   } catch (error) {
-    throw new StartRefusal(ExitCode.error, "CANNOT_LISTEN", `${flag} ${url}: ${listenProblem(error)}`, {
+    throw new StartRefusal(ExitCode.error, "CANNOT_LISTEN", `${flag} ${url}: ${explainListenError(error)}`, {
       cause: error,
     });
   }

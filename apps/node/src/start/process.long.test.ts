@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { QuorateError, connect } from "@quorate/client";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { type NodeProcess, startBare, startNode } from "./process.test-support.ts";
+import { type NodeProcess, startWithFlags, startNode } from "./process.test-support.ts";
 
 const slow = { timeout: 60_000 };
 let folder: string;
@@ -23,7 +23,7 @@ afterEach(async () => {
 });
 
 /** Starts a node with this name and its own data directory in the test's folder. */
-function node(
+function startNamedNode(
   name: string,
   flags: readonly string[] = [],
   environment: Readonly<Record<string, string>> = {},
@@ -45,9 +45,9 @@ function commandLine({ child }: NodeProcess): string {
 
 describe("`quorate start` arguments", () => {
   it("without a bootstrap mode, exits with 64, lists the four modes and creates no directory", slow, async () => {
-    const bare = startBare(["--name", "n1", "--data-dir", join(folder, "n1")]);
+    const bare = startWithFlags(["--name", "n1", "--data-dir", join(folder, "n1")]);
     expect(await bare.ended()).toBe(64);
-    for (const word of ["--form", "--join", "--standby", "--initial-cluster"]) expect(bare.stderr()).toContain(word);
+    for (const mode of ["--form", "--join", "--standby", "--initial-cluster"]) expect(bare.stderr()).toContain(mode);
     expect(existsSync(join(folder, "n1"))).toBe(false);
     expect(bare.stdout()).toBe("");
   });
@@ -58,13 +58,13 @@ describe("`quorate start` arguments", () => {
     [["--form"], { QUORATE_FAILPOINT: "reconfig-list=exit" }, "QUORATE_UNSAFE_FAILPOINTS=1"],
     [["--form", "--listen-url", "http://0.0.0.0:0"], {}, "--insecure"],
   ])("exits with 64 for the flags %o and the environment %o", slow, async (flags, environment, message) => {
-    const bare = startBare([...flags, "--data-dir", join(folder, "n1")], environment);
+    const bare = startWithFlags([...flags, "--data-dir", join(folder, "n1")], environment);
     expect(await bare.ended()).toBe(64);
     expect(bare.stderr()).toContain(message);
   });
 
   it("--list-failpoints prints one name per line", slow, async () => {
-    const bare = startBare(["--list-failpoints"]);
+    const bare = startWithFlags(["--list-failpoints"]);
     expect(await bare.ended()).toBe(0);
     expect(bare.stdout().split("\n")).toContain("reconfig-decide-joint");
   });
@@ -75,16 +75,16 @@ describe("a single-node cluster", () => {
     "keeps acknowledged writes across SIGKILL, restarts without a bootstrap flag, and drains on SIGTERM",
     slow,
     async () => {
-      const first = await node("n1", ["--form"]).ready();
+      const first = await startNamedNode("n1", ["--form"]).ready();
       expect(first).toMatchObject({ ready: true, name: "n1", clusterId: expect.stringMatching(/./) });
       expect((await fetch(`${first.httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
       expect(await stop(started[0], "SIGKILL")).toBe("SIGKILL");
 
-      const again = node("n1", ["--log-format", "console"]);
+      const again = startNamedNode("n1", ["--log-format", "console"]);
       const second = await again.ready();
       expect([second.clusterId, second.storeId]).toEqual([first.clusterId, first.storeId]);
-      const answer = await fetch(`${second.httpUrl}/v1/kv/k`);
-      expect([answer.status, await answer.text()]).toEqual([200, "v"]);
+      const response = await fetch(`${second.httpUrl}/v1/kv/k`);
+      expect([response.status, await response.text()]).toEqual([200, "v"]);
       expect((await fetch(`${second.httpUrl}/readyz`)).status).toBe(200);
       expect(await stop(again)).toBe(0);
       expect(again.stderr()).toContain("stopped");
@@ -93,8 +93,8 @@ describe("a single-node cluster", () => {
 
   it("enlarges the young generation unless NODE_OPTIONS sets its size", slow, async () => {
     const [wide, chosen] = [
-      node("n1", ["--form"]),
-      node("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
+      startNamedNode("n1", ["--form"]),
+      startNamedNode("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
     ];
     await Promise.all([wide.ready(), chosen.ready()]);
     expect(commandLine(wide)).toContain(" --max-semi-space-size=64 --no-allocation-site-pretenuring ");
@@ -102,23 +102,23 @@ describe("a single-node cluster", () => {
   });
 
   it("does not grow its young generation at startup, but grows it under load", slow, async () => {
-    const { httpUrl, grpcUrl } = await node("n1", ["--form"]).ready();
-    const young = async (): Promise<number> => {
+    const { httpUrl, grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
+    const youngGenerationMebibytes = async (): Promise<number> => {
       const metrics = await (await fetch(`${httpUrl}/metrics`)).text();
       return Number(/^nodejs_heap_space_size_total_bytes\{space="new"\} (\d+)$/m.exec(metrics)?.[1]) / 1024 ** 2;
     };
-    expect(await young()).toBeLessThanOrEqual(4);
+    expect(await youngGenerationMebibytes()).toBeLessThanOrEqual(4);
     const client = connect({ endpoints: [grpcUrl] });
     const writeMore = async (): Promise<number> => {
       await Promise.all(Array.from({ length: 1_000 }, (_, index) => client.put(`k${index}`, "v".repeat(1_000))));
-      return await young();
+      return await youngGenerationMebibytes();
     };
     await expect.poll(writeMore, { timeout: 20_000 }).toBeGreaterThan(4);
     client.close();
   });
 
   it("leaves no session operation with an unknown outcome on SIGTERM", slow, async () => {
-    const one = node("n1", ["--form"]);
+    const one = startNamedNode("n1", ["--form"]);
     const client = connect({ endpoints: [(await one.ready()).grpcUrl], timeoutMs: 2_000 });
     let written = 0;
     const writers = Array.from({ length: 20 }, async (_, index) => {
@@ -138,7 +138,7 @@ describe("a single-node cluster", () => {
   });
 
   it("logs JSON to stderr, and prints only the ready line to stdout", slow, async () => {
-    const one = node("n1", ["--form"]);
+    const one = startNamedNode("n1", ["--form"]);
     await one.ready();
     await stop(one);
     expect(one.stdout().trimEnd().split("\n")).toHaveLength(1);
@@ -148,7 +148,7 @@ describe("a single-node cluster", () => {
 
 describe("a node that has not joined a cluster", () => {
   it("logs the URL of its UI, and serves its status and registers", slow, async () => {
-    const one = node("n1", ["--standby"]);
+    const one = startNamedNode("n1", ["--standby"]);
     const { httpUrl, storeId } = await one.ready();
     const found = await fetch(`${httpUrl}/ui`, { redirect: "manual" });
     expect([found.status, found.headers.get("location")]).toEqual([308, "ui/"]);
@@ -162,7 +162,7 @@ describe("a node that has not joined a cluster", () => {
 describe("a node that listens beyond loopback", () => {
   it("warns about --insecure even with --log-level silent", slow, async () => {
     const open = ["--listen-http-url", "http://0.0.0.0:0", "--insecure", "--log-level", "silent"];
-    const one = node("n1", ["--form", ...open]);
+    const one = startNamedNode("n1", ["--form", ...open]);
     await one.ready();
     const lines = one.stderr().trimEnd().split("\n");
     expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
@@ -173,9 +173,9 @@ describe("a node that listens beyond loopback", () => {
 
 describe("a data directory", () => {
   it("that another process has open is rejected as LOCKED, without disturbing that process", slow, async () => {
-    const first = node("n1", ["--form"]);
+    const first = startNamedNode("n1", ["--form"]);
     const { httpUrl } = await first.ready();
-    const second = node("n1", ["--form"]);
+    const second = startNamedNode("n1", ["--form"]);
     expect(await second.ended()).toBe(1);
     expect(second.stderr()).toContain("LOCKED");
     expect((await fetch(`${httpUrl}/v1/kv/k`, { method: "PUT", body: "v" })).status).toBe(201);
@@ -184,14 +184,14 @@ describe("a data directory", () => {
   it("with unrelated files is rejected as FOREIGN and left unchanged", slow, async () => {
     mkdirSync(join(folder, "n1"));
     writeFileSync(join(folder, "n1", "letter.txt"), "dear");
-    const one = node("n1", ["--form"]);
+    const one = startNamedNode("n1", ["--form"]);
     expect(await one.ended()).toBe(1);
     expect(one.stderr()).toContain("FOREIGN");
     expect(existsSync(join(folder, "n1", "letter.txt"))).toBe(true);
   });
 
   it("of another member is rejected with an error that names its owner", slow, async () => {
-    const first = node("n1", ["--form"]);
+    const first = startNamedNode("n1", ["--form"]);
     await first.ready();
     await stop(first);
     const other = startNode(["--name", "other", "--data-dir", join(folder, "n1")]);
@@ -204,25 +204,25 @@ describe("a data directory", () => {
   });
 
   it("of a member makes the node ignore all bootstrap flags", slow, async () => {
-    const first = node("n1", ["--form"]);
+    const first = startNamedNode("n1", ["--form"]);
     const { clusterId } = await first.ready();
     await stop(first);
-    const again = node("n1", ["--form", "--standby", "--initial-cluster", "n7=http://127.0.0.1:7"]);
+    const again = startNamedNode("n1", ["--form", "--standby", "--initial-cluster", "n7=http://127.0.0.1:7"]);
     expect(await again.ready()).toMatchObject({ clusterId, grpcUrl: expect.stringContaining("http://127.0.0.1:") });
   });
 
   it("of a node that never joined still requires a valid bootstrap mode", slow, async () => {
-    const first = node("n1", ["--standby"]);
+    const first = startNamedNode("n1", ["--standby"]);
     await first.ready();
     await stop(first);
-    const again = node("n1", ["--form", "--standby"]);
+    const again = startNamedNode("n1", ["--form", "--standby"]);
     expect(await again.ended()).toBe(64);
     expect(again.stderr()).toContain("--form and --standby cannot be combined");
   });
 
   it("is not created if the port is in use", slow, async () => {
-    const { grpcUrl } = await node("n1", ["--form"]).ready();
-    const second = node("n2", ["--form", "--listen-url", grpcUrl]);
+    const { grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
+    const second = startNamedNode("n2", ["--form", "--listen-url", grpcUrl]);
     expect(await second.ended()).toBe(1);
     expect(second.stderr()).toContain(`CANNOT_LISTEN: --listen-url ${grpcUrl}: the port is already in use`);
     expect(second.stderr()).not.toContain("No address added");
@@ -230,19 +230,19 @@ describe("a data directory", () => {
   });
 
   it("is not created if the machine files cannot be loaded", slow, async () => {
-    const one = node("n1", ["--form", "--machines", join(folder, "none.ts")]);
+    const one = startNamedNode("n1", ["--form", "--machines", join(folder, "none.ts")]);
     expect(await one.ended()).toBe(1);
     expect(one.stderr()).toContain("none.ts: no such file");
     expect(existsSync(join(folder, "n1"))).toBe(false);
   });
 
   it("that was wiped is rejected with the commands that replace the member", slow, async () => {
-    const { grpcUrl } = await node("n1", ["--form"]).ready();
-    const second = node("n2", ["--join", grpcUrl]);
+    const { grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
+    const second = startNamedNode("n2", ["--join", grpcUrl]);
     const { storeId } = await second.ready();
     await stop(second, "SIGKILL");
     rmSync(join(folder, "n2"), { recursive: true });
-    const wiped = node("n2", ["--join", grpcUrl]);
+    const wiped = startNamedNode("n2", ["--join", grpcUrl]);
     expect(await wiped.ended()).toBe(5);
     expect(wiped.stderr()).toContain("STORE_MISMATCH");
     expect(wiped.stderr()).toContain(storeId);
@@ -256,14 +256,14 @@ describe("a data directory", () => {
 
 describe("a node without a quorum", () => {
   it("fails a write within the request timeout, and exits immediately on a second signal", slow, async () => {
-    const { grpcUrl } = await node("n1", ["--form"]).ready();
-    const second = node("n2", ["--join", grpcUrl, "--request-timeout", "3s"]);
+    const { grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
+    const second = startNamedNode("n2", ["--join", grpcUrl, "--request-timeout", "3s"]);
     const { httpUrl } = await second.ready();
     await stop(started[0], "SIGKILL");
     const put = () => fetch(`${httpUrl}/v1/kv/k`, { method: "PUT", body: "v" });
-    const answer = await put();
-    expect([503, 504]).toContain(answer.status);
-    expect(await answer.json()).toMatchObject({ reason: expect.stringMatching(/NO_QUORUM|OUTCOME_UNKNOWN/) });
+    const response = await put();
+    expect([503, 504]).toContain(response.status);
+    expect(await response.json()).toMatchObject({ reason: expect.stringMatching(/NO_QUORUM|OUTCOME_UNKNOWN/) });
 
     const pending = put().catch(() => undefined);
     await expect.poll(() => pendingOperations(httpUrl), { timeout: 5_000 }).toBeGreaterThan(0);
@@ -278,34 +278,34 @@ describe("a node without a quorum", () => {
 });
 
 async function pendingOperations(httpUrl: string): Promise<number> {
-  const answer = await fetch(`${httpUrl}/v1/status`);
-  return ((await answer.json()) as { readonly pendingOperations: number }).pendingOperations;
+  const response = await fetch(`${httpUrl}/v1/status`);
+  return ((await response.json()) as { readonly pendingOperations: number }).pendingOperations;
 }
 
 describe("a removed node", () => {
   it("redirects its clients to the members, exits with 0, and does not start again", slow, async () => {
-    const first = await node("n1", ["--form"]).ready();
-    const second = node("n2", ["--join", first.grpcUrl]);
+    const first = await startNamedNode("n1", ["--form"]).ready();
+    const second = startNamedNode("n2", ["--join", first.grpcUrl]);
     const { httpUrl } = await second.ready();
-    await remove("n2", first.grpcUrl);
+    await removeMember("n2", first.grpcUrl);
     await expect.poll(async () => (await fetch(`${httpUrl}/v1/kv/k`)).status, { timeout: 1_000 }).toBe(421);
-    const refused = await fetch(`${httpUrl}/v1/kv/k`);
-    expect(await refused.json()).toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members: first.grpcUrl } });
+    const rejected = await fetch(`${httpUrl}/v1/kv/k`);
+    expect(await rejected.json()).toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members: first.grpcUrl } });
     expect(await second.ended()).toBe(0);
     expect(second.stderr()).toContain("was removed from");
     // This file tells a supervisor that the member was removed.
-    const note = readFileSync(join(folder, "n2", "quorate-removed.json"), "utf8");
-    expect(JSON.parse(note)).toEqual({ node: "n2", store: expect.any(String) });
+    const removedFileText = readFileSync(join(folder, "n2", "quorate-removed.json"), "utf8");
+    expect(JSON.parse(removedFileText)).toEqual({ node: "n2", store: expect.any(String) });
 
-    for (const word of [[], ["--join", first.grpcUrl]]) {
-      const again = node("n2", word);
+    for (const mode of [[], ["--join", first.grpcUrl]]) {
+      const again = startNamedNode("n2", mode);
       expect(await again.ended()).toBe(5);
       expect(again.stderr()).toContain("NOT_A_MEMBER");
     }
   });
 });
 
-async function remove(name: string, grpcUrl: string): Promise<void> {
+async function removeMember(name: string, grpcUrl: string): Promise<void> {
   const { clients } = await import("@quorate/protos");
   const { credentials } = await import("@grpc/grpc-js");
   const client = new clients.Cluster(grpcUrl.replace("http://", ""), credentials.createInsecure());

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
-const patienceMs = 45_000;
+const timeoutMs = 45_000;
 
 /** The line that a node prints on stdout when it is ready. */
 export interface ReadyLine {
@@ -34,11 +34,11 @@ export function startNode(
   log: "pipe" | number = "pipe",
 ): NodeProcess {
   const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
-  return startBare([...ports, ...flags], environment, log);
+  return startWithFlags([...ports, ...flags], environment, log);
 }
 
 /** Starts `quorate start` with exactly these flags. `log` can redirect its stderr to a file descriptor. */
-export function startBare(
+export function startWithFlags(
   flags: readonly string[],
   environment: Readonly<Record<string, string>> = {},
   log: "pipe" | number = "pipe",
@@ -57,31 +57,28 @@ export function startBare(
     child,
     stdout: () => stdout,
     stderr: () => stderr,
-    ended: () => inTime(exited, "to end", node),
-    ready: () => inTime(Promise.race([line(output), exited.then(failed)]), "to be ready", node),
+    ended: () => withTimeout(exited, "to end", node),
+    ready: () => withTimeout(Promise.race([readReadyLine(output), exited.then(throwExitedEarly)]), "to be ready", node),
   };
   return node;
 
-  async function line(output: Readable): Promise<ReadyLine> {
+  async function readReadyLine(output: Readable): Promise<ReadyLine> {
     while (!stdout.includes("\n")) await once(output, "data");
     return JSON.parse(stdout.split("\n", 1)[0] ?? "") as ReadyLine;
   }
 
-  function failed(code: number | string): never {
+  function throwExitedEarly(code: number | string): never {
     throw new Error(`the node ended with ${code} before it was ready:\n${stderr}`);
   }
 }
 
-async function inTime<Result>(task: Promise<Result>, what: string, node: NodeProcess): Promise<Result> {
+async function withTimeout<Result>(task: Promise<Result>, what: string, node: NodeProcess): Promise<Result> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(
-      () => reject(new Error(`${patienceMs} ms are not enough ${what}:\n${node.stderr()}`)),
-      patienceMs,
-    );
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(`${timeoutMs} ms are not enough ${what}:\n${node.stderr()}`)), timeoutMs);
   });
   try {
-    return await Promise.race([task, late]);
+    return await Promise.race([task, timeout]);
   } finally {
     clearTimeout(timer);
   }

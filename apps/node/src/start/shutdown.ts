@@ -25,7 +25,7 @@ export interface Stoppable {
   readonly transport: { close(): Promise<void> };
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
-  readonly limiter: Pick<ConnectionLimiter, "gone">;
+  readonly limiter: Pick<ConnectionLimiter, "waitUntilClosed">;
   readonly clock: Clock;
 }
 
@@ -48,37 +48,37 @@ export async function stopGracefully({
 }: Stoppable): Promise<void> {
   const drainedBy = clock.now() + drainMs;
   health.stop();
-  if (host.begun !== undefined) await within(host.begun, drainMs);
+  if (host.begun !== undefined) await waitWithTimeout(host.begun, drainMs);
   grpc.drain();
   watchers.drain();
   stop();
   if (replica !== undefined) {
-    const answered = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
-    await within(answered, Math.max(0, drainedBy - clock.now()));
+    const drained = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
+    await waitWithTimeout(drained, Math.max(0, drainedBy - clock.now()));
   }
   await transport.close();
   await replica?.close();
   await Promise.all([grpc.stop(serversMs), http.stop(serversMs)]);
   // Exiting earlier would reset connections with unread input, and their last responses would be lost.
-  await limiter.gone(closingMs);
+  await limiter.waitUntilClosed(closingMs);
 }
 
 /**
  * Releases all resources without waiting for requests. Errors are ignored, because the caller has a fatal one to
  * report.
  */
-export async function stopAtOnce(parts: Stoppable): Promise<void> {
+export async function stopImmediately(parts: Stoppable): Promise<void> {
   const { stop, replica, transport, grpc, http, limiter } = parts;
   stop();
   // Close before any await, so that this node neither votes nor acknowledges again (R18).
   const closed = replica?.close();
   await Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]);
-  await limiter.gone(0);
+  await limiter.waitUntilClosed(0);
 }
 
-async function within(task: Promise<unknown>, timeoutMs: number): Promise<void> {
+async function waitWithTimeout(task: Promise<unknown>, timeoutMs: number): Promise<void> {
   const timeout = new AbortController();
-  const late = sleep(timeoutMs, undefined, { signal: timeout.signal }).catch(() => undefined);
-  await Promise.race([task, late]);
+  const timedOut = sleep(timeoutMs, undefined, { signal: timeout.signal }).catch(() => undefined);
+  await Promise.race([task, timedOut]);
   timeout.abort();
 }

@@ -2,7 +2,7 @@ import { isatty } from "node:tty";
 import { hasMissedSignal } from "./missed-signal.ts";
 
 /** The signals that stop a node. SIGHUP does so only if the node runs in a terminal. */
-const stopping: readonly NodeJS.Signals[] = [0, 1, 2].some(isatty)
+const stopSignals: readonly NodeJS.Signals[] = [0, 1, 2].some(isatty)
   ? ["SIGTERM", "SIGINT", "SIGHUP"]
   : ["SIGTERM", "SIGINT"];
 
@@ -12,24 +12,24 @@ const stopping: readonly NodeJS.Signals[] = [0, 1, 2].some(isatty)
  * ignored here unless the node runs in a terminal.
  */
 export function listenForSignals(): void {
-  if (hasMissedSignal()) end();
-  for (const signal of stopping) process.on(signal, end);
+  if (hasMissedSignal()) exitImmediately();
+  for (const signal of stopSignals) process.on(signal, exitImmediately);
   process.on("SIGHUP", ignore);
 }
 
 /** Replaces the initial handlers of the stop signals with `listener`. */
 export function onStopSignal(listener: (signal: NodeJS.Signals) => void): void {
-  for (const signal of stopping) process.on(signal, listener).off(signal, end);
+  for (const signal of stopSignals) process.on(signal, listener).off(signal, exitImmediately);
   process.on("SIGHUP", ignore);
 }
 
 /** Restores the default action of the stop signals, which terminates the process. */
-export function leaveSignals(): void {
-  for (const signal of stopping) process.removeAllListeners(signal);
+export function restoreDefaultSignals(): void {
+  for (const signal of stopSignals) process.removeAllListeners(signal);
 }
 
 function ignore(): void {}
 
-function end(): void {
+function exitImmediately(): void {
   process.exit(0);
 }

@@ -72,7 +72,7 @@ describe("SIGTERM during startup", () => {
     // With explicit heap flags, the process does not re-execute itself.
     const process = start("pipe", { NODE_OPTIONS: "--max-semi-space-size=16" });
     // Node.js installs no SIGHUP handler itself, so this shows that the node's handlers are in place.
-    await expect.poll(() => listensFor("SIGHUP", process.child.pid), { interval: 1, timeout: 20_000 }).toBe(true);
+    await expect.poll(() => hasSignalHandler("SIGHUP", process.child.pid), { interval: 1, timeout: 20_000 }).toBe(true);
     process.child.kill("SIGTERM");
     expect(await process.ended()).toBe(0);
     expect(process.stdout()).toBe("");
@@ -99,7 +99,7 @@ describe("SIGTERM during startup", () => {
     const first = (): number => Number(readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8"));
     try {
       await expect
-        .poll(() => first() > 0 && listensFor("SIGTERM", first()), { interval: 1, timeout: 20_000 })
+        .poll(() => first() > 0 && hasSignalHandler("SIGTERM", first()), { interval: 1, timeout: 20_000 })
         .toBe(true);
       kill(first(), "SIGTERM");
       expect(await Promise.race([ended, once(outer.stdout, "data").then(() => "ready")])).toEqual([0, null]);
@@ -111,7 +111,7 @@ describe("SIGTERM during startup", () => {
 });
 
 /** Whether a process has a handler for the signal. */
-function listensFor(signal: "SIGHUP" | "SIGTERM", pid: number | undefined): boolean {
+function hasSignalHandler(signal: "SIGHUP" | "SIGTERM", pid: number | undefined): boolean {
   const [, caught = "0"] = /^SigCgt:\s*(\w+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
   return (BigInt(`0x${caught}`) & (1n << BigInt(constants.signals[signal] - 1))) !== 0n;
 }

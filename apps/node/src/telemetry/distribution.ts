@@ -18,7 +18,7 @@ export class Distribution {
   }
 
   /** Formats it as a Prometheus histogram. */
-  lines(name: string, label: string): readonly string[] {
+  toPrometheusLines(name: string, label: string): readonly string[] {
     let total = 0;
     const buckets = this.#counts.map((count, index) => {
       total += count;

@@ -25,9 +25,9 @@ export function logEvent(event: ReplicaEvent, log: Logger): void {
 }
 
 /** Logs changes in free disk space. */
-export function logDiskSpace(room: FreeSpace, log: Logger): void {
-  if (room === "ample") log.info("disk space is available again; this node accepts writes");
-  else if (room === "low")
+export function logDiskSpace(freeSpace: FreeSpace, log: Logger): void {
+  if (freeSpace === "ample") log.info("disk space is available again; this node accepts writes");
+  else if (freeSpace === "low")
     log.warn("the disk is nearly full; this node rejects new data, but still serves reads and deletes");
   else log.error("the disk is full; this node serves only reads until disk space is freed");
 }

@@ -2,7 +2,7 @@ import { type Configuration, type Member, findMember, suspendedIn, votersOf } fr
 import type { Logger } from "../base/log.ts";
 
 /** Counts and logs failovers, and logs the end of each suspension. */
-export class FailoverWatch {
+export class FailoverMonitor {
   /** The number of failovers that this process has seen. */
   failovers = 0;
   readonly #log: Pick<Logger, "info" | "warn">;

@@ -11,7 +11,7 @@ setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
 /** Creates and drops a node's metrics, and returns a function that only they reference. */
-function measured(): () => undefined {
+function createAndDropMetrics(): () => undefined {
   const status = (): undefined => undefined;
   createMetrics({ version: "1", status, peers: () => [] });
   return status;
@@ -46,7 +46,7 @@ describe("node metrics", () => {
   });
 
   it("are garbage-collected with their node, although process metrics are shared", async () => {
-    const node = new WeakRef(measured());
+    const node = new WeakRef(createAndDropMetrics());
     await expect
       .poll(() => {
         collectGarbage();

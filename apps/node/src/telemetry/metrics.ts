@@ -45,7 +45,7 @@ export interface MetricsSources {
   /** Called after the replica has adopted a configuration. */
   readonly onAdopted?: () => void;
   /** False if the node has no HTTP listener. Process metrics are then off, because sampling them costs CPU. */
-  readonly isAsked?: boolean;
+  readonly isScraped?: boolean;
 }
 
 const durations = [
@@ -57,19 +57,19 @@ const sizes = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024];
  * Process metrics, shared by all nodes in the process: their collectors cannot be stopped, so one registry per node
  * would leak.
  */
-let ofProcess: Registry | undefined;
+let processRegistry: Registry | undefined;
 
 function processMetrics(): Registry {
-  if (ofProcess !== undefined) return ofProcess;
-  ofProcess = new Registry();
-  collectDefaultMetrics({ register: ofProcess });
-  return ofProcess;
+  if (processRegistry !== undefined) return processRegistry;
+  processRegistry = new Registry();
+  collectDefaultMetrics({ register: processRegistry });
+  return processRegistry;
 }
 
 /** Metrics of one node, in a registry of its own, and those of the process. */
 export function createMetrics(sources: MetricsSources): Metrics {
   const registry = new MetricRegistry();
-  const measured = sources.isAsked === false ? undefined : processMetrics();
+  const measured = sources.isScraped === false ? undefined : processMetrics();
   addNodeMetrics(registry, sources);
   addMemberMetrics(registry, sources);
   addRoleMetrics(registry, sources.status, sources.roles);
@@ -79,14 +79,14 @@ export function createMetrics(sources: MetricsSources): Metrics {
   addCertificateMetrics(registry, sources);
   const requests = new RequestMetrics(registry, durations);
   return {
-    observe: observer(registry, requests, sources),
+    observe: createEventObserver(registry, requests, sources),
     text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}\n${requests.text()}`,
     contentType: registry.contentType,
     registry,
   };
 }
 
-function observer(
+function createEventObserver(
   registry: MetricRegistry,
   requests: RequestMetrics,
   { onAdopted }: MetricsSources,
@@ -234,17 +234,17 @@ function addNodeMetrics(
     "Corrupt stores that were replaced and remain in the data directory",
     () => damaged?.() ?? 0,
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_gc_removed_total",
     "Tombstones removed by garbage collection",
     () => status()?.collection.collected ?? 0,
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_proposer_probes_total",
     "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
     () => probes?.() ?? 0,
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_transactions_forwarded_total",
     "Transactions and idempotent writes that another node ran for this one",
     () => forwardedTransactions?.() ?? 0,
@@ -262,19 +262,27 @@ function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSo
     blocked,
     ["peer"],
   );
-  const lag = (name: string, help: string, field: "isBehind" | "missing"): void => {
+  const addLagGauge = (name: string, help: string, field: "isBehind" | "missing"): void => {
     const read = (): Sample[] => (status()?.standings ?? []).map((one) => [{ member: one.node }, Number(one[field])]);
     registry.gauge(name, help, read, ["member"]);
   };
-  lag("quorate_repair_behind", "1 if the member is lagging and may lack writes, 0 if it has caught up", "isBehind");
-  lag("quorate_repair_missing", "Registers that the member is known to lack", "missing");
+  addLagGauge(
+    "quorate_repair_behind",
+    "1 if the member is lagging and may lack writes, 0 if it has caught up",
+    "isBehind",
+  );
+  addLagGauge("quorate_repair_missing", "Registers that the member is known to lack", "missing");
 }
 
 function addWatchMetrics(registry: MetricRegistry, { watchers }: MetricsSources): void {
   registry.gauge("quorate_watch_streams", "Open watch streams", () => watchers?.streams ?? 0);
   registry.gauge("quorate_watch_watchers", "Active watches", () => watchers?.watches ?? 0);
-  registry.total("quorate_watch_events_total", "Put and delete events sent to watchers", () => watchers?.events ?? 0);
-  registry.total(
+  registry.scrapedCounter(
+    "quorate_watch_events_total",
+    "Put and delete events sent to watchers",
+    () => watchers?.events ?? 0,
+  );
+  registry.scrapedCounter(
     "quorate_watch_resyncs_total",
     "Watches that restarted with the full state",
     () => watchers?.resyncs ?? 0,
@@ -297,7 +305,7 @@ function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSour
 function addCertificateMetrics(registry: MetricRegistry, { certificates }: MetricsSources): void {
   const gauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
     const read = (): Sample[] =>
-      (certificates === undefined ? [] : inUse(certificates)).map(({ origin: source, certificate }) => {
+      (certificates === undefined ? [] : certificatesInUse(certificates)).map(({ origin: source, certificate }) => {
         // Undefined for a certificate that has only alternative names.
         const subject = (certificate.subject as string | undefined)?.replaceAll("\n", ", ") ?? "";
         return [{ source, subject, serial: certificate.serialNumber }, Date.parse(certificate[field]) / 1_000];
@@ -312,7 +320,9 @@ function addCertificateMetrics(registry: MetricRegistry, { certificates }: Metri
   gauge("quorate_tls_certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", "validTo");
 }
 
-function inUse({ now }: Pick<Certificates, "now">): readonly { origin: string; certificate: X509Certificate }[] {
+function certificatesInUse({
+  now,
+}: Pick<Certificates, "now">): readonly { origin: string; certificate: X509Certificate }[] {
   const own = [now.clients, now.peers].flatMap(({ credentials }) => credentials.own ?? []);
   return [...own, ...authoritiesInUse(now)];
 }

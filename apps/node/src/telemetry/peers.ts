@@ -10,7 +10,7 @@ const debounceMs = 1_000;
 type Handshake = "rejected" | { readonly cluster?: string | undefined };
 
 /** Tracks the peer streams for the log and the metrics. */
-export class PeerWatch {
+export class PeerMonitor {
   readonly #status: () => ReplicaStatus | undefined;
   readonly #log: Logger;
   /** Addresses with an open outgoing stream. */
@@ -23,8 +23,8 @@ export class PeerWatch {
    * Handshakes that ended before the store opened. The replica opens its first streams before its status is available,
    * and a rejection is reported only once.
    */
-  readonly #early = new Map<string, Handshake>();
-  readonly #looks = new Map<string, ReturnType<typeof setTimeout>>();
+  readonly #earlyHandshakes = new Map<string, Handshake>();
+  readonly #debounceTimers = new Map<string, ReturnType<typeof setTimeout>>();
 
   constructor(status: () => ReplicaStatus | undefined, log: Logger) {
     this.#status = status;
@@ -57,19 +57,19 @@ export class PeerWatch {
     if (kind === "peer-up") this.#up.add(address);
     else this.#up.delete(address);
     const reason = kind === "peer-down" ? event.reason : undefined;
-    clearTimeout(this.#looks.get(address));
-    this.#looks.set(address, setTimeout(() => this.#logChange(address, reason), debounceMs).unref());
+    clearTimeout(this.#debounceTimers.get(address));
+    this.#debounceTimers.set(address, setTimeout(() => this.#logChange(address, reason), debounceMs).unref());
   }
 
   /** Whether the stream to each other member is up, by address. */
-  among(status: ReplicaStatus | undefined): readonly (readonly [address: string, up: boolean])[] {
-    return othersIn(status).map(({ address }) => [address, this.#up.has(address)]);
+  peerStates(status: ReplicaStatus | undefined): readonly (readonly [address: string, up: boolean])[] {
+    return otherMembersOf(status).map(({ address }) => [address, this.#up.has(address)]);
   }
 
   /** Checks the handshakes that preceded the opening of the store. */
-  opened(): void {
-    for (const [address, outcome] of this.#early) this.#checkHandshake(address, outcome);
-    this.#early.clear();
+  onStoreOpened(): void {
+    for (const [address, outcome] of this.#earlyHandshakes) this.#checkHandshake(address, outcome);
+    this.#earlyHandshakes.clear();
   }
 
   /**
@@ -78,8 +78,8 @@ export class PeerWatch {
    */
   #checkHandshake(address: string, outcome: Handshake): void {
     const status = this.#status();
-    if (status === undefined) return void this.#early.set(address, outcome);
-    const member = othersIn(status).find((other) => other.address === address);
+    if (status === undefined) return void this.#earlyHandshakes.set(address, outcome);
+    const member = otherMembersOf(status).find((other) => other.address === address);
     const isForeign = outcome === "rejected" || (Boolean(outcome.cluster) && outcome.cluster !== status.cluster);
     if (member === undefined || !isForeign) return void this.#foreign.delete(address);
     if (this.#foreign.has(address)) return;
@@ -95,8 +95,8 @@ export class PeerWatch {
   }
 
   #logChange(address: string, reason: string | undefined): void {
-    this.#looks.delete(address);
-    const member = othersIn(this.#status()).find((other) => other.address === address);
+    this.#debounceTimers.delete(address);
+    const member = otherMembersOf(this.#status()).find((other) => other.address === address);
     const isLost = member !== undefined && !this.#up.has(address);
     if (isLost === this.#lost.has(address)) return;
     if (isLost) {
@@ -109,7 +109,7 @@ export class PeerWatch {
   }
 }
 
-function othersIn({ configuration, store: self }: Partial<ReplicaStatus> = {}): readonly Member[] {
+function otherMembersOf({ configuration, store: self }: Partial<ReplicaStatus> = {}): readonly Member[] {
   const members = configuration === undefined ? [] : membersOf(configuration);
   return members.filter(({ store }) => store !== self);
 }

@@ -13,7 +13,7 @@ export interface ReceivedSpan {
 }
 
 /** A fake OTLP collector for http/protobuf that records the received spans. */
-export class Receiver {
+export class OtlpReceiver {
   readonly spans: ReceivedSpan[] = [];
   /** The HTTP status with which it responds. */
   status = 200;
@@ -21,7 +21,7 @@ export class Receiver {
     const parts: Buffer[] = [];
     request.on("data", (part: Buffer) => parts.push(part));
     request.on("end", () => {
-      if (request.url === "/v1/traces") this.spans.push(...spansIn(Buffer.concat(parts)));
+      if (request.url === "/v1/traces") this.spans.push(...decodeSpans(Buffer.concat(parts)));
       response.writeHead(this.status).end();
     });
   });
@@ -39,13 +39,13 @@ export class Receiver {
 }
 
 /** Decodes the spans of an export request, using the field numbers of opentelemetry/proto/trace/v1. */
-function spansIn(message: Buffer): readonly ReceivedSpan[] {
-  const spans = fieldsOf(message, 1).flatMap((resource) =>
-    fieldsOf(resource, 2).flatMap((scope) => fieldsOf(scope, 2)),
+function decodeSpans(message: Buffer): readonly ReceivedSpan[] {
+  const spans = readFields(message, 1).flatMap((resource) =>
+    readFields(resource, 2).flatMap((scope) => readFields(scope, 2)),
   );
   return spans.map((span) => {
     const text = (number: number, encoding: "hex" | "utf8"): string =>
-      fieldsOf(span, number)[0]?.toString(encoding) ?? "";
+      readFields(span, number)[0]?.toString(encoding) ?? "";
     return {
       traceId: text(1, "hex"),
       id: text(2, "hex"),
@@ -57,7 +57,7 @@ function spansIn(message: Buffer): readonly ReceivedSpan[] {
 }
 
 /** Returns the length-delimited fields of a message that have this field number. */
-function fieldsOf(message: Buffer, wanted: number): readonly Buffer[] {
+function readFields(message: Buffer, wanted: number): readonly Buffer[] {
   const found: Buffer[] = [];
   let at = 0;
   const varint = (): number => {

@@ -26,7 +26,7 @@ export class MetricRegistry extends Registry {
   }
 
   /** Adds a counter that is kept elsewhere, and read on each scrape. */
-  total(name: string, help: string, read: () => Reading, labelNames: string[] = []): void {
+  scrapedCounter(name: string, help: string, read: () => Reading, labelNames: string[] = []): void {
     new Counter({
       name,
       help,

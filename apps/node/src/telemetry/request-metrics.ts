@@ -2,7 +2,7 @@ import type { ReplicaEvent } from "@quorate/replica";
 import { Distribution } from "./distribution.ts";
 import type { MetricRegistry, Sample } from "./registry.ts";
 
-type Finished = ReplicaEvent & { readonly kind: "operation" };
+type OperationEvent = ReplicaEvent & { readonly kind: "operation" };
 
 const kinds = ["read", "change"] as const;
 const outcomes = ["applied", "not-applied", "unknown"] as const;
@@ -14,8 +14,8 @@ const rounds = [0, 1, 2, 3, 4, 6, 8, 12, 16, 32];
  * cost about 5% of a read.
  */
 export class RequestMetrics {
-  readonly #ended = { read: noneEnded(), change: noneEnded() };
-  readonly #seconds: Record<Finished["operation"], Distribution>;
+  readonly #ended = { read: zeroOutcomeCounts(), change: zeroOutcomeCounts() };
+  readonly #seconds: Record<OperationEvent["operation"], Distribution>;
   readonly #rounds = { read: new Distribution(rounds), change: new Distribution(rounds) };
 
   constructor(registry: MetricRegistry, durations: readonly number[]) {
@@ -23,15 +23,21 @@ export class RequestMetrics {
     const ended = this.#ended;
     const samples = (): Sample[] =>
       kinds.flatMap((op) => outcomes.map((outcome): Sample => [{ op, outcome }, ended[op][outcome]]));
-    registry.total(`${prefix}_requests_total`, "Completed operations by outcome, including readiness probes", samples, [
-      "op",
-      "outcome",
-    ]);
+    registry.scrapedCounter(
+      `${prefix}_requests_total`,
+      "Completed operations by outcome, including readiness probes",
+      samples,
+      ["op", "outcome"],
+    );
     const unknown = (): number => ended.read.unknown + ended.change.unknown;
-    registry.total(`${prefix}_outcome_unknown_total`, "Operations that ended with an unknown outcome", unknown);
+    registry.scrapedCounter(
+      `${prefix}_outcome_unknown_total`,
+      "Operations that ended with an unknown outcome",
+      unknown,
+    );
   }
 
-  observe({ operation, outcome, durationMs, rounds: count }: Finished): void {
+  observe({ operation, outcome, durationMs, rounds: count }: OperationEvent): void {
     this.#ended[operation][outcome]++;
     this.#seconds[operation].observe(durationMs / 1_000);
     this.#rounds[operation].observe(count);
@@ -39,11 +45,11 @@ export class RequestMetrics {
 
   /** The histograms, which the registry does not have. */
   text(): string {
-    const histogram = (name: string, help: string, of: Record<Finished["operation"], Distribution>): string =>
+    const histogram = (name: string, help: string, of: Record<OperationEvent["operation"], Distribution>): string =>
       [
         `# HELP ${prefix}_${name} ${help}`,
         `# TYPE ${prefix}_${name} histogram`,
-        ...kinds.flatMap((op) => of[op].lines(`${prefix}_${name}`, `op="${op}"`)),
+        ...kinds.flatMap((op) => of[op].toPrometheusLines(`${prefix}_${name}`, `op="${op}"`)),
         "",
       ].join("\n");
     const seconds = histogram(
@@ -55,6 +61,6 @@ export class RequestMetrics {
   }
 }
 
-function noneEnded(): Record<Finished["outcome"], number> {
+function zeroOutcomeCounts(): Record<OperationEvent["outcome"], number> {
   return { applied: 0, "not-applied": 0, unknown: 0 };
 }

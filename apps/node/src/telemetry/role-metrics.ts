@@ -22,7 +22,7 @@ export function addRoleMetrics(
 ): void {
   const from = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
-  const withRole = (wanted: "suspended" | undefined) =>
+  const countWithRole = (wanted: "suspended" | undefined) =>
     from(({ role: { view } }) => {
       // A standby has no configuration of its own.
       const { configuration } = status() ?? {};
@@ -40,11 +40,11 @@ export function addRoleMetrics(
     "1 if this node can serve requests, itself or through a voter, otherwise 0",
     from(({ health }) => Number(health.isServing)),
   );
-  registry.gauge("quorate_cluster_voters", "Members that store current data and vote on it", withRole(undefined));
+  registry.gauge("quorate_cluster_voters", "Members that store current data and vote on it", countWithRole(undefined));
   registry.gauge(
     "quorate_cluster_suspended_voters",
     "1 from a failover until the suspended voter has returned or is removed, otherwise 0",
-    withRole("suspended"),
+    countWithRole("suspended"),
   );
   registry.gauge(
     "quorate_cluster_standbys",
@@ -59,12 +59,12 @@ export function addRoleMetrics(
       return (current && failuresToleratedBy(current, unreached())) ?? [];
     }),
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_cluster_failovers_total",
     "Failovers to a single voter that this member has adopted",
     from(({ failovers }) => failovers()),
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_relay_requests_total",
     "Client calls that this node relayed to a voter",
     from(({ relay }) => relay.calls),
@@ -77,7 +77,7 @@ export function addRoleMetrics(
     ),
     ["state", "reason"],
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_autopilot_changes_total",
     "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
     from(({ autopilot }) => changeSamples(autopilot)),

@@ -10,7 +10,7 @@ afterEach(() => vi.useRealTimers());
 
 const store = (name: string): StoreId => `store-${name}` as StoreId;
 
-function logOf() {
+function setUp() {
   const lines: Record<string, unknown>[] = [];
   const replica = new MemoryReplica();
   replica.overrides.configuration = stableConfigurationOf(["n1", "n2", "n3"]);
@@ -32,8 +32,8 @@ function logOf() {
 
 describe("SlowLog", () => {
   it("logs the latency of each phase, the last member to respond and the members that had not", () => {
-    const { slow, lines, operate } = logOf();
-    slow.synced(40);
+    const { slow, lines, operate } = setUp();
+    slow.recordSync(40);
     operate(
       "kv/a",
       50,
@@ -56,7 +56,7 @@ describe("SlowLog", () => {
   });
 
   it("counts time behind another operation's round as queued, and names the member that round waited for", () => {
-    const { slow, lines } = logOf();
+    const { slow, lines } = setUp();
     vi.advanceTimersByTime(1_000);
     // The step began 600 ms before the operation arrived, and ended 400 ms after.
     slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 1_000, last: store("n3"), silent: [] });
@@ -66,16 +66,16 @@ describe("SlowLog", () => {
   });
 
   it("reports a slow local fsync during the operation", () => {
-    const { slow, lines } = logOf();
+    const { slow, lines } = setUp();
     vi.advanceTimersByTime(500);
-    slow.synced(290);
+    slow.recordSync(290);
     slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 310, last: store("n1"), silent: [store("n2")] });
     slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 310 });
     expect(lines).toEqual([expect.objectContaining({ syncMs: 290, msg: expect.stringContaining("fsync took 290") })]);
   });
 
   it("logs the first slow operation and one summary per minute, and nothing once operations are fast", () => {
-    const { lines, operate } = logOf();
+    const { lines, operate } = setUp();
     for (let count = 0; count < 100; count++) {
       operate(`kv/${count}`, 0, { step: "accept", tookMs: count === 50 ? 900 : 400, last: store("n2"), silent: [] });
     }
@@ -94,12 +94,12 @@ describe("SlowLog", () => {
   });
 
   it("ignores readiness probes, and operations and fsyncs below the threshold", () => {
-    const { slow, lines, operate } = logOf();
+    const { slow, lines, operate } = setUp();
     operate("probe/ready", 5_000);
     operate("kv/a", 299);
-    slow.synced(299);
+    slow.recordSync(299);
     expect(lines).toEqual([]);
-    slow.synced(300);
+    slow.recordSync(300);
     expect(lines).toEqual([expect.objectContaining({ syncMs: 300, msg: "slow disk: an fsync took 300 ms" })]);
   });
 });

@@ -1,7 +1,7 @@
 import { membersOf } from "@quorate/membership";
 import type { Clock, Delays, ReplicaStatus, SlowOperation } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
-import { RecentSteps, isPartOf } from "./steps.ts";
+import { RecentSteps, isStepOfOperation } from "./steps.ts";
 
 /** After a slow operation is logged, further ones are only counted for this long. */
 const quietMs = 60_000;
@@ -15,7 +15,7 @@ const syncsMax = 16;
 const keyMax = 100;
 
 /** Excludes the node's internal reads, such as readiness probes. */
-const ofClients = /^(kv|machine|time)\//;
+const clientKeyPattern = /^(kv|machine|time)\//;
 const ownName = "this node";
 
 /** A local fsync and its end time. */
@@ -72,7 +72,7 @@ export class SlowLog {
     this.#steps = new RecentSteps(keysMax, () => clock.now());
     this.delays = {
       operationMs: slowMs,
-      onOperation: (operation) => this.#ended(operation),
+      onOperation: (operation) => this.#onOperationEnded(operation),
       stepMs: slowMs / stepShare,
       onStep: (step) => this.#steps.add(step),
     };
@@ -87,27 +87,27 @@ export class SlowLog {
   }
 
   /** Records a local fsync. */
-  synced(tookMs: number): void {
+  recordSync(tookMs: number): void {
     if (tookMs < this.delays.stepMs) return;
     if (this.#syncs.push({ tookMs, endedAtMs: this.#clock.now() }) > syncsMax) this.#syncs.shift();
     if (tookMs >= this.delays.operationMs) this.#disk.add(tookMs, () => ({ tookMs }));
   }
 
-  #ended({ key, tookMs }: SlowOperation): void {
-    if (ofClients.test(key)) this.#operations.add(tookMs, () => this.#factsOf(key, tookMs));
+  #onOperationEnded({ key, tookMs }: SlowOperation): void {
+    if (clientKeyPattern.test(key)) this.#operations.add(tookMs, () => this.#latencyBreakdownOf(key, tookMs));
   }
 
-  #factsOf(key: string, tookMs: number): SlowFacts {
+  #latencyBreakdownOf(key: string, tookMs: number): SlowFacts {
     const now = this.#clock.now();
     const during = ({ endedAtMs }: Pick<Sync, "endedAtMs">): boolean => endedAtMs > now - tookMs;
-    const steps = this.#steps.of(key).filter(during);
-    const own = steps.filter((step) => isPartOf(step, now - tookMs));
+    const steps = this.#steps.forKey(key).filter(during);
+    const own = steps.filter((step) => isStepOfOperation(step, now - tookMs));
     const parts: Record<string, number> = {};
     for (const step of own) parts[`${step.step}Ms`] = (parts[`${step.step}Ms`] ?? 0) + Math.round(step.tookMs);
     const known = Object.values(parts).reduce((sum, part) => sum + part, 0);
     const longest = steps.toSorted((a, b) => b.tookMs - a.tookMs)[0];
     const syncs = this.#syncs.filter(during).map((sync) => Math.round(sync.tookMs));
-    const names = namesIn(this.#status());
+    const names = memberNameResolver(this.#status());
     const silent = longest?.silent?.map(names) ?? [];
     return {
       key: key.length > keyMax ? `${key.slice(0, keyMax).toWellFormed()}…` : key,
@@ -122,7 +122,10 @@ export class SlowLog {
 }
 
 /** Maps store ids to member names, where they are known. */
-export function namesIn(status: ReplicaStatus | undefined, own: string = ownName): (store: string) => string {
+export function memberNameResolver(
+  status: ReplicaStatus | undefined,
+  own: string = ownName,
+): (store: string) => string {
   const { configuration, store: self } = status ?? {};
   const members = configuration === undefined ? [] : membersOf(configuration);
   return (store) => (store === self ? own : (members.find((member) => member.store === store)?.node ?? store));
@@ -144,24 +147,24 @@ class MinuteSummary<Entry> {
    * Calls `buildEntry` only for an event that may be reported, so that logging adds little load when everything is
    * slow.
    */
-  add(tookMs: number, look: () => Entry): void {
+  add(tookMs: number, buildEntry: () => Entry): void {
     if (!this.#isQuiet) {
-      this.#report(look(), 0);
-      return this.#beQuiet();
+      this.#report(buildEntry(), 0);
+      return this.#startQuietPeriod();
     }
     this.#count++;
     if (tookMs <= this.#slowestMs) return;
     this.#slowestMs = tookMs;
-    this.#slowest = look();
+    this.#slowest = buildEntry();
   }
 
-  #beQuiet(): void {
+  #startQuietPeriod(): void {
     this.#isQuiet = true;
     // The timer must not keep the process alive.
-    setTimeout(() => this.#look(), quietMs).unref();
+    setTimeout(() => this.#reportSummary(), quietMs).unref();
   }
 
-  #look(): void {
+  #reportSummary(): void {
     this.#isQuiet = false;
     const [slowest, count] = [this.#slowest, this.#count];
     this.#slowest = undefined;
@@ -169,7 +172,7 @@ class MinuteSummary<Entry> {
     this.#count = 0;
     if (slowest === undefined) return;
     this.#report(slowest, count);
-    this.#beQuiet();
+    this.#startQuietPeriod();
   }
 }
 
@@ -185,10 +188,10 @@ const parts = [
 
 function describeLatency(facts: SlowFacts): string {
   const spent = parts
-    .map(([part, words]) => ({ ms: facts[part] ?? 0, words }))
+    .map(([part, label]) => ({ ms: facts[part] ?? 0, words: label }))
     .filter(({ ms }) => ms > 0)
     .toSorted((a, b) => b.ms - a.ms)
-    .map(({ ms, words }) => `${ms} ms ${words}`);
+    .map(({ ms, words: label }) => `${ms} ms ${label}`);
   const { key, tookMs, last, silent, syncMs } = facts;
   const isAlone = last === ownName && silent !== undefined;
   const who = last === undefined || isAlone ? "" : `; ${last} responded last`;

@@ -28,7 +28,7 @@ export class RecentSteps {
       for (const oldest of this.#steps.keys()) return void this.#steps.delete(oldest);
   }
 
-  of(key: string): readonly EndedStep[] {
+  forKey(key: string): readonly EndedStep[] {
     return this.#steps.get(key) ?? [];
   }
 }
@@ -37,6 +37,6 @@ export class RecentSteps {
  * Whether a step belongs to an operation that arrived at `arrivedAtMs`. An earlier step is one that the operation
  * waited for.
  */
-export function isPartOf({ endedAtMs, tookMs }: EndedStep, cameAtMs: number): boolean {
-  return endedAtMs - tookMs >= cameAtMs - 1;
+export function isStepOfOperation({ endedAtMs, tookMs }: EndedStep, arrivedAtMs: number): boolean {
+  return endedAtMs - tookMs >= arrivedAtMs - 1;
 }

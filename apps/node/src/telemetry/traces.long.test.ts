@@ -7,11 +7,11 @@ import { connect } from "@quorate/client";
 import { pino } from "pino";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type NodeProcess, type ReadyLine, startNode } from "../start/process.test-support.ts";
-import { Receiver } from "./receiver.test-support.ts";
+import { OtlpReceiver } from "./receiver.test-support.ts";
 import { openTracing } from "./tracing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-traces-"));
-const receiver = new Receiver();
+const receiver = new OtlpReceiver();
 const own = new InMemorySpanExporter();
 let node: NodeProcess;
 let ready: ReadyLine;
@@ -37,7 +37,7 @@ afterAll(async () => {
 });
 
 /** Returns the names of a span and its ancestors, up to the first span that the node exported. */
-function pathOf(name: string, traceId: string): readonly string[] {
+function ancestorNames(name: string, traceId: string): readonly string[] {
   const all = receiver.spans.filter((span) => span.traceId === traceId);
   const path: string[] = [];
   for (let at = all.find((span) => span.name === name); at !== undefined; ) {
@@ -74,7 +74,7 @@ describe("observability of a node process", () => {
     expect(await node.ended()).toBe(0);
     const [put, members] = own.getFinishedSpans().map((span) => ({ name: span.name, ...span.spanContext() }));
     expect([put?.name, members?.name]).toEqual(["quorate put", "quorate members"]);
-    expect(pathOf("accept at n1", put?.traceId ?? "")).toEqual(["accept at n1", "accept", "put"]);
+    expect(ancestorNames("accept at n1", put?.traceId ?? "")).toEqual(["accept at n1", "accept", "put"]);
     const served = receiver.spans.filter(({ parentId }) => [put?.spanId, members?.spanId].includes(parentId));
     expect(served.map(({ name }) => name).toSorted()).toEqual(["put", "quorate.v1.Cluster/MemberList"]);
     const overHttp = receiver.spans.find(({ parentId }) => parentId === "b7ad6b7169203331");
@@ -99,18 +99,18 @@ it("tracing uses a caller's span as parent only if its traceparent header is val
     [`00-${traceId}-${"0".repeat(16)}-01`]: false,
     nonsense: false,
   };
-  const hearing = new Receiver();
-  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await hearing.listen());
+  const collector = new OtlpReceiver();
+  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
   try {
     const tracing = await openTracing(process.env, "n1", log);
     for (const header of Object.keys(isParent))
       await tracing?.serve(header, { ...untraced, traceparent: header }, () => Promise.resolve());
     await tracing?.close();
-    const heard = hearing.spans.map((span) => [span.name, span.parentId === spanId && span.traceId === traceId]);
-    expect(Object.fromEntries(heard)).toEqual(isParent);
+    const received = collector.spans.map((span) => [span.name, span.parentId === spanId && span.traceId === traceId]);
+    expect(Object.fromEntries(received)).toEqual(isParent);
   } finally {
     vi.unstubAllEnvs();
-    hearing.close();
+    collector.close();
     lines.length = 0;
   }
 });
@@ -157,7 +157,7 @@ describe("OpenTelemetry environment variables", () => {
     [{ OTEL_PROPAGATORS: "b3,tracecontext" }, ["root"], "b3"],
     [{ OTEL_BSP_MAX_QUEUE_SIZE: "0" }, ["root"], "OTEL_BSP_MAX_QUEUE_SIZE must be"],
   ])("%j export the spans %j", async (variables, names, warning) => {
-    const collector = new Receiver();
+    const collector = new OtlpReceiver();
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
     try {
       const tracing = await openTracing({ ...process.env, ...variables }, "n1", log);
@@ -175,7 +175,7 @@ describe("OpenTelemetry environment variables", () => {
   });
 
   it("set the delay of the batch processor", async () => {
-    const collector = new Receiver();
+    const collector = new OtlpReceiver();
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
     const tracing = await openTracing({ ...process.env, OTEL_BSP_SCHEDULE_DELAY: "1" }, "n1", log);
     try {
@@ -191,19 +191,19 @@ describe("OpenTelemetry environment variables", () => {
   });
 
   it("may name a collector that rejects the export, which is logged", async () => {
-    const refusing = new Receiver();
-    refusing.status = 400;
-    const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await refusing.listen() };
+    const failingCollector = new OtlpReceiver();
+    failingCollector.status = 400;
+    const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await failingCollector.listen() };
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", variables.OTEL_EXPORTER_OTLP_ENDPOINT);
     try {
       const tracing = await openTracing(variables, "n1", log);
       await tracing?.serve("get", untraced, () => Promise.resolve());
       await tracing?.close();
-      expect(refusing.spans.map(({ name }) => name)).toEqual(["get"]);
+      expect(failingCollector.spans.map(({ name }) => name)).toEqual(["get"]);
       expect(lines.splice(0).slice(1)).toEqual([expect.stringContaining("cannot export traces")]);
     } finally {
       vi.unstubAllEnvs();
-      refusing.close();
+      failingCollector.close();
     }
   });
 });

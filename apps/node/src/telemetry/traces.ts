@@ -24,7 +24,7 @@ import {
 } from "@opentelemetry/sdk-trace";
 import type { Delays, SlowOperation } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
-import { type EndedStep, RecentSteps, isPartOf } from "./steps.ts";
+import { type EndedStep, RecentSteps, isStepOfOperation } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
 import type { TraceHeaders, Tracing } from "@quorate/services/internal";
 
@@ -34,7 +34,7 @@ const closeMs = 1_000;
 const keysMax = 10_000;
 
 /** A request that is being served. */
-interface Served {
+interface ActiveRequest {
   readonly span: Span;
   readonly context: Context;
 }
@@ -42,7 +42,7 @@ interface Served {
 /** Logs once when exports start failing, and when they recover. The library reports neither. */
 class Exporter extends OTLPTraceExporter {
   readonly #log: Logger;
-  #isLosing = false;
+  #isFailing = false;
 
   constructor(log: Logger) {
     super();
@@ -52,9 +52,9 @@ class Exporter extends OTLPTraceExporter {
   override export(...[spans, done]: Parameters<OTLPTraceExporter["export"]>): void {
     super.export(spans, (result) => {
       const { error } = result;
-      if (error !== undefined && !this.#isLosing) this.#log.warn(`cannot export traces: ${error.message}`);
-      if (error === undefined && this.#isLosing) this.#log.info("exporting traces again");
-      this.#isLosing = error !== undefined;
+      if (error !== undefined && !this.#isFailing) this.#log.warn(`cannot export traces: ${error.message}`);
+      if (error === undefined && this.#isFailing) this.#log.info("exporting traces again");
+      this.#isFailing = error !== undefined;
       done(result);
     });
   }
@@ -65,7 +65,7 @@ export class Traces implements Tracing {
   readonly #provider: TracerProvider;
   readonly #tracer: Tracer;
   readonly #propagator: W3CTraceContextPropagator | undefined;
-  readonly #serving = new AsyncLocalStorage<Served>();
+  readonly #serving = new AsyncLocalStorage<ActiveRequest>();
   readonly #steps = new RecentSteps(keysMax, () => Date.now());
 
   constructor(settings: TraceSettings, name: string, log: Logger) {
@@ -87,7 +87,7 @@ export class Traces implements Tracing {
       operationMs: 0,
       stepMs: 0,
       isDetailed: true,
-      onOperation: (operation) => this.#ended(operation, nameOf),
+      onOperation: (operation) => this.#onOperationEnded(operation, nameOf),
       onStep: (step) => this.#steps.add(step),
     };
   }
@@ -112,12 +112,12 @@ export class Traces implements Tracing {
   }
 
   /** Called in the async context of the operation's request, after its steps. */
-  #ended({ key, tookMs }: SlowOperation, nameOf: (store: string) => string): void {
+  #onOperationEnded({ key, tookMs }: SlowOperation, nameOf: (store: string) => string): void {
     const served = this.#serving.getStore();
     if (served === undefined || !served.span.isRecording()) return;
     served.span.setAttribute("quorate.register", key);
-    const cameAtMs = Date.now() - tookMs;
-    const own = this.#steps.of(key).filter((step) => isPartOf(step, cameAtMs));
+    const arrivedAtMs = Date.now() - tookMs;
+    const own = this.#steps.forKey(key).filter((step) => isStepOfOperation(step, arrivedAtMs));
     for (const step of own) this.#recordStep(step, served.context, nameOf);
   }
 

@@ -8,7 +8,7 @@ export type WorkSources = Pick<Services, "workCounters" | "failureIndex">;
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
   const from = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
-  registry.total(
+  registry.scrapedCounter(
     "quorate_machine_messages_delivered_total",
     "Messages between state machine instances that this node delivered",
     from(({ workCounters }) => workCounters.messagesDelivered),
@@ -18,7 +18,7 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
     "Undelivered messages in this node's store",
     from(({ workCounters }) => workCounters.messagesPending),
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_machine_effect_attempts_total",
     "Attempts of effects whose end this node recorded; the outcome is done, retried or timeout if another attempt follows, or failed",
     from(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
@@ -29,7 +29,7 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
     "Effects in this node's store that are waiting or running",
     from(({ workCounters }) => workCounters.effectsPending),
   );
-  registry.total(
+  registry.scrapedCounter(
     "quorate_machine_failures_total",
     "Failures that this node recorded; the kind is alarm, message or effect",
     from(({ workCounters }) => samplesOf("kind", workCounters.failures)),

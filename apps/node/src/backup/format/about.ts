@@ -8,7 +8,7 @@ export const newestFormat = 3;
  * older release rejects registers that it would misread: 0.2.0 would misread the TTLs and locks of level 4, and 0.3.0
  * the pending work of level 5.
  */
-export function formatFor(level: number): number {
+export function backupFormatForLevel(level: number): number {
   if (level >= 5) return 3;
   return level === 4 ? 2 : 1;
 }
@@ -17,13 +17,13 @@ export function formatFor(level: number): number {
 export const magic = "quorate backup ";
 
 /** The identity of a backup. Times are ISO 8601 in UTC. */
-export interface Named {
+export interface BackupIdentity {
   readonly id: string;
   readonly takenAt: string;
 }
 
 /** The metadata of a backup. */
-export interface About extends Named {
+export interface BackupMetadata extends BackupIdentity {
   /** The id of the cluster. */
   readonly cluster: string;
   /** The epoch of the snapshot, or of the newest configuration that was found. */
@@ -32,7 +32,7 @@ export interface About extends Named {
   /** The release that wrote the backup. */
   readonly writtenBy: string;
   /** The full backup that this differential one is based on; absent in a full backup. */
-  readonly since?: Named | undefined;
+  readonly since?: BackupIdentity | undefined;
   /**
    * Lists the data that may be missing. Present only if `rescue` built the backup from surviving stores instead of a
    * consistent snapshot.
@@ -41,14 +41,14 @@ export interface About extends Named {
 }
 
 /** The count and size of one group of registers. */
-export interface Group {
+export interface GroupTotals {
   readonly name: string;
   readonly count: number;
   readonly bytes: number;
 }
 
 /** Statistics of a backup's contents. */
-export interface Totals {
+export interface BackupTotals {
   /** The number of registers of all kinds. */
   readonly count: number;
   /** The size of keys and values, uncompressed. */
@@ -62,34 +62,34 @@ export interface Totals {
   /** The number of failed alarms, messages and effects. */
   readonly failures: number;
   /** The largest groups by key prefix, up to the first slash. The group without a name holds the rest. */
-  readonly prefixes: readonly Group[];
+  readonly prefixes: readonly GroupTotals[];
   /** The instances, grouped by machine name. */
-  readonly instances: readonly Group[];
+  readonly instances: readonly GroupTotals[];
 }
 
 /** The last part of a backup. */
-export interface End {
-  readonly totals: Totals;
+export interface BackupTrailer {
+  readonly totals: BackupTotals;
   /** The hash of all preceding bytes. */
   readonly sha256: string;
 }
 
 const text = v.string();
 const count = v.number();
-const named = { id: text, takenAt: v.pipe(text, v.isoTimestamp()) };
+const identityFields = { id: text, takenAt: v.pipe(text, v.isoTimestamp()) };
 const groups = v.array(v.object({ name: text, count, bytes: count }));
 
-const about: v.GenericSchema<unknown, About> = v.object({
-  ...named,
+const metadataSchema: v.GenericSchema<unknown, BackupMetadata> = v.object({
+  ...identityFields,
   cluster: text,
   epoch: count,
   members: v.array(text),
   writtenBy: text,
-  since: v.optional(v.object(named)),
+  since: v.optional(v.object(identityFields)),
   rescued: v.optional(v.array(text)),
 });
 
-const totals: v.GenericSchema<unknown, Totals> = v.object({
+const totalsSchema: v.GenericSchema<unknown, BackupTotals> = v.object({
   count,
   bytes: count,
   deleted: count,
@@ -102,18 +102,18 @@ const totals: v.GenericSchema<unknown, Totals> = v.object({
   instances: groups,
 });
 
-const end: v.GenericSchema<unknown, End> = v.object({ totals, sha256: text });
+const trailerSchema: v.GenericSchema<unknown, BackupTrailer> = v.object({ totals: totalsSchema, sha256: text });
 
 /** Ignores unknown fields, which later releases may add within a format. Returns undefined for invalid input. */
-export function readAbout(json: string): About | undefined {
-  return read(about, json);
+export function parseMetadata(json: string): BackupMetadata | undefined {
+  return parseWithSchema(metadataSchema, json);
 }
 
-export function readEnd(json: string): End | undefined {
-  return read(end, json);
+export function parseTrailer(json: string): BackupTrailer | undefined {
+  return parseWithSchema(trailerSchema, json);
 }
 
-function read<Content>(schema: v.GenericSchema<unknown, Content>, json: string): Content | undefined {
+function parseWithSchema<Content>(schema: v.GenericSchema<unknown, Content>, json: string): Content | undefined {
   try {
     const found = v.safeParse(schema, JSON.parse(json));
     return found.success ? found.output : undefined;

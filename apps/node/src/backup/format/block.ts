@@ -1,10 +1,10 @@
 import { type BackupEntry, readVarint, varintLength, writeVarint } from "@quorate/replica";
-import { damaged } from "./problem.ts";
+import { corruptBackupError } from "./problem.ts";
 
 /** A register in a backup. An entry without a payload was deleted after the full backup. */
-export type Entry = BackupEntry | Gone;
+export type Entry = BackupEntry | DeletedEntry;
 
-export interface Gone {
+export interface DeletedEntry {
   readonly key: string;
   readonly payload: undefined;
 }
@@ -12,9 +12,9 @@ export interface Gone {
 /** The approximate size of a compression block. */
 export const blockBytes: number = 1024 * 1024;
 
-const gone = 0;
-const plain = 1;
-const tagged = 2;
+const kindDeleted = 0;
+const kindPlain = 1;
+const kindTagged = 2;
 
 /** The approximate encoded size of an entry. */
 export function sizeOf(entry: Entry): number {
@@ -23,23 +23,23 @@ export function sizeOf(entry: Entry): number {
 }
 
 export function encodeBlock(entries: readonly Entry[]): Buffer {
-  const block = Buffer.allocUnsafe(entries.reduce((sum, entry) => sum + lengthMax(entry), 0));
+  const block = Buffer.allocUnsafe(entries.reduce((sum, entry) => sum + encodedLengthMax(entry), 0));
   let at = 0;
-  const text = (value: string): void => {
+  const writeString = (value: string): void => {
     const length = Buffer.byteLength(value);
     at = writeVarint(block, length, at);
     at += block.write(value, at);
   };
   for (const entry of entries) {
-    text(entry.key);
+    writeString(entry.key);
     if (entry.payload === undefined) {
-      block[at++] = gone;
+      block[at++] = kindDeleted;
       continue;
     }
     const { payload, version, tag } = entry;
-    block[at++] = tag === undefined ? plain : tagged;
+    block[at++] = tag === undefined ? kindPlain : kindTagged;
     at = writeVarint(block, version, at);
-    if (tag !== undefined) text(tag);
+    if (tag !== undefined) writeString(tag);
     at = writeVarint(block, payload.length, at);
     block.set(payload, at);
     at += payload.length;
@@ -47,7 +47,7 @@ export function encodeBlock(entries: readonly Entry[]): Buffer {
   return block.subarray(0, at);
 }
 
-function lengthMax(entry: Entry): number {
+function encodedLengthMax(entry: Entry): number {
   const key = 3 * entry.key.length + 9;
   return entry.payload === undefined ? key : key + entry.payload.length + 3 * (entry.tag?.length ?? 0) + 3 * 8;
 }
@@ -56,29 +56,29 @@ function lengthMax(entry: Entry): number {
 export function decodeBlock(block: Buffer): readonly Entry[] {
   const entries: Entry[] = [];
   let at = 0;
-  const number = (): number => {
+  const readNumber = (): number => {
     const value = readVarint(block, at, block.length);
-    if (value < 0) throw damaged("a block contains an invalid varint");
+    if (value < 0) throw corruptBackupError("a block contains an invalid varint");
     at += varintLength(value);
     return value;
   };
-  const bytes = (): Buffer => {
-    const length = number();
-    if (length > block.length - at) throw damaged("a block ends in the middle of an entry");
+  const readBytes = (): Buffer => {
+    const length = readNumber();
+    if (length > block.length - at) throw corruptBackupError("a block ends in the middle of an entry");
     at += length;
     return block.subarray(at - length, at);
   };
   while (at < block.length) {
-    const key = bytes().toString();
-    const kind = number();
-    if (kind === gone) {
+    const key = readBytes().toString();
+    const kind = readNumber();
+    if (kind === kindDeleted) {
       entries.push({ key, payload: undefined });
       continue;
     }
-    if (kind > tagged) throw damaged(`an entry has the unknown kind ${kind}`);
-    const version = number();
-    const tag = kind === tagged ? bytes().toString() : undefined;
-    const payload = bytes();
+    if (kind > kindTagged) throw corruptBackupError(`an entry has the unknown kind ${kind}`);
+    const version = readNumber();
+    const tag = kind === kindTagged ? readBytes().toString() : undefined;
+    const payload = readBytes();
     entries.push(tag === undefined ? { key, payload, version } : { key, payload, version, tag });
   }
   return entries;

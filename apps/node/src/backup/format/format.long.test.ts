@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { About } from "./about.ts";
+import type { BackupMetadata } from "./about.ts";
 import { type Entry, decodeBlock, encodeBlock } from "./block.ts";
 import { BackupError } from "./problem.ts";
-import { checkBackup, openBackup } from "./reader.ts";
+import { verifyBackup, openBackup } from "./reader.ts";
 import { BackupWriter } from "./writer.ts";
 
-const about: About = {
+const metadata: BackupMetadata = {
   id: "b1",
   takenAt: "2026-12-24T08:00:00.000Z",
   cluster: "c1",
@@ -23,21 +23,21 @@ const entries: readonly Entry[] = [
 ];
 const passphrase = Buffer.from("open sesame");
 
-async function written(secret?: Uint8Array, content = entries): Promise<Buffer> {
+async function writeBackup(secret?: Uint8Array, content = entries): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   const sink = { write: async (bytes: Uint8Array) => void chunks.push(bytes) };
-  const writer = await BackupWriter.begin(sink, about, secret, 4);
+  const writer = await BackupWriter.begin(sink, metadata, secret, 4);
   await writer.add(content);
   await writer.end();
   return Buffer.concat(chunks);
 }
 
-async function* inChunks(file: Buffer, length = 1_000): AsyncGenerator<Uint8Array> {
+async function* streamChunks(file: Buffer, length = 1_000): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < file.length; at += length) yield file.subarray(at, at + length);
 }
 
-async function read(file: Buffer, secret?: Uint8Array, length?: number) {
-  const backup = await openBackup(inChunks(file, length), secret);
+async function readBackup(file: Buffer, secret?: Uint8Array, length?: number) {
+  const backup = await openBackup(streamChunks(file, length), secret);
   const found: Entry[] = [];
   for (;;) {
     const { done, value } = await backup.entries.next();
@@ -46,7 +46,7 @@ async function read(file: Buffer, secret?: Uint8Array, length?: number) {
   }
 }
 
-async function reasonOf(reading: Promise<unknown>): Promise<string> {
+async function rejectionReasonOf(reading: Promise<unknown>): Promise<string> {
   const error = await reading.then(
     () => "it was read",
     (error: unknown) => error,
@@ -60,10 +60,10 @@ describe("backup file format", () => {
     ["plain", undefined],
     ["encrypted", passphrase],
   ])("round-trips metadata, entries and totals: %s", async (_, secret) => {
-    const file = await written(secret);
+    const file = await writeBackup(secret);
     for (const length of [7, file.length]) {
-      const { about: found, totals, ...rest } = await read(file, secret, length);
-      expect(found).toEqual(about);
+      const { metadata: found, totals, ...rest } = await readBackup(file, secret, length);
+      expect(found).toEqual(metadata);
       expect(rest.isEncrypted).toBe(secret !== undefined);
       expect(rest.found).toEqual(entries);
       expect(totals).toMatchObject({ count: 5, deleted: 1, keys: 3, machines: 1, locks: 1, leases: 0 });
@@ -73,7 +73,7 @@ describe("backup file format", () => {
         { name: "", count: 1, bytes: 1 },
       ]);
       expect(totals.instances).toEqual([{ name: "counter", count: 1, bytes: 5 }]);
-      expect(await checkBackup(inChunks(file), secret)).toEqual(about);
+      expect(await verifyBackup(streamChunks(file), secret)).toEqual(metadata);
     }
     expect(file.includes("n1")).toBe(secret === undefined);
   });
@@ -83,35 +83,38 @@ describe("backup file format", () => {
     const many = Array.from({ length: 1_100 }, (_, n): Entry => {
       return { key: `machine/bell/${n}`, payload: Buffer.from("{}"), version: 1, tag };
     });
-    const { found } = await read(await written(undefined, many));
+    const { found } = await readBackup(await writeBackup(undefined, many));
     expect(found).toHaveLength(many.length);
   });
 
   it("rejects a file that is truncated or has a flipped bit at any offset", async () => {
-    const file = await written();
-    for (let place = 0; place < file.length; place += place < 40 ? 1 : 17) {
-      const cut = await reasonOf(read(file.subarray(0, place)));
-      expect(cut, `cut at ${place}`).toBe(place === 0 ? "NOT_A_BACKUP" : "CUT_SHORT");
+    const file = await writeBackup();
+    for (let offset = 0; offset < file.length; offset += offset < 40 ? 1 : 17) {
+      const cut = await rejectionReasonOf(readBackup(file.subarray(0, offset)));
+      expect(cut, `cut at ${offset}`).toBe(offset === 0 ? "NOT_A_BACKUP" : "CUT_SHORT");
       const changed = Buffer.from(file);
-      changed[place] = (changed[place] ?? 0) ^ 1;
-      const reasons = [await reasonOf(read(changed)), await reasonOf(checkBackup(inChunks(changed), undefined))];
-      expect(["DAMAGED", "NOT_A_BACKUP", "NEWER_FORMAT", "CUT_SHORT"], `changed at ${place}`).toContain(reasons[0]);
+      changed[offset] = (changed[offset] ?? 0) ^ 1;
+      const reasons = [
+        await rejectionReasonOf(readBackup(changed)),
+        await rejectionReasonOf(verifyBackup(streamChunks(changed), undefined)),
+      ];
+      expect(["DAMAGED", "NOT_A_BACKUP", "NEWER_FORMAT", "CUT_SHORT"], `changed at ${offset}`).toContain(reasons[0]);
       expect(reasons[1]).toBe(reasons[0]);
     }
   });
 
   it("rejects trailing data, a newer format and a file that is not a backup", async () => {
-    const file = await written();
-    expect(await reasonOf(read(Buffer.concat([file, file])))).toBe("DAMAGED");
+    const file = await writeBackup();
+    expect(await rejectionReasonOf(readBackup(Buffer.concat([file, file])))).toBe("DAMAGED");
     const newer = Buffer.concat([Buffer.from("quorate backup 4\n"), file.subarray(17)]);
-    expect(await reasonOf(read(newer))).toBe("NEWER_FORMAT");
-    expect(await reasonOf(read(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
+    expect(await rejectionReasonOf(readBackup(newer))).toBe("NEWER_FORMAT");
+    expect(await rejectionReasonOf(readBackup(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });
 
   it("rejects an encrypted backup if the passphrase is missing or wrong", async () => {
-    const file = await written(passphrase);
-    expect(await reasonOf(read(file))).toBe("PASSPHRASE_MISSING");
-    expect(await reasonOf(read(file, Buffer.from("open sesam")))).toBe("PASSPHRASE_WRONG");
+    const file = await writeBackup(passphrase);
+    expect(await rejectionReasonOf(readBackup(file))).toBe("PASSPHRASE_MISSING");
+    expect(await rejectionReasonOf(readBackup(file, Buffer.from("open sesam")))).toBe("PASSPHRASE_WRONG");
   });
 });
 

@@ -1,12 +1,12 @@
 import { crc32 } from "node:zlib";
 import { magic, newestFormat } from "./about.ts";
-import { BackupError, cutShort, damaged } from "./problem.ts";
+import { BackupError, truncatedBackupError, corruptBackupError } from "./problem.ts";
 
 /**
  * A backup is one line of text followed by frames. A frame has a 4-byte body length, a 1-byte kind, the body, and a
  * CRC-32 seeded with the previous checksum, so that missing or reordered frames are detected.
  */
-export const kinds = {
+export const frameKinds = {
   /** The encryption parameters, in plaintext. */
   seal: 1,
   about: 2,
@@ -14,7 +14,7 @@ export const kinds = {
   end: 4,
 } as const;
 
-const headBytes = 5;
+const headerBytes = 5;
 const checksumBytes = 4;
 /** Well above the largest block: a value is at most 2 MiB. */
 const bodyBytesMax = 32 * 1024 * 1024;
@@ -27,7 +27,7 @@ export interface Frame {
   readonly bytes: Buffer;
 }
 
-export function firstLineOf(format: number): Buffer {
+export function encodeFirstLine(format: number): Buffer {
   return Buffer.from(`${magic}${format}\n`);
 }
 
@@ -39,43 +39,43 @@ export class FrameWriter {
     this.#checksum = crc32(firstLine);
   }
 
-  frame(kind: number, body: Uint8Array): Buffer {
-    const frame = Buffer.allocUnsafe(headBytes + body.length + checksumBytes);
-    frame.writeUInt32LE(body.length, 0);
-    frame[4] = kind;
-    frame.set(body, headBytes);
-    const checked = frame.subarray(0, headBytes + body.length);
+  encode(kind: number, body: Uint8Array): Buffer {
+    const encode = Buffer.allocUnsafe(headerBytes + body.length + checksumBytes);
+    encode.writeUInt32LE(body.length, 0);
+    encode[4] = kind;
+    encode.set(body, headerBytes);
+    const checked = encode.subarray(0, headerBytes + body.length);
     this.#checksum = crc32(checked, this.#checksum);
-    frame.writeUInt32LE(this.#checksum, checked.length);
-    return frame;
+    encode.writeUInt32LE(this.#checksum, checked.length);
+    return encode;
   }
 }
 
 /** Yields the verified frames of a backup. Throws a {@link BackupError} for invalid input. */
-export async function* framesIn(
+export async function* readFrames(
   chunks: AsyncIterable<Uint8Array>,
   onFirstLine: (line: Buffer) => void,
 ): AsyncGenerator<Frame, void, void> {
-  const input = new Input(chunks);
-  const line = await firstLineIn(input);
+  const input = new ChunkReader(chunks);
+  const line = await readFirstLine(input);
   onFirstLine(line);
   let checksum = crc32(line);
   for (let number = 1; ; number++) {
-    const head = await input.take(headBytes);
+    const head = await input.take(headerBytes);
     if (head.length === 0) return;
-    const length = head.length < headBytes ? 0 : head.readUInt32LE(0);
+    const length = head.length < headerBytes ? 0 : head.readUInt32LE(0);
     // Validate the length before buffering that many bytes.
-    if (length > bodyBytesMax) throw damaged(`frame ${number} has an invalid length of ${length} bytes`);
+    if (length > bodyBytesMax) throw corruptBackupError(`frame ${number} has an invalid length of ${length} bytes`);
     const rest = await input.take(length + checksumBytes);
-    if (head.length < headBytes || rest.length < length + checksumBytes)
-      throw cutShort(`in the middle of frame ${number}`);
+    if (head.length < headerBytes || rest.length < length + checksumBytes)
+      throw truncatedBackupError(`in the middle of frame ${number}`);
     checksum = crc32(rest.subarray(0, length), crc32(head, checksum));
-    if (checksum !== rest.readUInt32LE(length)) throw damaged(`frame ${number} has a checksum mismatch`);
+    if (checksum !== rest.readUInt32LE(length)) throw corruptBackupError(`frame ${number} has a checksum mismatch`);
     yield { kind: head[4] ?? 0, body: rest.subarray(0, length), bytes: Buffer.concat([head, rest]) };
   }
 }
 
-async function firstLineIn(input: Input): Promise<Buffer> {
+async function readFirstLine(input: ChunkReader): Promise<Buffer> {
   const line = await input.line(lineBytesMax);
   const text = line.toString("latin1");
   const [, format, end] = /^(\d{1,9})(\n?)$/.exec(text.slice(magic.length)) ?? [];
@@ -85,20 +85,20 @@ async function firstLineIn(input: Input): Promise<Buffer> {
     throw new BackupError("NEWER_FORMAT", what, "use the release that wrote it, or a later one");
   }
   if (text.startsWith(magic) && text.endsWith("\r\n")) {
-    throw damaged(
+    throw corruptBackupError(
       "its line endings were converted, probably by a terminal (ssh -t, docker -t) or a text-mode transfer",
     );
   }
   const isBeginning = magic.startsWith(text) || (text.startsWith(magic) && end === "");
-  if (line.length > 0 && isBeginning) throw cutShort("in the middle of its first line");
+  if (line.length > 0 && isBeginning) throw truncatedBackupError("in the middle of its first line");
   const what = line.length === 0 ? "the file is empty" : "the file is not a quorate backup";
   throw new BackupError("NOT_A_BACKUP", what, "pass a file written by `quorate backup save` or `quorate rescue`");
 }
 
 /** Takes exact numbers of bytes from a stream of chunks. */
-class Input {
+class ChunkReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
-  #left: Buffer = Buffer.alloc(0);
+  #remaining: Buffer = Buffer.alloc(0);
 
   constructor(chunks: AsyncIterable<Uint8Array>) {
     this.#chunks = chunks[Symbol.asyncIterator]();
@@ -109,11 +109,11 @@ class Input {
     const parts: Buffer[] = [];
     let bytes = 0;
     for (;;) {
-      const part = this.#left.subarray(0, length - bytes);
-      this.#left = this.#left.subarray(part.length);
+      const part = this.#remaining.subarray(0, length - bytes);
+      this.#remaining = this.#remaining.subarray(part.length);
       parts.push(part);
       bytes += part.length;
-      if (bytes === length || !(await this.#more())) return parts.length === 1 ? part : Buffer.concat(parts);
+      if (bytes === length || !(await this.#loadNextChunk())) return parts.length === 1 ? part : Buffer.concat(parts);
     }
   }
 
@@ -128,12 +128,12 @@ class Input {
     return Buffer.concat(bytes);
   }
 
-  async #more(): Promise<boolean> {
+  async #loadNextChunk(): Promise<boolean> {
     for (;;) {
       const { done, value } = await this.#chunks.next();
       if (done === true) return false;
       if (value.length === 0) continue;
-      this.#left = Buffer.from(value.buffer, value.byteOffset, value.length);
+      this.#remaining = Buffer.from(value.buffer, value.byteOffset, value.length);
       return true;
     }
   }

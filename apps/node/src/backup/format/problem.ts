@@ -26,12 +26,12 @@ export class BackupError extends Error {
 }
 
 /** The advice for a truncated or corrupt backup. */
-const another = "use another copy or an older backup; verify it with `quorate backup inspect FILE`";
+const useAnotherCopyAdvice = "use another copy or an older backup; verify it with `quorate backup inspect FILE`";
 
-export function cutShort(where: string): BackupError {
-  return new BackupError("CUT_SHORT", `the backup is truncated: it ends ${where}`, another);
+export function truncatedBackupError(where: string): BackupError {
+  return new BackupError("CUT_SHORT", `the backup is truncated: it ends ${where}`, useAnotherCopyAdvice);
 }
 
-export function damaged(what: string, cause?: unknown): BackupError {
-  return new BackupError("DAMAGED", `the backup is corrupt: ${what}`, another, cause);
+export function corruptBackupError(what: string, cause?: unknown): BackupError {
+  return new BackupError("DAMAGED", `the backup is corrupt: ${what}`, useAnotherCopyAdvice, cause);
 }

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { zstdDecompress } from "node:zlib";
-import { type About, type Totals, readAbout, readEnd } from "./about.ts";
+import { type BackupMetadata, type BackupTotals, parseMetadata, parseTrailer } from "./about.ts";
 import { type Entry, decodeBlock } from "./block.ts";
-import { type Frame, framesIn, kinds } from "./frame.ts";
-import { BackupError, cutShort, damaged } from "./problem.ts";
-import { Seal } from "./seal.ts";
+import { type Frame, readFrames, frameKinds } from "./frame.ts";
+import { BackupError, truncatedBackupError, corruptBackupError } from "./problem.ts";
+import { BackupCipher } from "./seal.ts";
 
 const decompress = promisify(zstdDecompress);
 /** This limit exceeds any valid block and protects against decompression bombs. */
@@ -13,10 +13,10 @@ const blockBytesMax = 64 * 1024 * 1024;
 
 /** A backup that is being read. */
 export interface OpenBackup {
-  readonly about: About;
+  readonly metadata: BackupMetadata;
   readonly isEncrypted: boolean;
   /** All entries, sorted by key; iterable once. The backup is verified only when the iteration completes. */
-  readonly entries: AsyncGenerator<readonly Entry[], Totals, void>;
+  readonly entries: AsyncGenerator<readonly Entry[], BackupTotals, void>;
 }
 
 /**
@@ -27,51 +27,51 @@ export async function openBackup(
   chunks: AsyncIterable<Uint8Array>,
   passphrase: Uint8Array | undefined,
 ): Promise<OpenBackup> {
-  const parts = new Parts(chunks, passphrase);
-  return { about: await aboutIn(parts), isEncrypted: parts.isEncrypted, entries: entriesIn(parts) };
+  const decoder = new FrameDecoder(chunks, passphrase);
+  return { metadata: await readMetadata(decoder), isEncrypted: decoder.isEncrypted, entries: readEntries(decoder) };
 }
 
 /** Verifies a whole backup without decompressing it. */
-export async function checkBackup(
+export async function verifyBackup(
   chunks: AsyncIterable<Uint8Array>,
   passphrase: Uint8Array | undefined,
-): Promise<About> {
-  const parts = new Parts(chunks, passphrase);
-  const about = await aboutIn(parts);
-  while ((await parts.next(kinds.contents)) !== undefined);
-  return about;
+): Promise<BackupMetadata> {
+  const decoder = new FrameDecoder(chunks, passphrase);
+  const metadata = await readMetadata(decoder);
+  while ((await decoder.next(frameKinds.contents)) !== undefined);
+  return metadata;
 }
 
-async function aboutIn(parts: Parts): Promise<About> {
-  const body = await parts.next(kinds.about);
-  const about = body && readAbout(body.toString());
-  if (about === undefined) throw damaged("its metadata is invalid");
-  return about;
+async function readMetadata(decoder: FrameDecoder): Promise<BackupMetadata> {
+  const body = await decoder.next(frameKinds.about);
+  const metadata = body && parseMetadata(body.toString());
+  if (metadata === undefined) throw corruptBackupError("its metadata is invalid");
+  return metadata;
 }
 
-async function* entriesIn(parts: Parts): AsyncGenerator<readonly Entry[], Totals, void> {
+async function* readEntries(decoder: FrameDecoder): AsyncGenerator<readonly Entry[], BackupTotals, void> {
   for (;;) {
-    const body = await parts.next(kinds.contents);
-    if (body === undefined) return parts.totals;
+    const body = await decoder.next(frameKinds.contents);
+    if (body === undefined) return decoder.totals;
     const block = await decompress(body, { maxOutputLength: blockBytesMax }).catch((error: unknown) => {
-      throw damaged("a block cannot be decompressed", error);
+      throw corruptBackupError("a block cannot be decompressed", error);
     });
     yield decodeBlock(block);
   }
 }
 
 /** Decrypts the frames of a backup, and verifies the overall hash at the end. */
-class Parts {
+class FrameDecoder {
   readonly #frames: AsyncGenerator<Frame, void, void>;
   readonly #passphrase: Uint8Array | undefined;
   readonly #hash = createHash("sha256");
-  #seal: Seal | undefined;
+  #cipher: BackupCipher | undefined;
   #count = 0;
   #bytes = 0;
-  #totals: Totals | undefined;
+  #totals: BackupTotals | undefined;
 
   constructor(chunks: AsyncIterable<Uint8Array>, passphrase: Uint8Array | undefined) {
-    this.#frames = framesIn(chunks, (line) => {
+    this.#frames = readFrames(chunks, (line) => {
       this.#hash.update(line);
       this.#bytes += line.length;
     });
@@ -79,47 +79,48 @@ class Parts {
   }
 
   get isEncrypted(): boolean {
-    return this.#seal !== undefined;
+    return this.#cipher !== undefined;
   }
 
   /** Available after the last frame has been read. */
-  get totals(): Totals {
-    if (this.#totals === undefined) throw cutShort("before its last frame");
+  get totals(): BackupTotals {
+    if (this.#totals === undefined) throw truncatedBackupError("before its last frame");
     return this.#totals;
   }
 
   /** Returns the next body, which must be of this kind; undefined at the end of a complete backup. */
   async next(kind: number): Promise<Buffer | undefined> {
     let frame = await this.#frame();
-    if (frame.kind === kinds.seal && this.#count === 0) {
+    if (frame.kind === frameKinds.seal && this.#count === 0) {
       const [parameters, first] = [frame.body.toString(), await this.#frame()];
-      const opens = (seal: Seal): boolean => seal.open(0, first.kind, first.body) !== undefined;
-      this.#seal = await Seal.of(this.#passphrase, parameters, opens);
+      const canDecrypt = (cipher: BackupCipher): boolean => cipher.decrypt(0, first.kind, first.body) !== undefined;
+      this.#cipher = await BackupCipher.fromParameters(this.#passphrase, parameters, canDecrypt);
       frame = first;
     }
-    const body = this.#seal === undefined ? frame.body : this.#seal.open(this.#count, frame.kind, frame.body);
-    if (body === undefined) throw damaged("an encrypted frame was modified");
+    const body = this.#cipher === undefined ? frame.body : this.#cipher.decrypt(this.#count, frame.kind, frame.body);
+    if (body === undefined) throw corruptBackupError("an encrypted frame was modified");
     this.#count++;
     if (frame.kind === kind) return body;
-    if (frame.kind !== kinds.end || kind !== kinds.contents)
-      throw damaged(`a frame has the unexpected kind ${frame.kind}`);
-    await this.#finish(body);
+    if (frame.kind !== frameKinds.end || kind !== frameKinds.contents)
+      throw corruptBackupError(`a frame has the unexpected kind ${frame.kind}`);
+    await this.#verifyTrailer(body);
     return undefined;
   }
 
   async #frame(): Promise<Frame> {
     const { done, value } = await this.#frames.next();
-    if (done === true) throw cutShort("before its last frame");
-    if (value.kind !== kinds.end) this.#hash.update(value.bytes);
+    if (done === true) throw truncatedBackupError("before its last frame");
+    if (value.kind !== frameKinds.end) this.#hash.update(value.bytes);
     this.#bytes += value.bytes.length;
     return value;
   }
 
-  async #finish(body: Buffer): Promise<void> {
-    const end = readEnd(body.toString());
-    if (end === undefined) throw damaged("its last frame is invalid");
-    if (end.sha256 !== this.#hash.digest("hex")) throw damaged("its SHA-256 hash does not match its contents");
-    if (await this.#hasMore()) {
+  async #verifyTrailer(body: Buffer): Promise<void> {
+    const end = parseTrailer(body.toString());
+    if (end === undefined) throw corruptBackupError("its last frame is invalid");
+    if (end.sha256 !== this.#hash.digest("hex"))
+      throw corruptBackupError("its SHA-256 hash does not match its contents");
+    if (await this.#hasTrailingData()) {
       const what = `the backup is complete, but other data follows its ${this.#bytes} bytes, probably a command's output`;
       throw new BackupError(
         "DAMAGED",
@@ -130,7 +131,7 @@ class Parts {
     this.#totals = end.totals;
   }
 
-  async #hasMore(): Promise<boolean> {
+  async #hasTrailingData(): Promise<boolean> {
     try {
       return (await this.#frames.next()).done !== true;
     } catch (error) {

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { constants, zstdCompress } from "node:zlib";
-import { type About, type End, type Totals, formatFor } from "./about.ts";
+import { type BackupMetadata, type BackupTrailer, type BackupTotals, backupFormatForLevel } from "./about.ts";
 import { type Entry, blockBytes, encodeBlock, sizeOf } from "./block.ts";
-import { FrameWriter, firstLineOf, kinds } from "./frame.ts";
-import { Seal } from "./seal.ts";
-import { Tally } from "./tally.ts";
+import { FrameWriter, encodeFirstLine, frameKinds } from "./frame.ts";
+import { BackupCipher } from "./seal.ts";
+import { TotalsCounter } from "./tally.ts";
 
 const compress = promisify(zstdCompress);
 /** The fastest level; with small values, higher levels gain little. */
-const quickly = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
+const fastCompression = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 
 /** The destination of a backup's bytes. */
 export interface BackupSink {
@@ -19,40 +19,41 @@ export interface BackupSink {
 /** Writes one backup. Entries must be sorted by key, without duplicates. */
 export class BackupWriter {
   readonly #sink: BackupSink;
-  readonly #seal: Seal | undefined;
+  readonly #cipher: BackupCipher | undefined;
   readonly #frames: FrameWriter;
   readonly #hash = createHash("sha256");
-  readonly #tally = new Tally();
-  #parts = 0;
-  #waiting: Entry[] = [];
-  #waitingBytes = 0;
+  readonly #counter = new TotalsCounter();
+  #frameCount = 0;
+  #buffered: Entry[] = [];
+  #bufferedBytes = 0;
   #bytes = 0;
 
-  private constructor(sink: BackupSink, seal: Seal | undefined, firstLine: Buffer) {
+  private constructor(sink: BackupSink, cipher: BackupCipher | undefined, firstLine: Buffer) {
     this.#frames = new FrameWriter(firstLine);
     this.#sink = sink;
-    this.#seal = seal;
+    this.#cipher = cipher;
   }
 
   /** `level` is the format level of the cluster that the entries come from. */
   static async begin(
     sink: BackupSink,
-    about: About,
+    metadata: BackupMetadata,
     passphrase: Uint8Array | undefined,
     level: number,
   ): Promise<BackupWriter> {
-    const seal = passphrase && (await Seal.create(passphrase));
-    const firstLine = firstLineOf(formatFor(level));
-    const writer = new BackupWriter(sink, seal, firstLine);
+    const cipher = passphrase && (await BackupCipher.create(passphrase));
+    const firstLine = encodeFirstLine(backupFormatForLevel(level));
+    const writer = new BackupWriter(sink, cipher, firstLine);
     await writer.#write(firstLine);
-    if (seal !== undefined) await writer.#write(writer.#frames.frame(kinds.seal, Buffer.from(seal.parameters)));
-    await writer.#part(kinds.about, Buffer.from(JSON.stringify(about)));
+    if (cipher !== undefined)
+      await writer.#write(writer.#frames.encode(frameKinds.seal, Buffer.from(cipher.parameters)));
+    await writer.#writeFrame(frameKinds.about, Buffer.from(JSON.stringify(metadata)));
     return writer;
   }
 
   /** The number of registers added so far. */
   get count(): number {
-    return this.#tally.count;
+    return this.#counter.count;
   }
 
   /** The bytes that were written so far. */
@@ -63,32 +64,32 @@ export class BackupWriter {
   /** The payloads must stay unchanged until the next call completes. */
   async add(entries: Iterable<Entry>): Promise<void> {
     for (const entry of entries) {
-      this.#tally.add(entry);
-      this.#waiting.push(entry);
-      this.#waitingBytes += sizeOf(entry);
-      if (this.#waitingBytes >= blockBytes) await this.#flush();
+      this.#counter.add(entry);
+      this.#buffered.push(entry);
+      this.#bufferedBytes += sizeOf(entry);
+      if (this.#bufferedBytes >= blockBytes) await this.#flush();
     }
   }
 
-  async end(): Promise<Totals> {
+  async end(): Promise<BackupTotals> {
     await this.#flush();
-    const { totals } = this.#tally;
-    const end: End = { totals, sha256: this.#hash.copy().digest("hex") };
-    await this.#part(kinds.end, Buffer.from(JSON.stringify(end)));
+    const { totals } = this.#counter;
+    const end: BackupTrailer = { totals, sha256: this.#hash.copy().digest("hex") };
+    await this.#writeFrame(frameKinds.end, Buffer.from(JSON.stringify(end)));
     return totals;
   }
 
   async #flush(): Promise<void> {
-    if (this.#waiting.length === 0) return;
-    const block = encodeBlock(this.#waiting);
-    this.#waiting = [];
-    this.#waitingBytes = 0;
-    await this.#part(kinds.contents, await compress(block, quickly));
+    if (this.#buffered.length === 0) return;
+    const block = encodeBlock(this.#buffered);
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
+    await this.#writeFrame(frameKinds.contents, await compress(block, fastCompression));
   }
 
-  async #part(kind: number, body: Uint8Array): Promise<void> {
-    await this.#write(this.#frames.frame(kind, this.#seal?.close(this.#parts, kind, body) ?? body));
-    this.#parts++;
+  async #writeFrame(kind: number, body: Uint8Array): Promise<void> {
+    await this.#write(this.#frames.encode(kind, this.#cipher?.encrypt(this.#frameCount, kind, body) ?? body));
+    this.#frameCount++;
   }
 
   async #write(bytes: Buffer): Promise<void> {

@@ -2,12 +2,12 @@ import type { CallOptions, Client, TlsOptions } from "@quorate/client";
 import type { Command } from "commander";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
-import { survey } from "../../diagnostics/survey.ts";
+import { surveyCluster } from "../../diagnostics/survey.ts";
 import { optionsByFlagName, toCommanderOption } from "./start.ts";
 import { flags } from "../../start/settings/flags.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
-import { UsageError, gather } from "../../start/settings/sources.ts";
-import { isEmpty } from "../../start/settings/bootstrap-mode.ts";
+import { UsageError, mergeFlagSources } from "../../start/settings/sources.ts";
+import { isEmptyDirectory } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { explainError, connectionHint } from "../failure.ts";
@@ -92,14 +92,14 @@ async function collectClusterReport(
     reports.set(endpoint, answer);
     return answer;
   };
-  const found = await survey(endpoints, examineOnce);
+  const found = await surveyCluster(endpoints, examineOnce);
   if (!found.answers.some(({ answer }) => answer.isServing && answer.status.level >= rolesLevel)) return found;
   try {
     const [{ standbys = [] }, autopilot] = await Promise.all([
       client.members(options),
       client.autopilot.status(options),
     ]);
-    const all = await survey([...endpoints, ...standbys.map(({ peerUrl }) => peerUrl)], examineOnce);
+    const all = await surveyCluster([...endpoints, ...standbys.map(({ peerUrl }) => peerUrl)], examineOnce);
     return { ...all, standbys, autopilot };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
@@ -145,7 +145,7 @@ async function checkBeforeStart(
   } = await import("../preflight.ts");
   const { readOptions } = await import("../../start/settings/options.ts");
   try {
-    const options = readOptions(gather(given, session.shell.env));
+    const options = readOptions(mergeFlagSources(given, session.shell.env));
     const found = await findingsBeforeStart(options, session.timeoutMs);
     const neighbours = neighboursOf(options);
     const tls = session.tls ?? tlsOfNode(options);
@@ -169,7 +169,7 @@ async function examineNeighbours(
   try {
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
     // Only a node that has yet to join needs credentials.
-    const urgency = bootstrapMode.kind === "join" && isEmpty(dataDirectory) ? "must" : "note";
+    const urgency = bootstrapMode.kind === "join" && isEmptyDirectory(dataDirectory) ? "must" : "note";
     return await examineClusterAfterLocalChecks({ ...session, client }, endpoints, urgency, name);
   } catch (error) {
     // Unusable TLS files have already been reported as findings.

@@ -1,8 +1,8 @@
 import type { Inspectable, Inspected, Member, StoredRegister } from "@quorate/client";
 import type { Command } from "commander";
-import type { Standing, MemberResponse } from "../../diagnostics/explanation.ts";
-import { type Survey, survey } from "../../diagnostics/survey.ts";
-import { valueInJson } from "../../base/json-value.ts";
+import type { CopyStatus, MemberResponse } from "../../diagnostics/explanation.ts";
+import { type Survey, surveyCluster } from "../../diagnostics/survey.ts";
+import { encodeValueForJson } from "../../base/json-value.ts";
 import { type Rows, escapeControlCharacters, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
@@ -49,14 +49,14 @@ async function printExplanation(
   subject: string,
   withValue: boolean,
 ): Promise<void> {
-  const { answers, silent, newest } = await survey(
+  const { answers, silent, newest } = await surveyCluster(
     endpoints,
     restrictToPermittedUrls(endpoints, discovery, (endpoint) =>
       client.inspect(endpoint, what, { withValue, timeoutMs }),
     ),
   );
   // Imported lazily, because no other command needs the Paxos code.
-  const { explainRegister, registerName } = await import("../../diagnostics/explanation.ts");
+  const { explainRegister, registerName: formatRegisterName } = await import("../../diagnostics/explanation.ts");
   const { epoch, joint, members, joining } = newest;
   const responses = buildMemberRows(members, joining, joint).map(({ status, ...member }): MemberObservation => {
     const answer = answers.find(({ answer: { storeId } }) => storeId === member.storeId)?.answer;
@@ -95,7 +95,7 @@ interface MemberObservation extends MemberResponse {
   readonly status: MemberStatus;
 }
 
-type ClassifiedObservation = MemberObservation & { readonly standing: Standing };
+type ClassifiedObservation = MemberObservation & { readonly standing: CopyStatus };
 
 function describeMissingResponse(
   { name, storeId, peerUrl }: Member,
@@ -112,7 +112,7 @@ function describeMissingResponse(
 function observationToJson({ member, status, answer, error, standing }: ClassifiedObservation): object {
   const { register } = answer ?? {};
   const { value, ...stored } = register ?? { value: undefined };
-  const shown = value === undefined ? {} : valueInJson(value);
+  const shown = value === undefined ? {} : encodeValueForJson(value);
   const details =
     answer === undefined ? { error } : { register: register === undefined ? null : { ...stored, ...shown } };
   return { ...member, status, standing, ...details };
@@ -143,7 +143,7 @@ function buildMemberTable(
 }
 
 function formatValueCell(value: Uint8Array): string {
-  const shown = valueInJson(value);
+  const shown = encodeValueForJson(value);
   const text = "value" in shown ? JSON.stringify(shown.value) : `base64 ${shown.valueBase64}`;
   return text.length <= valueCharsMax
     ? text

@@ -1,5 +1,5 @@
 import type { ListOptions, ListedEntry, ListedState } from "@quorate/client";
-import { valueInJson } from "../../base/json-value.ts";
+import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
@@ -41,7 +41,7 @@ export async function printKeysWithPrefix(session: Session, prefix: string, flag
 }
 
 function entryToJson({ key, value, revision, version }: ListedEntry): object {
-  return { key, ...valueInJson(value), revision, version };
+  return { key, ...encodeValueForJson(value), revision, version };
 }
 
 /** Prints the ID and the JSON state of each instance that has a stored state. */

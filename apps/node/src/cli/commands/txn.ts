@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import type { TxnOperation, TxnRequest, TxnResponse, TxnResult } from "@quorate/client";
 import type { Command } from "commander";
-import { txnResultInJson } from "../../base/txn-json.ts";
+import { txnResultToJson } from "../../base/txn-json.ts";
 import { writeEntry } from "../entry.ts";
 import { InvalidInput } from "../failure.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
@@ -142,12 +142,12 @@ function printResponse(
 ): void {
   const { succeeded, results } = response;
   const shown = writeOut ?? (isJson ? "json" : "simple");
-  if (shown === "json") return writeJson(shell.stdout, { succeeded, results: results.map(txnResultInJson) });
+  if (shown === "json") return writeJson(shell.stdout, { succeeded, results: results.map(txnResultToJson) });
   const done = (succeeded ? request.then : request.else) ?? [];
   if (shown === "table") {
     const rows = results.map((result, index) => [
       operationNameOf(done[index]),
-      JSON.stringify(txnResultInJson(result)),
+      JSON.stringify(txnResultToJson(result)),
     ]);
     return writeRows(shell.stdout, shown, { columns: [succeeded ? "SUCCESS" : "FAILURE", "RESULT"], rows });
   }

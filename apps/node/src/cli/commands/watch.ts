@@ -1,6 +1,6 @@
 import type { KeyEvent, StateEvent, Watching } from "@quorate/client";
 import type { Command } from "commander";
-import { valueInJson } from "../../base/json-value.ts";
+import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { escapeControlCharacters, valueAsJson, writeJson } from "../output.ts";
@@ -124,7 +124,7 @@ function formatRow(cells: readonly string[]): string {
 function eventToJson(event: AnyEvent): object {
   if (event.type !== "put" || "id" in event) return event;
   const { type, key, value, revision, version, more } = event;
-  return { type, key, ...valueInJson(value), revision, version, more };
+  return { type, key, ...encodeValueForJson(value), revision, version, more };
 }
 
 /** The same variables as etcdctl sets, with the prefix QUORATE. The exact value is also passed on standard input. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
 describe.each([
   ["a key", "/v1/kv/k", "PUT", "/v1/kv/k"],
@@ -17,7 +17,7 @@ describe.each([
     [{ "if-match": "TAG", "if-none-match": "TAG" }, 304],
     [{ "if-match": '"other"', "if-none-match": "TAG" }, 412],
   ])("with %j returns %i and the ETag", async (conditions, status) => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const etag = String((await ask(method, writeUrl, { payload: '{"transition":"sign"}' })).headers.etag);
     const headers = Object.fromEntries(
       Object.entries(conditions).map(([name, tags]) => [name, tags.replace("TAG", etag)]),
@@ -29,14 +29,14 @@ describe.each([
 });
 
 it("an instance without a stored state matches no precondition, as in a write", async () => {
-  const { ask } = rest();
+  const { ask } = createRestFixture();
   const get = (headers: Record<string, string>) => ask("GET", "/v1/machines/icbm/1", { headers });
-  expect(await get({ "if-match": "*" })).toMatchObject(exact(412, "REVISION_MISMATCH"));
+  expect(await get({ "if-match": "*" })).toMatchObject(notAppliedProblem(412, "REVISION_MISMATCH"));
   expect((await get({ "if-none-match": "*" })).status).toBe(200);
 });
 
 it("an instance's state is served with no-store, because a migration does not change its ETag", async () => {
-  const { ask } = rest();
+  const { ask } = createRestFixture();
   await ask("POST", "/v1/machines/icbm/1/execute", { payload: '{"transition":"sign"}' });
   expect((await ask("GET", "/v1/machines/icbm/1")).headers["cache-control"]).toBe("no-store, no-transform");
 });

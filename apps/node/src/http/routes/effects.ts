@@ -2,7 +2,7 @@ import { type AccessRule, effectOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { type Body, jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, boolean, described, integer, string, ttl } from "../schemas.ts";
+import { arrayOf, boolean, withDescription, integer, string, ttl } from "../schemas.ts";
 
 const { countMax, waitMsMax } = effectOperations;
 const id = string("The id of the instance.");
@@ -19,7 +19,7 @@ const precheck = effectOperations.worker as AccessRule<unknown>;
  * Tolerates an output that JSON would change, such as a 64-bit integer. The request must not fail, because the effect's
  * handler has succeeded.
  */
-function withAnyOutput<Content>(body: Body<Content>): Body<Content> {
+function tolerateUnstorableOutput<Content>(body: Body<Content>): Body<Content> {
   const read = (bytes: Uint8Array): Content => {
     try {
       return body.read(bytes);
@@ -69,7 +69,7 @@ export const effectRoutes: readonly Route[] = [
           claim,
           name: string(),
           type: string(),
-          input: v.optional(described(v.unknown(), "The input of the effect, any JSON value.")),
+          input: v.optional(withDescription(v.unknown(), "The input of the effect, any JSON value.")),
           attempt: integer("The number of this attempt, starting at 1."),
           timeoutMs: integer(),
           version: integer("The version of the machine that started the effect."),
@@ -99,9 +99,9 @@ export const effectRoutes: readonly Route[] = [
     summary: "Report the output of an effect, and run its onDone transition",
     method: "POST",
     path: "/v1/effects/:machine/complete",
-    body: withAnyOutput(
+    body: tolerateUnstorableOutput(
       jsonBody(
-        { id, effectId, version, output: v.optional(described(v.unknown(), "The output, any JSON value.")) },
+        { id, effectId, version, output: v.optional(withDescription(v.unknown(), "The output, any JSON value.")) },
         { id: "1", effectId: "ID", output: "sent" },
       ),
     ),
@@ -129,7 +129,7 @@ export const effectRoutes: readonly Route[] = [
         version,
         message: string("What went wrong."),
         code: v.optional(string("An error code."), ""),
-        data: v.optional(described(v.unknown(), "Details, any JSON value.")),
+        data: v.optional(withDescription(v.unknown(), "Details, any JSON value.")),
         permanent: v.optional(boolean("Do not retry the effect."), false),
       },
       { id: "1", claim: "CLAIM", message: "connection refused" },

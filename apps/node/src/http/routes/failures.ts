@@ -2,7 +2,7 @@ import { ServiceError, failureOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { count, nonEmpty, text } from "../query.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, described, integer, next, string } from "../schemas.ts";
+import { arrayOf, withDescription, integer, next, string } from "../schemas.ts";
 
 const failure = v.object({
   failureId: string("An opaque id. If retried work fails again, the new failure has a new id."),
@@ -16,8 +16,8 @@ const failure = v.object({
   count: integer("The number of occurrences. Repeated failures of an alarm with the same name share one entry."),
   name: v.optional(string("The name of the alarm or effect.")),
   transition: v.optional(string("The transition that failed.")),
-  input: v.optional(described(v.unknown(), "The input of that transition, or otherwise of the effect.")),
-  to: v.optional(described(v.object({ machine: string(), id: string() }), "The receiver of the message.")),
+  input: v.optional(withDescription(v.unknown(), "The input of that transition, or otherwise of the effect.")),
+  to: v.optional(withDescription(v.object({ machine: string(), id: string() }), "The receiver of the message.")),
   type: v.optional(string("The type of the effect.")),
   effectId: v.optional(string()),
 });

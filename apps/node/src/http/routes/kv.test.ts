@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { rest } from "../rest.test-support.ts";
+import { createRestFixture } from "../rest.test-support.ts";
 
 it.each([
   ["ttl=", "ttl", 0],
@@ -8,7 +8,7 @@ it.each([
   ["ttl=5s&lease=", "lease", 1],
 ])("PUT /v1/kv/k?%s ignores the empty parameter, with one warning", async (query, name, expiring) => {
   const warn = vi.fn<() => void>();
-  const { ask, node } = rest({ log: { ...rest().node.log, warn } });
+  const { ask, node } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
   const put = async () => (await ask("PUT", `/v1/kv/k?${query}`, { payload: "v" })).status;
   expect([await put(), await put(), node.leaseExpiry.leases]).toEqual([201, 204, expiring]);
   expect(warn.mock.calls).toEqual([[`PUT /v1/kv/* ignores the empty parameter ${name}`]]);

@@ -1,12 +1,12 @@
 import { ServiceError, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { valueInJson } from "../../base/json-value.ts";
-import { conditionOf, deleteConditionOf, entityTag, isNotModified } from "../etag.ts";
-import { duration, flag, nonEmpty, orEmpty, texts } from "../query.ts";
+import { encodeValueForJson } from "../../base/json-value.ts";
+import { parsePrecondition, parseDeletePrecondition, entityTag, isNotModified } from "../etag.ts";
+import { duration, flag, nonEmpty, ignoreIfEmpty, texts } from "../query.ts";
 import { rawBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
 import { arrayOf, revision, string, valueFields, version } from "../schemas.ts";
-import { pageFields, pageOf, pageParameters, pageQueryOf } from "./pages.ts";
+import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
 /** The routes for keys. Values are raw bytes, and revisions are entity tags. */
 export const kvRoutes: readonly Route[] = [
@@ -30,9 +30,9 @@ export const kvRoutes: readonly Route[] = [
     input: ({ query }) => ({ ...pageQueryOf(query), keys: query.key, keysOnly: query["keys-only"] ?? false }),
     output: (page, _, { query }) => ({
       entries: page.entries.map(({ key, value, revision, version }) => {
-        return { key, ...(query["keys-only"] === true ? {} : valueInJson(value)), revision, version };
+        return { key, ...(query["keys-only"] === true ? {} : encodeValueForJson(value)), revision, version };
       }),
-      ...pageOf(page),
+      ...paginationFieldsOf(page),
     }),
   }),
   route({
@@ -62,8 +62,8 @@ export const kvRoutes: readonly Route[] = [
     method: "PUT",
     path: "/v1/kv/*",
     query: {
-      ttl: orEmpty(duration("Delete the key after this time, between 1s and 24h.")),
-      lease: orEmpty(nonEmpty("Delete the key when this lease ends. Cannot be combined with `ttl`.")),
+      ttl: ignoreIfEmpty(duration("Delete the key after this time, between 1s and 24h.")),
+      lease: ignoreIfEmpty(nonEmpty("Delete the key when this lease ends. Cannot be combined with `ttl`.")),
     },
     headers: ["If-Match", "If-None-Match"],
     body: rawBody,
@@ -75,7 +75,7 @@ export const kvRoutes: readonly Route[] = [
       if (ttl !== undefined && lease !== undefined)
         throw invalidArgument("ttl", "`ttl` and `lease` cannot be combined");
       const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : { ttlMs: ttl };
-      return { key, value, condition: conditionOf(headers), expiry };
+      return { key, value, condition: parsePrecondition(headers), expiry };
     },
     output({ created, revision }, reply) {
       // The recorded result of an idempotent write has no revision.
@@ -92,7 +92,7 @@ export const kvRoutes: readonly Route[] = [
     statuses: { 204: "The key was deleted." },
     errors: ["KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
     operation: kvOperations.remove,
-    input: ({ params: { key }, headers }) => ({ key, condition: deleteConditionOf(headers) }),
+    input: ({ params: { key }, headers }) => ({ key, condition: parseDeletePrecondition(headers) }),
     output({ deleted }) {
       if (deleted === 0) throw keyNotFound();
     },

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
-function routes() {
-  const { ask, ...others } = rest();
+function setUp() {
+  const { ask, ...others } = createRestFixture();
   const post = async (url: string, body?: object) => {
-    const answer = await ask("POST", url, body === undefined ? {} : { payload: JSON.stringify(body) });
-    return { ...answer, body: answer.problem === undefined ? JSON.parse(answer.text) : undefined };
+    const response = await ask("POST", url, body === undefined ? {} : { payload: JSON.stringify(body) });
+    return { ...response, body: response.problem === undefined ? JSON.parse(response.text) : undefined };
   };
   const read = async (url: string) => JSON.parse((await ask("GET", url)).text);
   return { ask, post, read, ...others };
@@ -13,7 +13,7 @@ function routes() {
 
 describe("/v1/leases", () => {
   it("grants, renews, shows, lists and revokes leases", async () => {
-    const { ask, post, read } = routes();
+    const { ask, post, read } = setUp();
     const granted = await post("/v1/leases", { ttlMs: 5_000 });
     const { lease } = granted.body;
     expect([granted.status, granted.body]).toEqual([201, { lease: expect.any(String), ttlMs: 5_000 }]);
@@ -23,31 +23,35 @@ describe("/v1/leases", () => {
     expect(await read("/v1/leases")).toEqual({ leases: [lease], next: null });
     expect((await ask("DELETE", `/v1/leases/${lease}`)).status).toBe(204);
     expect((await ask("GET", "/v1/kv/a")).status).toBe(404);
-    expect(await post(`/v1/leases/${lease}/keep-alive`)).toMatchObject(exact(404, "LEASE_NOT_FOUND"));
-    expect(await ask("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).toMatchObject(exact(404, "LEASE_NOT_FOUND"));
+    expect(await post(`/v1/leases/${lease}/keep-alive`)).toMatchObject(notAppliedProblem(404, "LEASE_NOT_FOUND"));
+    expect(await ask("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).toMatchObject(
+      notAppliedProblem(404, "LEASE_NOT_FOUND"),
+    );
   });
 
   it("writes a key with a TTL, and rejects invalid TTL and lease parameters", async () => {
-    const { ask, node } = routes();
+    const { ask, node } = setUp();
     expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "1" })).status).toBe(201);
     expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "2" })).status).toBe(204);
     expect(node.leaseExpiry.leases).toBe(1);
     for (const query of ["ttl=soon", "ttl=10ms", "ttl=30s&lease=a", "lease=a%2Fb"]) {
-      expect(await ask("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+      expect(await ask("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(
+        notAppliedProblem(400, "INVALID_ARGUMENT"),
+      );
     }
     const ifAbsent = { payload: "3", headers: { "if-none-match": "*" } };
-    expect(await ask("PUT", "/v1/kv/a?ttl=30s", ifAbsent)).toMatchObject(exact(412, "KEY_EXISTS"));
+    expect(await ask("PUT", "/v1/kv/a?ttl=30s", ifAbsent)).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
     expect((await ask("GET", "/v1/kv/a")).text).toBe("2");
   });
 });
 
 describe("/v1/locks", () => {
   it("grants a lock to one holder at a time, with increasing fencing tokens", async () => {
-    const { post, read } = routes();
+    const { post, read } = setUp();
     expect(await read("/v1/locks/a%2Fb")).toEqual({ held: false, fence: null, value: null, waiting: 0 });
     const first = (await post("/v1/locks/a%2Fb/acquire", { ttlMs: 10_000, value: "me" })).body;
     expect(first).toEqual({ fence: 1, lease: expect.any(String) });
-    expect(await post("/v1/locks/a%2Fb/acquire", { waitMs: 20 })).toMatchObject(exact(409, "LOCKED"));
+    expect(await post("/v1/locks/a%2Fb/acquire", { waitMs: 20 })).toMatchObject(notAppliedProblem(409, "LOCKED"));
     expect(await read("/v1/locks/a%2Fb")).toEqual({ held: true, fence: 1, value: "me", waiting: 0 });
     expect(await read("/v1/leases")).toEqual({ leases: [first.lease], next: null });
     const next = post("/v1/locks/a%2Fb/acquire", { waitMs: 5_000 });
@@ -67,8 +71,8 @@ describe("/v1/locks", () => {
     ["/v1/leases", {}],
     ["/v1/leases", { ttlMs: 5 }],
   ])("rejects POST %s with the body %j", async (url, body) => {
-    const { post, replica } = routes();
-    expect(await post(url, body)).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+    const { post, replica } = setUp();
+    expect(await post(url, body)).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
     expect(replica.registers.size).toBe(0);
   });
 });

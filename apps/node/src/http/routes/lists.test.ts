@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
 describe("GET /v1/kv", () => {
   it("lists keys by prefix in sorted pages, and returns binary values as valueBase64", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     for (const key of ["a/2", "a/1", "b", "a/3"]) await ask("PUT", `/v1/kv/${key}`, { payload: `of ${key}` });
     await ask("PUT", "/v1/kv/a/bytes", { payload: Buffer.from([0xff, 0]) });
     const first = await ask("GET", "/v1/kv?prefix=a/&limit=3");
@@ -18,16 +18,16 @@ describe("GET /v1/kv", () => {
       entries: [{ key: "a/bytes", valueBase64: "/wA=", ...register }],
       next: null,
     });
-    for (const wish of ["keys-only=true", "keys-only"]) {
-      const keys = await ask("GET", `/v1/kv?${wish}&limit=1`);
+    for (const parameter of ["keys-only=true", "keys-only"]) {
+      const keys = await ask("GET", `/v1/kv?${parameter}&limit=1`);
       expect(JSON.parse(keys.text)).toEqual({ entries: [{ key: "a/1", ...register }], next: "a/1" });
     }
   });
 
   it("supports reverse order, snapshot pagination and reading specific keys", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     for (const key of ["a", "b", "c"]) await ask("PUT", `/v1/kv/${key}`, { payload: key });
-    const listed = async (query: string) => {
+    const listKeys = async (query: string) => {
       const { entries, next, mark } = JSON.parse((await ask("GET", `/v1/kv?${query}`)).text) as {
         readonly entries: readonly { readonly key: string }[];
         readonly next: string | null;
@@ -35,20 +35,20 @@ describe("GET /v1/kv", () => {
       };
       return { keys: entries.map(({ key }) => key).join(""), next, mark };
     };
-    expect(await listed("reverse=true&limit=2")).toEqual({ keys: "cb", next: "b" });
-    expect(await listed("reverse=true&after=b")).toEqual({ keys: "a", next: null });
-    const { mark = "", ...first } = await listed("snapshot=true&limit=2");
+    expect(await listKeys("reverse=true&limit=2")).toEqual({ keys: "cb", next: "b" });
+    expect(await listKeys("reverse=true&after=b")).toEqual({ keys: "a", next: null });
+    const { mark = "", ...first } = await listKeys("snapshot=true&limit=2");
     expect([first, mark]).toEqual([{ keys: "ab", next: "b" }, expect.stringMatching(/./)]);
-    const rest2 = await listed(`snapshot=true&after=b&mark=${encodeURIComponent(mark)}`);
+    const rest2 = await listKeys(`snapshot=true&after=b&mark=${encodeURIComponent(mark)}`);
     expect(rest2).toEqual({ keys: "c", next: null });
     await ask("PUT", "/v1/kv/bb", { payload: "" });
-    const { mark: markOfPart = "", ...part } = await listed("snapshot=true&prefix=b&limit=1");
+    const { mark: markOfPart = "", ...part } = await listKeys("snapshot=true&prefix=b&limit=1");
     expect(part).toEqual({ keys: "b", next: "b" });
     const others = `snapshot=true&prefix=b&after=b&mark=${encodeURIComponent(markOfPart)}`;
-    expect(await listed(others)).toEqual({ keys: "bb", next: null });
+    expect(await listKeys(others)).toEqual({ keys: "bb", next: null });
     const elsewhere = await ask("GET", `/v1/kv?${others.replace("prefix=b", "prefix=c")}`);
-    expect(elsewhere).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(await listed("key=c&key=none&key=a")).toEqual({ keys: "ca", next: null });
+    expect(elsewhere).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect(await listKeys("key=c&key=none&key=a")).toEqual({ keys: "ca", next: null });
   });
 
   it.each([
@@ -63,16 +63,16 @@ describe("GET /v1/kv", () => {
     "key=a&prefix=a",
     `key=${Array.from({ length: 129 }, (_, index) => index).join("&key=")}`,
   ])("rejects the query %s", async (parameter) => {
-    const { ask } = rest();
-    const answer = await ask("GET", `/v1/kv?${parameter}`);
-    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).not.toContain("NaN");
+    const { ask } = createRestFixture();
+    const response = await ask("GET", `/v1/kv?${parameter}`);
+    expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect(response.problem?.["detail"]).not.toContain("NaN");
   });
 });
 
 describe("GET /v1/machines/{machine}", () => {
   it("lists the instances that have a stored state", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     for (const id of ["b", "a"]) {
       await ask("POST", `/v1/machines/icbm/${id}/execute`, {
         payload: '{"transition":"sign"}',
@@ -83,6 +83,8 @@ describe("GET /v1/machines/{machine}", () => {
     expect({ status, next, ids: machines.map(({ id }) => id) }).toEqual({ status: 200, next: null, ids: ["a", "b"] });
     const one = JSON.parse((await ask("GET", "/v1/machines/icbm/a")).text) as { state: object };
     expect(machines[0]?.state).toEqual(one.state);
-    await expect(ask("GET", "/v1/machines/unheard-of")).resolves.toMatchObject(exact(404, "UNKNOWN_MACHINE"));
+    await expect(ask("GET", "/v1/machines/unheard-of")).resolves.toMatchObject(
+      notAppliedProblem(404, "UNKNOWN_MACHINE"),
+    );
   });
 });

@@ -2,7 +2,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import { pino } from "pino";
 import { describe, expect, it } from "vitest";
 import { FailureLog } from "@quorate/services/transitions/failure-log";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
 /** A machine that returns its input, which may be any JSON value. */
@@ -21,7 +21,7 @@ describe("the REST API for state machines", () => {
   const execute = (body: unknown) => ({ payload: typeof body === "string" ? body : JSON.stringify(body) });
 
   it("returns the output, revision and version of a transition, and the new state on a read", async () => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     const first = await ask("POST", "/v1/machines/icbm/a%2Fb/execute", execute({ transition: "sign" }));
     const { revision } = replica.registers.get("machine/icbm/a/b")!;
     expect(first).toMatchObject({ status: 200, headers: { etag: `"${revision}"` } });
@@ -31,25 +31,25 @@ describe("the REST API for state machines", () => {
   });
 
   it("returns the initial state and a null revision before the first transition", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const { text } = await ask("GET", "/v1/machines/icbm/new");
     expect(JSON.parse(text)).toEqual({ state: { signatures: 0 }, revision: null, version: 0 });
   });
 
   it("resets an instance to its initial state on DELETE, and honours If-Match", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const url = "/v1/machines/icbm/a";
-    expect(await ask("DELETE", url)).toMatchObject(exact(404, "KEY_NOT_FOUND"));
+    expect(await ask("DELETE", url)).toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
     const { revision } = JSON.parse((await ask("POST", `${url}/execute`, execute({ transition: "sign" }))).text);
     const stale = await ask("DELETE", url, { headers: { "if-match": '"r0"' } });
-    expect(stale).toMatchObject(exact(412, "REVISION_MISMATCH"));
+    expect(stale).toMatchObject(notAppliedProblem(412, "REVISION_MISMATCH"));
     expect(stale.problem?.["detail"]).toBe(`icbm "a" has revision ${revision}`);
     expect(await ask("DELETE", url, { headers: { "if-match": `"${revision}"` } })).toMatchObject({
       status: 204,
       text: "",
     });
     expect(JSON.parse((await ask("GET", url)).text)).toMatchObject({ state: { signatures: 0 }, version: 0 });
-    expect(await ask("DELETE", "/v1/machines/none/a")).toMatchObject(exact(404, "UNKNOWN_MACHINE"));
+    expect(await ask("DELETE", "/v1/machines/none/a")).toMatchObject(notAppliedProblem(404, "UNKNOWN_MACHINE"));
   });
 
   it.each<[unknown, number, string]>([
@@ -65,9 +65,9 @@ describe("the REST API for state machines", () => {
     [{ transition: "toString" }, 404, "UNKNOWN_TRANSITION"],
     [{ transition: "sign", input: "x".repeat(2_000) }, 413, "VALUE_TOO_LARGE"],
   ])("rejects the execute body %j without calling the replica", async (body, status, reason) => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     await expect(ask("POST", "/v1/machines/icbm/a/execute", execute(body))).resolves.toMatchObject(
-      exact(status, reason),
+      notAppliedProblem(status, reason),
     );
     expect(replica.deadlines).toEqual([]);
   });
@@ -78,7 +78,7 @@ describe("the REST API for state machines", () => {
     [{ transition: 5 }, '"transition" must be a string, got 5'],
     [{ transition: "sign", inputs: {} }, '"inputs" is not a known field'],
   ])("explains what is wrong with the body %j", async (body, detail) => {
-    const { problem } = await rest().ask("POST", "/v1/machines/icbm/a/execute", execute(body));
+    const { problem } = await createRestFixture().ask("POST", "/v1/machines/icbm/a/execute", execute(body));
     expect(problem?.["detail"]).toContain(detail);
   });
 
@@ -87,45 +87,49 @@ describe("the REST API for state machines", () => {
     ["has a number too large for JSON", "[1e400]", "Infinity"],
     ["has a duplicate property", '{"to":"Ann","amount":1,"to":"Bob"}', '"to" twice'],
   ])("rejects an input that %s", async (_, input, detail) => {
-    const { ask, replica } = rest({ machines: new Map([[echo.name, echo]]), valueBytesMax: 1_000_000 });
-    const answer = await ask("POST", "/v1/machines/echo/a/execute", execute(`{"transition":"take","input":${input}}`));
-    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain(detail);
+    const { ask, replica } = createRestFixture({ machines: new Map([[echo.name, echo]]), valueBytesMax: 1_000_000 });
+    const response = await ask(
+      "POST",
+      "/v1/machines/echo/a/execute",
+      execute(`{"transition":"take","input":${input}}`),
+    );
+    expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect(response.problem?.["detail"]).toContain(detail);
     expect(replica.deadlines).toEqual([]);
   });
 
   it("rejects a body that is not UTF-8", async () => {
-    const { ask, replica } = rest({ machines: new Map([[echo.name, echo]]) });
+    const { ask, replica } = createRestFixture({ machines: new Map([[echo.name, echo]]) });
     const [before, after] = ['{"transition":"take","input":"', '"}'];
     const payload = Buffer.concat([Buffer.from(before ?? ""), Buffer.of(0xff), Buffer.from(after ?? "")]);
-    const answer = await ask("POST", "/v1/machines/echo/a/execute", { payload });
-    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain("UTF-8");
+    const response = await ask("POST", "/v1/machines/echo/a/execute", { payload });
+    expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect(response.problem?.["detail"]).toContain("UTF-8");
     expect(replica.deadlines).toEqual([]);
   });
 
   it("passes an input property named __proto__ to the transition", async () => {
-    const { ask } = rest({ machines: new Map([[echo.name, echo]]) });
+    const { ask } = createRestFixture({ machines: new Map([[echo.name, echo]]) });
     const body = '{"transition":"take","input":{"a":{"__proto__":{"x":1}}}}';
     const { text } = await ask("POST", "/v1/machines/echo/a/execute", execute(body));
     expect(text).toContain('"output":{"a":{"__proto__":{"x":1}}}');
   });
 
   it("returns 404 with the known machine names for an unknown machine", async () => {
-    const { ask } = rest();
-    const answer = await ask("POST", "/v1/machines/other/a/execute", execute({ transition: "sign" }));
-    expect(answer).toMatchObject(exact(404, "UNKNOWN_MACHINE"));
-    expect(answer.problem).toMatchObject({ metadata: { known: "icbm" } });
+    const { ask } = createRestFixture();
+    const response = await ask("POST", "/v1/machines/other/a/execute", execute({ transition: "sign" }));
+    expect(response).toMatchObject(notAppliedProblem(404, "UNKNOWN_MACHINE"));
+    expect(response.problem).toMatchObject({ metadata: { known: "icbm" } });
   });
 
   it("returns 422 and changes nothing if a transition throws an Error", async () => {
-    const { ask } = rest();
+    const { ask } = createRestFixture();
     const sign = () => ask("POST", "/v1/machines/icbm/a/execute", execute({ transition: "sign" }));
     await sign();
     await sign();
-    const refused = await sign();
-    expect(refused).toMatchObject(exact(422, "REJECTED_BY_TRANSITION"));
-    expect(refused.problem).toMatchObject({ detail: "launched already" });
+    const rejected = await sign();
+    expect(rejected).toMatchObject(notAppliedProblem(422, "REJECTED_BY_TRANSITION"));
+    expect(rejected.problem).toMatchObject({ detail: "launched already" });
     expect(JSON.parse((await ask("GET", "/v1/machines/icbm/a")).text)).toMatchObject({ version: 2 });
   });
 
@@ -140,16 +144,19 @@ describe("the REST API for state machines", () => {
     });
     const lines: string[] = [];
     const log = pino({}, { write: (line) => lines.push(line) });
-    const { ask } = rest({ machines: new Map([[shop.name, shop]]), failureLog: new FailureLog(realClock, log) });
+    const { ask } = createRestFixture({
+      machines: new Map([[shop.name, shop]]),
+      failureLog: new FailureLog(realClock, log),
+    });
     const run = (transition: string) => ask("POST", "/v1/machines/shop/a/execute", execute({ transition }));
-    const refused = await run("buy");
-    expect(refused).toMatchObject(exact(422, "REJECTED_BY_TRANSITION"));
-    expect(refused.problem).toMatchObject({
+    const rejected = await run("buy");
+    expect(rejected).toMatchObject(notAppliedProblem(422, "REJECTED_BY_TRANSITION"));
+    expect(rejected.problem).toMatchObject({
       detail: "the offer has ended",
       refusal: { code: "EXPIRED", details: { at: 7 } },
     });
     expect(lines).toEqual([]);
-    expect(await run("look")).toMatchObject(exact(500, "TRANSITION_FAILED"));
+    expect(await run("look")).toMatchObject(notAppliedProblem(500, "TRANSITION_FAILED"));
     await run("look");
     expect(lines).toHaveLength(1);
     expect(JSON.parse(lines[0] ?? "")).toMatchObject({

@@ -1,15 +1,15 @@
 import { ServiceError, machineOperations } from "@quorate/services/internal";
 import type { FastifyReply } from "fastify";
 import * as v from "valibot";
-import { conditionOf, deleteConditionOf, entityTag, isNotModified } from "../etag.ts";
+import { parsePrecondition, parseDeletePrecondition, entityTag, isNotModified } from "../etag.ts";
 import { flag } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, described, integer, revision, string, version } from "../schemas.ts";
-import { pageFields, pageOf, pageParameters, pageQueryOf } from "./pages.ts";
+import { arrayOf, withDescription, integer, revision, string, version } from "../schemas.ts";
+import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
-const state = described(v.unknown(), "The state of the instance, any JSON value.");
-const input = v.optional(described(v.unknown(), "The input of the transition, any JSON value."));
+const state = withDescription(v.unknown(), "The state of the instance, any JSON value.");
+const input = v.optional(withDescription(v.unknown(), "The input of the transition, any JSON value."));
 
 const alarm = v.object({ name: string(), at: string("The due time in ISO 8601."), transition: string(), input });
 const message = v.object({
@@ -23,7 +23,7 @@ const effect = v.object({
   name: string(),
   effectId: string(),
   type: string(),
-  input: v.optional(described(v.unknown(), "The input of the handler, any JSON value.")),
+  input: v.optional(withDescription(v.unknown(), "The input of the handler, any JSON value.")),
   status: v.picklist(["waiting", "running"]),
   attempt: integer("The number of attempts that have started."),
   attempts: integer("The maximum number of attempts."),
@@ -55,12 +55,12 @@ export const machineRoutes: readonly Route[] = [
     output: (page) => ({
       machines: page.states.map(({ id, stateJson, revision, version, pending }) => ({
         id,
-        state: parse(stateJson),
+        state: parseOptionalJson(stateJson),
         revision,
         version,
         pending,
       })),
-      ...pageOf(page),
+      ...paginationFieldsOf(page),
     }),
   }),
   route({
@@ -81,9 +81,9 @@ export const machineRoutes: readonly Route[] = [
     output(read, reply, { headers }) {
       // A new `migrate` function changes the response but not the revision, so a cache must not revalidate it by itself.
       if (read.revision !== "") reply.header("cache-control", "no-store, no-transform");
-      const validators = tagged(reply, read);
+      const validators = setEtagAndGetVersion(reply, read);
       if (isNotModified(headers, read.revision || undefined)) return void reply.code(304);
-      return { state: parse(read.stateJson), ...validators };
+      return { state: parseOptionalJson(read.stateJson), ...validators };
     },
   }),
   route({
@@ -95,7 +95,7 @@ export const machineRoutes: readonly Route[] = [
     statuses: { 204: "The stored state was deleted." },
     errors: ["UNKNOWN_MACHINE", "KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
     operation: machineOperations.deleteState,
-    input: ({ params, headers }) => ({ ...params, condition: deleteConditionOf(headers) }),
+    input: ({ params, headers }) => ({ ...params, condition: parseDeletePrecondition(headers) }),
     output({ deleted }) {
       if (deleted === 0) throw new ServiceError("KEY_NOT_FOUND", "the instance has no stored state to delete");
     },
@@ -110,7 +110,7 @@ export const machineRoutes: readonly Route[] = [
     errors: ["UNKNOWN_MACHINE"],
     operation: machineOperations.listAlarms,
     input: ({ params }) => params,
-    output: ({ alarms }) => ({ alarms: alarms.map(timed) }),
+    output: ({ alarms }) => ({ alarms: alarms.map(formatTimedWork) }),
   }),
   route({
     id: "listPending",
@@ -123,12 +123,12 @@ export const machineRoutes: readonly Route[] = [
     operation: machineOperations.listPending,
     input: ({ params }) => params,
     output: ({ alarms, messages, effects }) => ({
-      alarms: alarms.map(timed),
+      alarms: alarms.map(formatTimedWork),
       messages: messages.map(({ inputJson, sentAtMs, ...others }) => {
-        return { ...others, input: parse(inputJson), sentAt: new Date(sentAtMs).toISOString() };
+        return { ...others, input: parseOptionalJson(inputJson), sentAt: new Date(sentAtMs).toISOString() };
       }),
       effects: effects.map(({ running, queue, error, ...others }) => ({
-        ...timed(others),
+        ...formatTimedWork(others),
         status: running ? ("running" as const) : ("waiting" as const),
         queue: queue || undefined,
         error: error || undefined,
@@ -159,23 +159,26 @@ export const machineRoutes: readonly Route[] = [
     operation: machineOperations.execute,
     input: ({ params, body, headers }) => ({
       ...params,
-      condition: conditionOf(headers),
+      condition: parsePrecondition(headers),
       transition: body.transition,
       inputJson: JSON.stringify(body.input) ?? "",
     }),
-    output: (executed, reply) => ({ output: parse(executed.outputJson), ...tagged(reply, executed) }),
+    output: (executed, reply) => ({
+      output: parseOptionalJson(executed.outputJson),
+      ...setEtagAndGetVersion(reply, executed),
+    }),
   }),
 ];
 
-function timed<Work extends { atMs: number; inputJson: string }>({ atMs, inputJson, ...others }: Work) {
-  return { ...others, at: new Date(atMs).toISOString(), input: parse(inputJson) };
+function formatTimedWork<Work extends { atMs: number; inputJson: string }>({ atMs, inputJson, ...others }: Work) {
+  return { ...others, at: new Date(atMs).toISOString(), input: parseOptionalJson(inputJson) };
 }
 
-function parse(json: string): unknown {
+function parseOptionalJson(json: string): unknown {
   return json === "" ? undefined : JSON.parse(json);
 }
 
-function tagged(reply: FastifyReply, { revision, version }: { revision: string; version: number }) {
+function setEtagAndGetVersion(reply: FastifyReply, { revision, version }: { revision: string; version: number }) {
   if (revision !== "") reply.header("etag", entityTag(revision));
   return { revision: revision || null, version };
 }

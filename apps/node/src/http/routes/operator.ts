@@ -10,7 +10,7 @@ import {
 import * as v from "valibot";
 import type { Metrics } from "../../telemetry/metrics.ts";
 import { count, text } from "../query.ts";
-import { type Route, everyone, route } from "../route.ts";
+import { type Route, publicAccess, route } from "../route.ts";
 import { arrayOf, boolean, integer, next, revision, string, version } from "../schemas.ts";
 
 /** The dependencies of the routes for monitoring. */
@@ -47,7 +47,7 @@ const progress = v.object({
   silent: v.exactOptional(arrayOf(string(), "New members that have not adopted the configuration yet.")),
 });
 
-const standing = v.object({
+const replicaLag = v.object({
   name: string(),
   storeId: string(),
   state: v.picklist(["whole", "catching up", "unheard"]),
@@ -74,7 +74,7 @@ const nodeStatus = v.object({
   held: integer("Registers that are locked by an unfinished transaction."),
   alarms: integer("Machine instances with a pending alarm."),
   collection: v.object({ waiting: integer(), blockedBy: names, collected: integer() }),
-  standings: arrayOf(standing, "The replica lag of each member."),
+  standings: arrayOf(replicaLag, "The replica lag of each member."),
   insecure: boolean("Whether the node listens beyond loopback without TLS."),
   machines: names,
   role: v.nullable(role),
@@ -105,7 +105,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       statuses: { 200: `The node is ${state}.` },
       result: v.object({ status: v.literal(state) }),
       operation: {
-        permission: everyone,
+        permission: publicAccess,
         timeoutMs: ({ requestTimeoutMs }) => Math.min(readyMsMax, requestTimeoutMs),
         async run(context, _: undefined, { deadline }) {
           if (draining()) throw new ServiceError("DRAINING", `${context.name} is shutting down`);
@@ -123,7 +123,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       path: "/livez",
       statuses: { 200: "The node is alive." },
       result: v.object({ status: v.literal("alive") }),
-      access: { permission: everyone },
+      access: { permission: publicAccess },
       handle: async (_, __, reply) => reply.type("application/json").send('{"status":"alive"}'),
     }),
     probe("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
@@ -157,7 +157,7 @@ export const statusRoutes: readonly Route[] = [
     result: nodeStatus,
     operation: maintenanceOperations.status,
     input: () => undefined,
-    output: (shown) => shown,
+    output: (result) => result,
   }),
   route({
     id: "listMembers",
@@ -179,7 +179,7 @@ export const statusRoutes: readonly Route[] = [
     }),
     operation: clusterOperations.listMembers,
     input: () => undefined,
-    output: (shown) => shown,
+    output: (result) => result,
   }),
   route({
     id: "listRegisters",

@@ -26,6 +26,9 @@ export function pageQueryOf(query: PageQuery): ListPart {
   return { prefix, after, limit, reverse, snapshot, mark };
 }
 
-export function pageOf(page: { next: string; mark: string }): { next: string | null; mark: string | undefined } {
+export function paginationFieldsOf(page: { next: string; mark: string }): {
+  next: string | null;
+  mark: string | undefined;
+} {
   return { next: page.next || null, mark: page.mark || undefined };
 }

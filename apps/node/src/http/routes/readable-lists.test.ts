@@ -1,14 +1,14 @@
 import { expect, it, vi } from "vitest";
 import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
-import { edgesOf, tokenOf } from "../../integration/interfaces.test-support.ts";
+import { startTestServers, tokenOf } from "../../integration/interfaces.test-support.ts";
 
 it("a list makes one replica call for 10 or 10,000 per-key grants, and its pages do not reveal unreadable keys", async () => {
   const grants = Array.from({ length: 10_000 }, (_, at) => {
     return { right: "read", on: `kv/${String(at).padStart(5, "0")}`, isPrefix: false } as const;
   });
-  const { replica, node, http, enable } = await edgesOf({ many: [], ten: grants.slice(0, 10) });
+  const { replica, node, http, enable } = await startTestServers({ many: [], ten: grants.slice(0, 10) });
   const lists = vi.spyOn(replica, "list");
-  const pagesOf = async (user: string, query: string) => {
+  const listAllPages = async (user: string, query: string) => {
     const headers = { authorization: `Bearer ${tokenOf(user)}` };
     const pages: { entries: { key: string }[]; next: string | null }[] = [];
     lists.mockClear();
@@ -29,18 +29,18 @@ it("a list makes one replica call for 10 or 10,000 per-key grants, and its pages
   await replica.write(accessRegister, payload);
   await node.access.ask(node.clock.now() + 50_000);
   const few = { pages: [[["00003", "00007"], null]], lists: 1 };
-  const whole = { pages: [[["00003", "00007", "05000"], null]], lists: 1 };
-  expect([await pagesOf("ten", "limit=9"), await pagesOf("many", "limit=9")]).toEqual([few, whole]);
-  const [one, two] = [await pagesOf("many", "limit=2"), await pagesOf("many", "limit=1&reverse=true")];
+  const all = { pages: [[["00003", "00007", "05000"], null]], lists: 1 };
+  expect([await listAllPages("ten", "limit=9"), await listAllPages("many", "limit=9")]).toEqual([few, all]);
+  const [one, two] = [await listAllPages("many", "limit=2"), await listAllPages("many", "limit=1&reverse=true")];
   for (let at = 0; at < 500; at++) await put(`00005/${at}`);
   for (const key of ["0", "00007x", "05000x", "1"]) await put(key);
   // The unreadable keys do not change the page boundaries.
-  expect((await pagesOf("many", "limit=2")).pages).toEqual(one.pages);
-  expect((await pagesOf("many", "limit=1&reverse=true")).pages).toEqual(two.pages);
+  expect((await listAllPages("many", "limit=2")).pages).toEqual(one.pages);
+  expect((await listAllPages("many", "limit=1&reverse=true")).pages).toEqual(two.pages);
   expect(one.pages).toEqual([
     [["00003", "00007"], "00007"],
     [["05000"], null],
   ]);
   expect(two.pages.map(([keys]) => keys)).toEqual([["05000"], ["00007"], ["00003"]]);
-  expect(await pagesOf("many", "limit=9")).toEqual(whole);
+  expect(await listAllPages("many", "limit=9")).toEqual(all);
 });

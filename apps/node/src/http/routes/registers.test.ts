@@ -2,7 +2,7 @@ import { OperationError, type StoredRegister } from "@quorate/replica";
 import type { Ballot, ProposerId } from "@quorate/synod";
 import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it, vi } from "vitest";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
 const ballot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
 
@@ -24,11 +24,11 @@ const stored: readonly StoredRegister[] = [
   { key: "kv/c", promised: ballot(9), accepted: zeroBallot, bytes: 0, content: { kind: "promise" } },
 ];
 
-const nothing = { revision: null, version: null, collection: null };
+const nullFields = { revision: null, version: null, collection: null };
 
 describe("GET /v1/registers", () => {
   it("returns the ballots, revision, version and garbage collection state of each local register", async () => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: true });
     const { status, type, text } = await ask("GET", "/v1/registers");
     expect({ status, type }).toEqual({ status: 200, type: "application/json; charset=utf-8" });
@@ -38,16 +38,16 @@ describe("GET /v1/registers", () => {
     expect(JSON.parse(text)).toEqual({
       storeId: replica.status().store,
       registers: [
-        { ...a, ...nothing, revision: "3.7.p1.0", version: 2 },
-        { ...b, ...nothing, collection: "waiting" },
-        { ...c, ...nothing },
+        { ...a, ...nullFields, revision: "3.7.p1.0", version: 2 },
+        { ...b, ...nullFields, collection: "waiting" },
+        { ...c, ...nullFields },
       ],
       next: null,
     });
   });
 
   it("passes prefix, after and limit to the replica, and returns the cursor of the next page", async () => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: false });
     const { text } = await ask("GET", "/v1/registers?prefix=kv%2Fa%20b%2Bc&after=kv%2F%E2%82%AC&limit=3");
     expect(replica.inspect).toHaveBeenCalledExactlyOnceWith({ prefix: "kv/a b+c", after: "kv/€", entriesMax: 3 });
@@ -69,14 +69,16 @@ describe("GET /v1/registers", () => {
     "prefix=%FF",
     "after=%ED%A0%80",
   ])("rejects the query %s", async (query) => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     const inspect = vi.spyOn(replica, "inspect");
-    await expect(ask("GET", `/v1/registers?${query}`)).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
+    await expect(ask("GET", `/v1/registers?${query}`)).resolves.toMatchObject(
+      notAppliedProblem(400, "INVALID_ARGUMENT"),
+    );
     expect(inspect).not.toHaveBeenCalled();
   });
 
   it("responds while the node has no quorum and belongs to no cluster", async () => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
     replica.overrides.configuration = undefined;
     replica.overrides.stage = { kind: "blank" };
@@ -84,11 +86,13 @@ describe("GET /v1/registers", () => {
   });
 
   it("reports the replica's errors, and allows only GET and HEAD", async () => {
-    const { ask, replica } = rest();
+    const { ask, replica } = createRestFixture();
     replica.inspect = () => Promise.reject(new OperationError("INVALID_ARGUMENT", "not-applied", "no Unicode text"));
-    await expect(ask("GET", "/v1/registers?prefix=%ED%A0%80")).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    const answer = await ask("POST", "/v1/registers");
-    expect(answer).toMatchObject(exact(405, "METHOD_NOT_ALLOWED"));
-    expect(answer.headers["allow"]).toBe("GET, HEAD");
+    await expect(ask("GET", "/v1/registers?prefix=%ED%A0%80")).resolves.toMatchObject(
+      notAppliedProblem(400, "INVALID_ARGUMENT"),
+    );
+    const response = await ask("POST", "/v1/registers");
+    expect(response).toMatchObject(notAppliedProblem(405, "METHOD_NOT_ALLOWED"));
+    expect(response.headers["allow"]).toBe("GET, HEAD");
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
 const sign = { execute: { machine: "icbm", id: "1", transition: "sign" } };
 
-function transactions() {
-  const { ask, replica } = rest();
+function setUp() {
+  const { ask, replica } = createRestFixture();
   const post = (document: unknown) =>
     ask("POST", "/v1/txn", { payload: typeof document === "string" ? document : JSON.stringify(document) });
   return { ask, post, replica };
@@ -12,7 +12,7 @@ function transactions() {
 
 describe("POST /v1/txn", () => {
   it("runs the branch that the comparisons select, and returns one result per operation", async () => {
-    const { ask, post } = transactions();
+    const { ask, post } = setUp();
     const plain = await ask("PUT", "/v1/kv/a", { payload: "1" });
     const binary = await ask("PUT", "/v1/kv/bytes", { payload: Buffer.from([0xff]) });
     const { status, text } = await post({
@@ -45,24 +45,24 @@ describe("POST /v1/txn", () => {
   });
 
   it("applies the value limit to the values and not to the body", async () => {
-    const { post } = transactions();
+    const { post } = setUp();
     const put = (bytes: number) => ({ put: { key: "a", valueBase64: Buffer.alloc(bytes).toString("base64") } });
     expect((await post({ then: [put(900)], else: [put(900)] })).status).toBe(200);
-    expect(await post({ then: [put(2_000)] })).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
-    expect(await post(" ".repeat(6 * 1024 * 1024 + 1))).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
+    expect(await post({ then: [put(2_000)] })).toMatchObject(notAppliedProblem(413, "VALUE_TOO_LARGE"));
+    expect(await post(" ".repeat(6 * 1024 * 1024 + 1))).toMatchObject(notAppliedProblem(413, "VALUE_TOO_LARGE"));
   });
 
   it("returns 200 with succeeded: false if a comparison fails", async () => {
-    const { post } = transactions();
+    const { post } = setUp();
     const { status, text } = await post({ compare: [{ key: "a", absent: true, result: "NOT_EQUAL" }], then: [sign] });
     expect([status, JSON.parse(text)]).toEqual([200, { succeeded: false, results: [] }]);
   });
 
   it("changes nothing if a transition rejects", async () => {
-    const { ask, post } = transactions();
-    const refused = await post({ then: [{ put: { key: "a", value: "1" } }, sign, sign, sign] });
-    expect(refused).toMatchObject(exact(422, "REJECTED_BY_TRANSITION"));
-    expect(refused.problem).toMatchObject({ detail: "launched already" });
+    const { ask, post } = setUp();
+    const rejected = await post({ then: [{ put: { key: "a", value: "1" } }, sign, sign, sign] });
+    expect(rejected).toMatchObject(notAppliedProblem(422, "REJECTED_BY_TRANSITION"));
+    expect(rejected.problem).toMatchObject({ detail: "launched already" });
     expect((await ask("GET", "/v1/kv/a")).status).toBe(404);
   });
 
@@ -94,19 +94,19 @@ describe("POST /v1/txn", () => {
       '{"then":[{"execute":{"machine":"icbm","id":"1","transition":"sign","input":12345678901234567890}}]}',
       "send it as a string",
     ],
-  ])("rejects a transaction with %s", async (_, document, words) => {
-    const { post, replica } = transactions();
-    const refused = await post(document);
-    expect(refused).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(refused.problem?.["detail"]).toContain(words);
+  ])("rejects a transaction with %s", async (_, document, detail) => {
+    const { post, replica } = setUp();
+    const rejected = await post(document);
+    expect(rejected).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect(rejected.problem?.["detail"]).toContain(detail);
     expect(replica.deadlines).toEqual([]);
   });
 
   it("rejects GET and query parameters", async () => {
-    const { ask } = transactions();
+    const { ask } = setUp();
     await expect(ask("GET", "/v1/txn")).resolves.toMatchObject({ status: 405, headers: { allow: "POST" } });
     await expect(ask("POST", "/v1/txn?preview=true", { payload: "{}" })).resolves.toMatchObject(
-      exact(400, "INVALID_ARGUMENT"),
+      notAppliedProblem(400, "INVALID_ARGUMENT"),
     );
   });
 });

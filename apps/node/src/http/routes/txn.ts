@@ -1,15 +1,15 @@
 import { type Txn, TxnError, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
 import { anyUser, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { txnResultInJson } from "../../base/txn-json.ts";
-import { jsonIn } from "../request-body.ts";
+import { txnResultToJson } from "../../base/txn-json.ts";
+import { parseJsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, boolean, described, integer, revision, string, ttl, valueFields, version } from "../schemas.ts";
+import { arrayOf, boolean, withDescription, integer, revision, string, ttl, valueFields, version } from "../schemas.ts";
 
 const key = { key: string() };
 const instance = { machine: string(), id: string() };
 const subject = v.union([v.strictObject(key), v.strictObject(instance)]);
-const comparison = described(
+const comparison = withDescription(
   v.partial(
     v.strictObject({
       ...key,
@@ -63,7 +63,7 @@ export const txnRoute: Route = route({
         else: [{ get: { key: "a" } }],
       },
     },
-    read: (bytes) => txnIn(jsonIn(bytes)),
+    read: (bytes) => parseTxn(parseJsonBody(bytes)),
   },
   // Fits the largest gRPC message, 4 MiB, in base64. The service limits the values.
   bodyLimit: 6 * 1024 * 1024,
@@ -73,17 +73,17 @@ export const txnRoute: Route = route({
   operation: kvOperations.txn,
   precheck: { permission: () => anyUser },
   input: ({ body }) => body,
-  output: (answer, _, { body }) => ({
-    succeeded: answer.succeeded,
-    results: txnOutcomes(body, answer).map(({ stateJson, outputJson, ...outcome }) => {
+  output: (response, _, { body }) => ({
+    succeeded: response.succeeded,
+    results: txnOutcomes(body, response).map(({ stateJson, outputJson, ...outcome }) => {
       const state = stateJson === undefined ? {} : { state: JSON.parse(stateJson) };
       const output = outputJson === undefined ? {} : { output: JSON.parse(outputJson) };
-      return txnResultInJson({ ...state, ...output, ...outcome });
+      return txnResultToJson({ ...state, ...output, ...outcome });
     }),
   }),
 });
 
-function txnIn(given: unknown): Txn<TxnStep> {
+function parseTxn(given: unknown): Txn<TxnStep> {
   try {
     return readTxnDocument(given, (input) => (input === undefined ? "" : JSON.stringify(input)));
   } catch (error) {

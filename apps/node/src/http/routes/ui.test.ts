@@ -5,25 +5,25 @@ import { join } from "node:path";
 import { OperationError } from "@quorate/replica";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ServiceError } from "@quorate/services/base/error";
-import { exact, rest } from "../rest.test-support.ts";
+import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 import { createHttpServer } from "../server.ts";
 
-let above: string;
+let parent: string;
 let folder: string;
 
 beforeAll(() => {
-  above = mkdtempSync(join(tmpdir(), "quorate-page-"));
+  parent = mkdtempSync(join(tmpdir(), "quorate-page-"));
   // The root folder is also named `assets`, which must not make its own files immutable.
-  folder = join(above, "assets");
+  folder = join(parent, "assets");
   mkdirSync(join(folder, "assets"), { recursive: true });
-  writeFileSync(join(above, "secret.txt"), "secret");
+  writeFileSync(join(parent, "secret.txt"), "secret");
   writeFileSync(join(folder, "index.html"), "<!doctype html><title>quorate</title>");
   writeFileSync(join(folder, ".hidden"), "secret");
   for (const name of ["index-a1.js", "index-a1.css", "worker-b2.js"]) writeFileSync(join(folder, "assets", name), "x");
 });
-afterAll(() => rmSync(above, { recursive: true }));
+afterAll(() => rmSync(parent, { recursive: true }));
 
-const page = (changes = {}) => rest(changes, false, folder);
+const setUp = (changes = {}) => createRestFixture(changes, false, folder);
 
 describe("the web UI", () => {
   it.each([
@@ -33,7 +33,7 @@ describe("the web UI", () => {
     ["/ui/assets/index-a1.js", "application/javascript; charset=utf-8", "public, max-age=31536000, immutable"],
     ["/ui/assets/index-a1.css", "text/css; charset=utf-8", "public, max-age=31536000, immutable"],
   ])("is served at %s with the type %s and Cache-Control %s", async (path, type, lifetime) => {
-    const { ask } = page();
+    const { ask } = setUp();
     for (const method of ["GET", "HEAD"] as const) {
       const { status, headers, text } = await ask(method, path);
       expect({ status, type: headers["content-type"], lifetime: headers["cache-control"] }).toEqual({
@@ -48,7 +48,7 @@ describe("the web UI", () => {
   it("is served precompressed, with the original content type, to clients that accept gzip", async () => {
     writeFileSync(join(folder, "assets", "index-c3.js"), "long");
     writeFileSync(join(folder, "assets", "index-c3.js.gz"), "short");
-    const { ask } = page();
+    const { ask } = setUp();
     const packed = await ask("GET", "/ui/assets/index-c3.js", { headers: { "accept-encoding": "gzip" } });
     expect(packed).toMatchObject({
       text: "short",
@@ -64,7 +64,7 @@ describe("the web UI", () => {
 
   it("has a content security policy that allows only its own origin", async () => {
     for (const path of ["/ui/", "/ui/assets/worker-b2.js"]) {
-      const { headers } = await page().ask("GET", path);
+      const { headers } = await setUp().ask("GET", path);
       expect(headers["content-security-policy"]).toMatch(/^default-src 'self';/);
       expect(headers["content-security-policy"]).not.toMatch(/script-src|unsafe-eval|https?:/);
       expect(headers).toMatchObject({ "x-content-type-options": "nosniff", "referrer-policy": "no-referrer" });
@@ -72,15 +72,15 @@ describe("the web UI", () => {
   });
 
   it("redirects /ui to a relative ui/, which also works behind a proxy's path prefix", async () => {
-    await expect(page().ask("GET", "/ui")).resolves.toMatchObject({ status: 308, headers: { location: "ui/" } });
+    await expect(setUp().ask("GET", "/ui")).resolves.toMatchObject({ status: 308, headers: { location: "ui/" } });
   });
 
   it("is served while the node starts, has no quorum, or belongs to no cluster", async () => {
     const starting = () => {
       throw new ServiceError("NOT_READY", "n1 is starting");
     };
-    expect((await page({ replica: starting }).ask("GET", "/ui/")).status).toBe(200);
-    const { ask, replica } = page();
+    expect((await setUp({ replica: starting }).ask("GET", "/ui/")).status).toBe(200);
+    const { ask, replica } = setUp();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
     replica.overrides.configuration = undefined;
     expect((await ask("GET", "/ui/")).status).toBe(200);
@@ -89,32 +89,32 @@ describe("the web UI", () => {
   it.each(["/ui/assets/index-zz.js", "/ui/assets/", "/ui/assets", "/ui/nothing", "/ui/.hidden", "/uix"])(
     "returns a 404 problem document for %s",
     async (path) => {
-      await expect(page().ask("GET", path)).resolves.toMatchObject(exact(404, "NOT_FOUND"));
+      await expect(setUp().ask("GET", path)).resolves.toMatchObject(notAppliedProblem(404, "NOT_FOUND"));
     },
   );
 
   it.each(["POST", "PUT", "DELETE"] as const)("rejects %s with 405", async (method) => {
     for (const path of ["/ui", "/ui/", "/ui/index.html", "/ui/assets/index-a1.js"]) {
-      const answer = await page().ask(method, path);
-      expect(answer).toMatchObject(exact(405, "METHOD_NOT_ALLOWED"));
-      expect(answer.headers["allow"]).toBe("GET, HEAD");
+      const response = await setUp().ask(method, path);
+      expect(response).toMatchObject(notAppliedProblem(405, "METHOD_NOT_ALLOWED"));
+      expect(response.headers["allow"]).toBe("GET, HEAD");
     }
   });
 
   it("returns a 404 problem document if it has not been built", async () => {
-    const { ask } = rest();
-    const answer = await ask("GET", "/ui/");
-    expect(answer).toMatchObject(exact(404, "NOT_FOUND"));
-    expect(answer.problem?.["detail"]).toContain("not built");
+    const { ask } = createRestFixture();
+    const response = await ask("GET", "/ui/");
+    expect(response).toMatchObject(notAppliedProblem(404, "NOT_FOUND"));
+    expect(response.problem?.["detail"]).toContain("not built");
     await expect(ask("GET", "/livez")).resolves.toMatchObject({ status: 200 });
   });
 
   it("rejects path traversal outside its folder", async () => {
-    const { node, options } = page();
+    const { node, options } = setUp();
     const server = createHttpServer(node, options);
     const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
     try {
-      for (const way of [
+      for (const path of [
         "../secret.txt",
         "assets/../../secret.txt",
         "%2e%2e/secret.txt",
@@ -123,14 +123,14 @@ describe("the web UI", () => {
         "..%5csecret.txt",
         "..%00/secret.txt",
         "%252e%252e%252fsecret.txt",
-        `/${above}/secret.txt`,
+        `/${parent}/secret.txt`,
         "//etc/passwd",
       ]) {
-        const { status, text } = await raw(port, `/ui/${way}`);
-        expect(status, way).toBeGreaterThanOrEqual(400);
-        expect(status, way).toBeLessThan(500);
-        expect(text, way).toContain('"outcome":"not-applied"');
-        expect(text, way).not.toMatch(/^secret$|root:/);
+        const { status, text } = await getRawPath(port, `/ui/${path}`);
+        expect(status, path).toBeGreaterThanOrEqual(400);
+        expect(status, path).toBeLessThan(500);
+        expect(text, path).toContain('"outcome":"not-applied"');
+        expect(text, path).not.toMatch(/^secret$|root:/);
       }
     } finally {
       await server.stop(1_000);
@@ -139,18 +139,18 @@ describe("the web UI", () => {
 });
 
 /** Requests a path without normalizing it. */
-function raw(port: number, path: string): Promise<{ status: number; text: string }> {
+function getRawPath(port: number, path: string): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
-    const asked = request({ host: "127.0.0.1", port, path, timeout: 5_000, agent: false }, (answer) => {
+    const outgoing = request({ host: "127.0.0.1", port, path, timeout: 5_000, agent: false }, (response) => {
       let text = "";
-      answer.setEncoding("utf8");
-      answer.on("data", (part: string) => {
+      response.setEncoding("utf8");
+      response.on("data", (part: string) => {
         text += part;
       });
-      answer.on("end", () => resolve({ status: answer.statusCode ?? 0, text }));
+      response.on("end", () => resolve({ status: response.statusCode ?? 0, text }));
     });
-    asked.on("timeout", () => asked.destroy(new Error(`no answer for ${path}`)));
-    asked.on("error", reject);
-    asked.end();
+    outgoing.on("timeout", () => outgoing.destroy(new Error(`no answer for ${path}`)));
+    outgoing.on("error", reject);
+    outgoing.end();
   });
 }

@@ -39,7 +39,7 @@ export function uiRoutes(server: FastifyInstance, folder: string): void {
     // A missing build is reported in the response instead.
     suppressWarning: true,
     setHeaders: (reply, path) =>
-      void reply.headers({ ...headers, "cache-control": lifetimeOf(relative(folder, path)) }),
+      void reply.headers({ ...headers, "cache-control": cacheControlFor(relative(folder, path)) }),
   });
 }
 
@@ -50,6 +50,6 @@ export function missingFileMessage(path: string): string {
 }
 
 /** Files in `assets` can be cached indefinitely, because their names contain a content hash. */
-function lifetimeOf(path: string): string {
+function cacheControlFor(path: string): string {
   return /^assets[\\/]/.test(path) ? "public, max-age=31536000, immutable" : "no-cache";
 }

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
-import { valueInJson } from "../../base/json-value.ts";
+import { encodeValueForJson } from "../../base/json-value.ts";
 import {
   type ErrorReason,
   type RequestContext,
@@ -12,7 +12,7 @@ import {
   invalidArgument,
   startAuthorizedWatch,
 } from "@quorate/services/internal";
-import { sendThrown } from "../adapter.ts";
+import { sendErrorResponse } from "../adapter.ts";
 import { flag, text } from "../query.ts";
 import { type Route, route } from "../route.ts";
 
@@ -35,7 +35,7 @@ const transient: ReadonlySet<ErrorReason> = new Set([
   "OVERLOADED",
 ]);
 
-type Batch = readonly WatchNotification[] | undefined;
+type EventBatch = readonly WatchNotification[] | undefined;
 
 /** The route for watches: the current contents, then every change, as Server-Sent Events. */
 export const watchRoute: Route = route({
@@ -60,7 +60,7 @@ export const watchRoute: Route = route({
   async handle(context, { query, headers }, reply) {
     let watch: Subscription | undefined;
     try {
-      const request = targetOf(query);
+      const request = parseWatchTarget(query);
       // A browser that reconnects sends its last position, which is newer than the one in the URL.
       const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
       watch = startAuthorizedWatch(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
@@ -75,14 +75,15 @@ export const watchRoute: Route = route({
   },
 });
 
-function targetOf(
+function parseWatchTarget(
   query: Record<"key" | "prefix" | "machine" | "id", string | undefined>,
 ): Omit<WatchRequest, "keysOnly" | "after"> {
   const [key, machine, id] = [query.key || undefined, query.machine || undefined, query.id || undefined];
   // An empty prefix selects everything, but a missing one is probably a mistake.
   const hasPrefix = query.prefix !== undefined;
-  const isClear = machine === undefined ? id === undefined && (key !== undefined) !== hasPrefix : key === undefined;
-  if (!isClear || (id !== undefined && hasPrefix)) {
+  const isUnambiguous =
+    machine === undefined ? id === undefined && (key !== undefined) !== hasPrefix : key === undefined;
+  if (!isUnambiguous || (id !== undefined && hasPrefix)) {
     const usage = "either key or prefix, or machine with at most one of id and prefix";
     throw invalidArgument("prefix", `a watch requires ${usage}; example: /v1/watch?prefix=config/`);
   }
@@ -93,12 +94,12 @@ function sendEvents(
   node: RequestContext,
   reply: FastifyReply,
   watch: Subscription,
-  first: Promise<Batch>,
-  names: "key" | "id",
+  first: Promise<EventBatch>,
+  nameField: "key" | "id",
 ): void {
-  const leave = node.watchers.join(() => watch.close());
+  const unregister = node.watchers.join(() => watch.close());
   const end = (): void => {
-    leave();
+    unregister();
     watch.close();
   };
   // A client that has already disconnected emits no further close event.
@@ -106,15 +107,15 @@ function sendEvents(
   else reply.raw.once("close", end);
   // Stops nginx from buffering the events.
   reply.header("x-accel-buffering", "no").type(eventStream);
-  void reply.send(Readable.from(textOf(node, watch, first, names)));
+  void reply.send(Readable.from(streamEvents(node, watch, first, nameField)));
 }
 
 /** Yields the text of the event stream. The watch is polled only as fast as the client reads. */
-async function* textOf(
+async function* streamEvents(
   node: RequestContext,
   watch: Subscription,
-  first: Promise<Batch>,
-  names: "key" | "id",
+  first: Promise<EventBatch>,
+  nameField: "key" | "id",
 ): AsyncGenerator<string> {
   yield retryHint;
   try {
@@ -124,7 +125,7 @@ async function* textOf(
       if (batch === undefined) return;
       let text = "";
       for (const event of batch) {
-        text += eventOf(event, names);
+        text += formatEvent(event, nameField);
         if (text.length < chunkLength) continue;
         yield text;
         text = "";
@@ -137,38 +138,43 @@ async function* textOf(
   }
 }
 
-function eventOf(event: WatchNotification, names: "key" | "id"): string {
-  return `event: ${event.kind}\nid: ${event.position}\ndata: ${JSON.stringify(dataOf(event, names))}\n\n`;
+function formatEvent(event: WatchNotification, nameField: "key" | "id"): string {
+  return `event: ${event.kind}\nid: ${event.position}\ndata: ${JSON.stringify(eventDataOf(event, nameField))}\n\n`;
 }
 
 /** Returns the same fields as a list entry. A browser ignores an event without data, so other event kinds get `{}`. */
-function dataOf(event: WatchNotification, names: "key" | "id"): object {
-  if (event.kind === "delete") return { [names]: event.name, more: event.more };
+function eventDataOf(event: WatchNotification, nameField: "key" | "id"): object {
+  if (event.kind === "delete") return { [nameField]: event.name, more: event.more };
   if (event.kind !== "put") return {};
   const { name, value, revision, version, more } = event;
-  const held = value === undefined ? {} : names === "key" ? valueInJson(value) : { state: stateIn(value) };
-  return { [names]: name, ...held, revision, version, more };
+  const content =
+    value === undefined ? {} : nameField === "key" ? encodeValueForJson(value) : { state: parseState(value) };
+  return { [nameField]: name, ...content, revision, version, more };
 }
 
-function stateIn(value: Uint8Array): unknown {
+function parseState(value: Uint8Array): unknown {
   return JSON.parse(Buffer.from(value).toString());
 }
 
 /** EventSource never reconnects after a status other than 200, so a transient error is sent as an empty stream. */
 function sendError(node: RequestContext, reply: FastifyReply, error: unknown): FastifyReply {
   const isTransient = "reason" in Object(error) && transient.has((error as ServiceError).reason);
-  if (!isTransient || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
+  if (!isTransient || reply.request.headers.accept !== eventStream) return sendErrorResponse(node, reply, error);
   return reply.type(eventStream).send(`${retryHint}: ${(error as ServiceError).reason}\n\n`);
 }
 
 /** Resolves with whether the batch arrives within the limit. Rejects if the batch rejects first. */
-async function arrivesWithin({ clock }: RequestContext, batch: Promise<Batch>, limitMs: number): Promise<boolean> {
+async function arrivesWithin(
+  { clock }: RequestContext,
+  batch: Promise<EventBatch>,
+  timeoutMs: number,
+): Promise<boolean> {
   let cancel = (): void => {};
-  const late = new Promise<false>((resolve) => {
-    cancel = clock.after(limitMs, () => resolve(false));
+  const timeout = new Promise<false>((resolve) => {
+    cancel = clock.after(timeoutMs, () => resolve(false));
   });
   try {
-    return await Promise.race([batch.then(() => true), late]);
+    return await Promise.race([batch.then(() => true), timeout]);
   } finally {
     cancel();
   }

@@ -4,7 +4,7 @@ import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 
 /** The result of verifying a caller after the TLS handshake. */
-export type Judgement =
+export type VerificationResult =
   | { readonly kind: "welcome" }
   /** The reason for the rejection, for the log. */
   | { readonly kind: "refused"; readonly why: string };
@@ -18,59 +18,64 @@ export interface PresentedCertificate {
   readonly problem: string;
 }
 
-const welcome: Judgement = { kind: "welcome" };
+const accepted: VerificationResult = { kind: "welcome" };
 const serverAuth = "1.3.6.1.5.5.7.3.1";
 
 /** Verifies a client's certificate. */
-export function judgeClient(
-  shown: PresentedCertificate,
+export function verifyClient(
+  presented: PresentedCertificate,
   { authorities }: Pick<Identity, "authorities">,
-  mustShow: boolean,
-): Judgement {
-  if (authorities === undefined) return welcome;
-  if (shown.certificate !== undefined) return judge(shown, authorities.origin);
-  return mustShow ? refused("the client sent no certificate, but --client-cert-auth requires one") : welcome;
+  isCertificateRequired: boolean,
+): VerificationResult {
+  if (authorities === undefined) return accepted;
+  if (presented.certificate !== undefined) return verifyChain(presented, authorities.origin);
+  return isCertificateRequired
+    ? rejected("the client sent no certificate, but --client-cert-auth requires one")
+    : accepted;
 }
 
 /** Verifies a caller that connects as a peer. */
-export function judgePeer(
-  shown: PresentedCertificate,
+export function verifyPeer(
+  presented: PresentedCertificate,
   { authorities }: Pick<Identity, "authorities">,
   allowedNames: readonly string[] | undefined,
-): Judgement {
-  if (authorities === undefined) return welcome;
-  const { certificate } = shown;
-  if (certificate === undefined) return refused("the caller connected as a peer but sent no certificate");
-  const judgement = judge(shown, authorities.origin);
-  if (judgement.kind === "refused") return judgement;
-  const lack = whyNoServer(certificate);
+): VerificationResult {
+  if (authorities === undefined) return accepted;
+  const { certificate } = presented;
+  if (certificate === undefined) return rejected("the caller connected as a peer but sent no certificate");
+  const result = verifyChain(presented, authorities.origin);
+  if (result.kind === "refused") return result;
+  const lack = whyNotServerCertificate(certificate);
   if (lack !== undefined)
-    return refused(`${named(certificate)} is a client certificate and cannot identify a peer: it ${lack}`);
+    return rejected(`${named(certificate)} is a client certificate and cannot identify a peer: it ${lack}`);
   const names = commonNamesOf(certificate);
-  if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return welcome;
-  return refused(
+  if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return accepted;
+  return rejected(
     `the common name of ${named(certificate)} is not in --peer-cert-allowed-cn (${allowedNames.join(", ")})`,
   );
 }
 
 /** With a shared CA, this distinguishes node certificates, which are server certificates, from client certificates. */
-function whyNoServer(certificate: X509Certificate): string | undefined {
+function whyNotServerCertificate(certificate: X509Certificate): string | undefined {
   // Node.js exposes the extended key usage as `keyUsage`, which is undefined if the extension is absent.
   const { keyUsage: uses } = certificate as { readonly keyUsage: readonly string[] | undefined };
   if (uses !== undefined) return uses.includes(serverAuth) ? undefined : "lacks the extended key usage serverAuth";
   return hostsOf(certificate).length > 0 ? undefined : "has no subject alternative names";
 }
 
-function judge({ certificate, isAuthorized, problem }: PresentedCertificate, authorities: string): Judgement {
-  return isAuthorized ? welcome : refused(refusal(problem, { certificate, authorities, now: new Date() }));
+function verifyChain(
+  { certificate, isAuthorized, problem }: PresentedCertificate,
+  authorities: string,
+): VerificationResult {
+  return isAuthorized ? accepted : rejected(refusal(problem, { certificate, authorities, now: new Date() }));
 }
 
-function refused(why: string): Judgement {
+function rejected(why: string): VerificationResult {
   return { kind: "refused", why };
 }
 
 /** The certificate of the remote end of a connection. */
-export function presentedBy(socket: TLSSocket): PresentedCertificate {
+export function presentedCertificateOf(socket: TLSSocket): PresentedCertificate {
   return {
     certificate: socket.getPeerX509Certificate(),
     isAuthorized: socket.authorized,

@@ -23,7 +23,7 @@ import {
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const dayMs = 86_400_000;
 /** Certificates are backdated by an hour to tolerate clock skew. */
-const earlierMs = 3_600_000;
+const backdateMs = 3_600_000;
 
 const { crypto } = globalThis;
 cryptoProvider.set(crypto);
@@ -36,19 +36,19 @@ interface Keys {
 }
 
 /** A certificate and its private key, in PEM format. */
-export interface Issued {
+export interface IssuedCertificate {
   readonly cert: string;
   readonly key: string;
 }
 
 /** A CA that can sign certificates. */
-export interface Authority extends Issued {
+export interface Authority extends IssuedCertificate {
   readonly certificate: X509Certificate;
   readonly signingKey: Key;
 }
 
 /** The subject and lifetime of a certificate to issue. */
-export interface Wanted {
+export interface CertificateRequest {
   readonly name: string;
   /** Host names and IP addresses of a server; empty for a client. */
   readonly hosts: readonly string[];
@@ -57,10 +57,10 @@ export interface Wanted {
 
 /** Creates a self-signed CA. */
 export async function makeAuthority(name: string, days: number): Promise<Authority> {
-  const keys = await makeKeys();
+  const keys = await generateKeyPair();
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    ...validFor(days),
-    name: subject(name),
+    ...validityPeriod(days),
+    name: subjectName(name),
     keys,
     signingAlgorithm: algorithm,
     extensions: [
@@ -69,11 +69,16 @@ export async function makeAuthority(name: string, days: number): Promise<Authori
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
-  return { certificate, signingKey: keys.privateKey, cert: pem(certificate), key: await pemOfKey(keys.privateKey) };
+  return {
+    certificate,
+    signingKey: keys.privateKey,
+    cert: certificateToPem(certificate),
+    key: await keyToPem(keys.privateKey),
+  };
 }
 
 /** Loads a CA that {@link makeAuthority} created. During a rotation, the file may contain two certificates. */
-export async function readAuthority({ cert, key }: Issued): Promise<Authority> {
+export async function readAuthority({ cert, key }: IssuedCertificate): Promise<Authority> {
   const own = pairOf({ text: cert, origin: "ca.pem" }, { text: key, origin: "ca.key" });
   const why = untimely(own.certificate, new Date());
   if (why !== undefined) {
@@ -91,38 +96,41 @@ export async function readAuthority({ cert, key }: Issued): Promise<Authority> {
 }
 
 /** Issues a node certificate if there are hosts, otherwise a client certificate. */
-export async function issue({ certificate: issuer, signingKey }: Authority, wanted: Wanted): Promise<Issued> {
-  const keys = await makeKeys();
-  const { notBefore, notAfter } = validFor(wanted.days);
+export async function issue(
+  { certificate: issuer, signingKey }: Authority,
+  request: CertificateRequest,
+): Promise<IssuedCertificate> {
+  const keys = await generateKeyPair();
+  const { notBefore, notAfter } = validityPeriod(request.days);
   const certificate = await X509CertificateGenerator.create({
     notBefore,
     notAfter: notAfter < issuer.notAfter ? notAfter : issuer.notAfter,
-    subject: subject(wanted.name),
+    subject: subjectName(request.name),
     issuer: issuer.subjectName,
     publicKey: keys.publicKey,
     signingKey,
     signingAlgorithm: algorithm,
-    extensions: [...usesOf(wanted), await AuthorityKeyIdentifierExtension.create(issuer)],
+    extensions: [...usageExtensionsOf(request), await AuthorityKeyIdentifierExtension.create(issuer)],
   });
-  return { cert: pem(certificate), key: await pemOfKey(keys.privateKey) };
+  return { cert: certificateToPem(certificate), key: await keyToPem(keys.privateKey) };
 }
 
 /** Creates a self-signed certificate for this host. */
-export async function ownCertificate(name: string): Promise<Pair> {
-  const keys = await makeKeys();
+export async function createSelfSignedCertificate(name: string): Promise<Pair> {
+  const keys = await generateKeyPair();
   const hosts = ["localhost", hostname(), "127.0.0.1", "::1"];
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    ...validFor(365),
-    name: subject(name),
+    ...validityPeriod(365),
+    name: subjectName(name),
     keys,
     signingAlgorithm: algorithm,
-    extensions: usesOf({ name, hosts, days: 365 }),
+    extensions: usageExtensionsOf({ name, hosts, days: 365 }),
   });
   const origin = "self-signed at startup";
-  return pairOf({ text: pem(certificate), origin }, { text: await pemOfKey(keys.privateKey), origin });
+  return pairOf({ text: certificateToPem(certificate), origin }, { text: await keyToPem(keys.privateKey), origin });
 }
 
-function usesOf({ hosts }: Wanted): Extension[] {
+function usageExtensionsOf({ hosts }: CertificateRequest): Extension[] {
   const names = hosts.map((host) => ({ type: isIP(host) === 0 ? ("dns" as const) : ("ip" as const), value: host }));
   const uses = [...(hosts.length === 0 ? [] : [ExtendedKeyUsage.serverAuth]), ExtendedKeyUsage.clientAuth];
   return [
@@ -133,24 +141,24 @@ function usesOf({ hosts }: Wanted): Extension[] {
   ];
 }
 
-function makeKeys(): Promise<Keys> {
+function generateKeyPair(): Promise<Keys> {
   return crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
 }
 
-function validFor(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
+function validityPeriod(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
   const now = Date.now();
-  return { notBefore: new Date(now - earlierMs), notAfter: new Date(now + days * dayMs) };
+  return { notBefore: new Date(now - backdateMs), notAfter: new Date(now + days * dayMs) };
 }
 
-function subject(name: string): string {
+function subjectName(name: string): string {
   return new Name([{ CN: [name] }]).toString();
 }
 
-function pem(certificate: X509Certificate): string {
+function certificateToPem(certificate: X509Certificate): string {
   return `${certificate.toString("pem")}\n`;
 }
 
-async function pemOfKey(key: Key): Promise<string> {
+async function keyToPem(key: Key): Promise<string> {
   const bytes = Buffer.from(await crypto.subtle.exportKey("pkcs8", key));
   const lines = bytes.toString("base64").replaceAll(/.{64}(?!$)/g, "$&\n");
   return `-----BEGIN PRIVATE KEY-----\n${lines}\n-----END PRIVATE KEY-----\n`;

@@ -14,8 +14,8 @@ import type { Clock } from "@quorate/replica";
 import type { Logger } from "../../base/log.ts";
 import { type AuthorityInFile, authoritiesInUse } from "./chain.ts";
 import type { Identities, Identity } from "./identities.ts";
-import { type Side, type TlsSettings, sideOfClients, sideOfPeers } from "./settings.ts";
-import { authorityEndsSoon, endsSoon } from "./expiry.ts";
+import { type TlsRoleSettings, type TlsSettings, effectiveClientSettings, effectivePeerSettings } from "./settings.ts";
+import { authorityExpiresSoon, expiresSoon } from "./expiry.ts";
 
 const fileFlags = { certFile: "cert-file", keyFile: "key-file", trustedCaFile: "trusted-ca-file" } as const;
 
@@ -26,22 +26,22 @@ const pollMs = 1_000;
 export class Certificates {
   readonly settings: TlsSettings;
   readonly #log: Logger;
-  readonly #made: Pair | undefined;
-  readonly #renewed = new Set<() => void>();
+  readonly #selfSigned: Pair | undefined;
+  readonly #renewalCallbacks = new Set<() => void>();
   #now: Identities;
   #authorities: readonly AuthorityInFile[];
   /** The inode, size and times of the files at the last reload; undefined before the first check. */
   #stamps: string | undefined;
-  #said: string | undefined;
+  #lastReloadError: string | undefined;
   /** The last logged expiry state of each certificate, by fingerprint. */
-  readonly #ending = new Map<string, string>();
+  readonly #expiryStates = new Map<string, string>();
 
   /** `selfSigned` is the certificate for `--auto-tls`. Throws a TlsError for invalid files. */
-  constructor(settings: TlsSettings, made: Pair | undefined, log: Logger) {
+  constructor(settings: TlsSettings, selfSigned: Pair | undefined, log: Logger) {
     this.settings = settings;
-    this.#made = made;
+    this.#selfSigned = selfSigned;
     this.#log = log;
-    this.#now = this.#read();
+    this.#now = this.#readIdentities();
     this.#authorities = authoritiesInUse(this.#now);
     this.#warnOfExpiry();
   }
@@ -52,46 +52,47 @@ export class Certificates {
 
   /** Registers a callback for reloads. */
   onRenewal(callback: () => void): void {
-    this.#renewed.add(callback);
+    this.#renewalCallbacks.add(callback);
   }
 
   /** Polls the files until the returned function is called. */
   watch(clock: Clock): () => void {
-    let isOver = this.#files.length === 0;
+    let isStopped = this.#files.length === 0;
     let cancel = (): void => undefined;
-    const again = (): void => {
-      if (!isOver) cancel = clock.after(pollMs, () => void this.#look().then(again));
+    const schedulePoll = (): void => {
+      if (!isStopped) cancel = clock.after(pollMs, () => void this.#reloadIfChanged().then(schedulePoll));
     };
-    again();
+    schedulePoll();
     return () => {
-      isOver = true;
+      isStopped = true;
       cancel();
     };
   }
 
-  async #look(): Promise<void> {
+  async #reloadIfChanged(): Promise<void> {
     this.#warnOfExpiry();
     const stamps = await this.#stampsOfFiles();
     if (stamps === this.#stamps) return;
     let found: Identities;
     try {
-      found = this.#read();
+      found = this.#readIdentities();
     } catch (error) {
       // The files may be half written, so retry at the next poll, and log each distinct error once.
       const why = error instanceof Error ? error.message : String(error);
-      if (why !== this.#said) this.#log.warn(`cannot reload the certificates; keeping the previous ones: ${why}`);
-      this.#said = why;
+      if (why !== this.#lastReloadError)
+        this.#log.warn(`cannot reload the certificates; keeping the previous ones: ${why}`);
+      this.#lastReloadError = why;
       return;
     }
     this.#stamps = stamps;
-    this.#said = undefined;
-    if (contentOf(found) === contentOf(this.#now)) return;
+    this.#lastReloadError = undefined;
+    if (serializeIdentities(found) === serializeIdentities(this.#now)) return;
     this.#now = found;
     this.#authorities = authoritiesInUse(found);
     for (const { certificate, origin } of this.#own()) {
       this.#log.info({ until: moment(new Date(certificate.validTo)) }, `reloaded ${named(certificate, origin)}`);
     }
-    for (const callback of this.#renewed) callback();
+    for (const callback of this.#renewalCallbacks) callback();
   }
 
   get #files(): readonly string[] {
@@ -110,10 +111,10 @@ export class Certificates {
     return stamps.join(" ");
   }
 
-  #read(): Identities {
+  #readIdentities(): Identities {
     const { minVersion } = this.settings;
-    const identityOf = (side: Side, verifies: boolean): Identity => {
-      const own = this.#pairOf(side);
+    const identityOf = (side: TlsRoleSettings, verifies: boolean): Identity => {
+      const own = this.#readPair(side);
       const authorities =
         side.trustedCaFile === undefined
           ? undefined
@@ -132,24 +133,24 @@ export class Certificates {
         },
       };
     };
-    const peers = sideOfPeers(this.settings);
+    const peers = effectivePeerSettings(this.settings);
     return {
-      clients: identityOf(sideOfClients(this.settings), true),
+      clients: identityOf(effectiveClientSettings(this.settings), true),
       // Self-signed peer certificates cannot be verified.
       peers: identityOf(peers, !(peers.auto && peers.trustedCaFile === undefined)),
     };
   }
 
-  #pairOf(side: Side): Pair | undefined {
+  #readPair(side: TlsRoleSettings): Pair | undefined {
     const { certFile, keyFile, auto } = side;
     if (certFile !== undefined && keyFile !== undefined) {
       return pairOf(readPem(certFile, this.#flagOf("certFile", side)), readPem(keyFile, this.#flagOf("keyFile", side)));
     }
-    return auto ? this.#made : undefined;
+    return auto ? this.#selfSigned : undefined;
   }
 
   /** The flag that supplied a file, for messages; one side can inherit the other's files. */
-  #flagOf(file: keyof typeof fileFlags, side: Side): string {
+  #flagOf(file: keyof typeof fileFlags, side: TlsRoleSettings): string {
     return `${this.settings.clients[file] === side[file] ? "--" : "--peer-"}${fileFlags[file]}`;
   }
 
@@ -165,19 +166,21 @@ export class Certificates {
     for (const { certificate, origin } of [...this.#own(), ...this.#authorities]) {
       const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
       const why = untimely(certificate, now);
-      const isSoon = (certificate.ca ? authorityEndsSoon : endsSoon)(from, to, now.getTime());
+      const isSoon = (certificate.ca ? authorityExpiresSoon : expiresSoon)(from, to, now.getTime());
       const state = why !== undefined ? "over" : isSoon ? "soon" : "well";
-      if (this.#ending.get(certificate.fingerprint256) === state) continue;
-      this.#ending.set(certificate.fingerprint256, state);
-      const it = named(certificate, origin);
+      if (this.#expiryStates.get(certificate.fingerprint256) === state) continue;
+      this.#expiryStates.set(certificate.fingerprint256, state);
+      const description = named(certificate, origin);
       if (why !== undefined)
-        this.#log.error(`${it} ${why}; peers and clients reject this node until the certificate is valid`);
+        this.#log.error(`${description} ${why}; peers and clients reject this node until the certificate is valid`);
       else if (isSoon)
-        this.#log.warn(`${it} expires on ${moment(new Date(to))}; renew it, and the node reloads it automatically`);
+        this.#log.warn(
+          `${description} expires on ${moment(new Date(to))}; renew it, and the node reloads it automatically`,
+        );
     }
   }
 }
 
-function contentOf({ clients, peers }: Identities): string {
+function serializeIdentities({ clients, peers }: Identities): string {
   return JSON.stringify([clients, peers].map(({ server }) => [server.cert, server.key, server.ca]));
 }

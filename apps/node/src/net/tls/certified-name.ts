@@ -8,14 +8,14 @@ interface Certificate {
 const names = new WeakMap<object, string | undefined>();
 
 /** The common name of a connection's verified certificate. */
-export function certifiedName(
+export function verifiedCommonName(
   socket: Partial<Pick<TLSSocket, "authorized" | "getPeerCertificate">>,
 ): string | undefined {
-  return nameOnce(socket, () => (socket.authorized === true ? socket.getPeerCertificate?.() : undefined));
+  return cachedCommonName(socket, () => (socket.authorized === true ? socket.getPeerCertificate?.() : undefined));
 }
 
 /** Like {@link verifiedCommonName}, for any object that identifies the connection. */
-export function nameOnce(connection: object, certificate: () => Certificate | undefined): string | undefined {
+export function cachedCommonName(connection: object, certificate: () => Certificate | undefined): string | undefined {
   if (names.has(connection)) return names.get(connection);
   const name = certificate()?.subject?.CN;
   const known = typeof name === "string" && name !== "" ? name : undefined;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type NodeProcess, startBare } from "../../start/process.test-support.ts";
+import { type NodeProcess, startWithFlags } from "../../start/process.test-support.ts";
 import { writeCertificates } from "./issuing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-changeover-"));
@@ -19,7 +19,7 @@ afterAll(async () => {
 
 async function start(name: string, url: string, ...flags: readonly string[]): Promise<NodeProcess> {
   const http = `${url.slice(0, url.indexOf(":"))}://127.0.0.1:0`;
-  const node = startBare([
+  const node = startWithFlags([
     "--name",
     name,
     "--data-dir",
@@ -57,9 +57,9 @@ it("a plaintext cluster migrates to mutual TLS with a rolling restart and stays 
     const urls = async (): Promise<readonly string[]> => (await client.members()).members.map(({ peerUrl }) => peerUrl);
     await expect.poll(urls, { timeout: 30_000 }).toEqual(secure);
     expect(String(Buffer.from((await client.get("key"))?.value ?? []))).toBe("with 2");
-    const nobody = connect({ endpoints: secure, tls: { ca: tls.ca }, timeoutMs: 1_000 });
-    await expect(nobody.get("key")).rejects.toMatchObject({ reason: "UNREACHABLE" });
-    nobody.close();
+    const anonymous = connect({ endpoints: secure, tls: { ca: tls.ca }, timeoutMs: 1_000 });
+    await expect(anonymous.get("key")).rejects.toMatchObject({ reason: "UNREACHABLE" });
+    anonymous.close();
   } finally {
     client.close();
   }

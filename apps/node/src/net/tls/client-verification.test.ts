@@ -63,45 +63,45 @@ afterAll(() => {
 });
 
 /** Connects as a client with this certificate, and returns the server's greeting or the error message. */
-async function heardBy(name: string | undefined, host = "127.0.0.1"): Promise<string> {
+async function connectAsClient(name: string | undefined, host = "127.0.0.1"): Promise<string> {
   const own = name === undefined ? {} : { cert: file(`${name}.pem`), key: file(`${name}.key`) };
-  return await heard(secure({ host, port }, readCredentials({ ca: file("ca.pem"), ...own })).ready);
+  return await readGreeting(secure({ host, port }, readCredentials({ ca: file("ca.pem"), ...own })).ready);
 }
 
-async function heard(ready: Promise<TLSSocket>): Promise<string> {
+async function readGreeting(ready: Promise<TLSSocket>): Promise<string> {
   try {
     const socket = await ready;
-    const said = String(socket.read());
+    const greeting = String(socket.read());
     socket.destroy();
-    return said;
+    return greeting;
   } catch (error) {
     return (error as Error).message;
   }
 }
 
 /** Connects as a peer with this certificate, and returns the server's greeting or the error message. */
-async function heardByNode(name: string): Promise<string> {
+async function connectAsPeer(name: string): Promise<string> {
   const place = { host: "127.0.0.1", port, secure: true };
-  return await heard(encryptWith(certificatesOf(name))(connect(port, "127.0.0.1"), place));
+  return await readGreeting(encryptWith(certificatesOf(name))(connect(port, "127.0.0.1"), place));
 }
 
 it("the TLS listener distinguishes clients from peers, and rejects a client certificate on a peer connection", async () => {
-  expect(await heardBy("alice")).toBe("a client");
-  expect(await heardByNode("n1")).toBe("a node");
-  expect(await heardByNode("alice")).toMatch(/rejected the certificate CN=alice/);
+  expect(await connectAsClient("alice")).toBe("a client");
+  expect(await connectAsPeer("n1")).toBe("a node");
+  expect(await connectAsPeer("alice")).toMatch(/rejected the certificate CN=alice/);
   expect(lines.join("")).toMatch(/CN=alice is a client certificate/);
 });
 
 it("a missing or expired client certificate is rejected, and both ends report the cause", async () => {
-  expect(await heardBy(undefined)).toMatch(/requires a client certificate/);
-  expect(await heardBy("old")).toMatch(/the certificate CN=old \(.*old\.pem\) expired on/);
+  expect(await connectAsClient(undefined)).toMatch(/requires a client certificate/);
+  expect(await connectAsClient("old")).toMatch(/the certificate CN=old \(.*old\.pem\) expired on/);
   await expect.poll(() => lines.join("")).toMatch(/sent no certificate(.|\n)*the certificate CN=old expired on/);
 });
 
 it("a plaintext request to a TLS port receives an HTTP 400 that suggests https://", async () => {
   const socket = connect(port, "127.0.0.1", () => socket.write("GET / HTTP/1.1\r\n\r\n"));
-  const [answer] = (await once(socket, "data")) as [Buffer];
-  expect(String(answer)).toMatch(/^HTTP\/1\.1 400 .*write https:\/\//s);
+  const [response] = (await once(socket, "data")) as [Buffer];
+  expect(String(response)).toMatch(/^HTTP\/1\.1 400 .*write https:\/\//s);
   socket.destroy();
 });
 
@@ -109,14 +109,14 @@ it("the TLS listener reloads a renewed certificate, but keeps the old one while 
   const serial = async (): Promise<string | undefined> => {
     const own = { ca: file("ca.pem"), cert: file("alice.pem"), key: file("alice.key") };
     const socket = await secure({ host: "localhost", port }, readCredentials(own)).ready;
-    const shown = socket.getPeerX509Certificate()?.serialNumber;
+    const serialNumber = socket.getPeerX509Certificate()?.serialNumber;
     socket.destroy();
-    return shown;
+    return serialNumber;
   };
   const stop = certificates.watch(systemClock);
   const before = await serial();
-  const whole = readFileSync(file("n1.pem"), "utf8");
-  writeFileSync(file("n1.pem"), whole.slice(0, 300));
+  const pem = readFileSync(file("n1.pem"), "utf8");
+  writeFileSync(file("n1.pem"), pem.slice(0, 300));
   await expect.poll(() => lines.join(""), { timeout: 9_000 }).toMatch(/cannot reload.*truncated certificate/);
   expect(await serial()).toBe(before);
   await writeCertificates({ folder, nodes, clients: [], days: 9 });

@@ -1,12 +1,12 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
-import { isolated } from "../isolate.ts";
+import { isolateErrors } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Judgement, judgeClient, judgePeer, presentedBy } from "./callers.ts";
+import { type VerificationResult, verifyClient, verifyPeer, presentedCertificateOf } from "./callers.ts";
 import type { Certificates } from "./certificates.ts";
-import { whyFailed } from "./failures.ts";
-import { byFirstByte, refusePlain } from "./first-byte.ts";
+import { explainHandshakeFailure } from "./failures.ts";
+import { dispatchByFirstByte, rejectWithHttp400 } from "./first-byte.ts";
 import { peerServerName } from "./names.ts";
 import { RejectionLog } from "./rejection-log.ts";
 
@@ -29,11 +29,11 @@ export interface ClientVerifierOptions {
   readonly takesPeers: boolean;
 }
 
-function judge(socket: TLSSocket, { now, settings }: ClientVerifierOptions["certificates"]): Judgement {
-  const presented = presentedBy(socket);
+function verifyCaller(socket: TLSSocket, { now, settings }: ClientVerifierOptions["certificates"]): VerificationResult {
+  const presented = presentedCertificateOf(socket);
   return isPeer(socket)
-    ? judgePeer(presented, now.peers, settings.peers.allowedNames)
-    : judgeClient(presented, now.clients, settings.clients.certAuth);
+    ? verifyPeer(presented, now.peers, settings.peers.allowedNames)
+    : verifyClient(presented, now.clients, settings.clients.certAuth);
 }
 
 /** Verifies the certificates of callers, and logs why a connection was rejected. */
@@ -44,28 +44,34 @@ export function createClientVerifier({
   takesPeers,
 }: ClientVerifierOptions): ClientVerifier {
   const { settings } = certificates;
-  const mustShow = settings.clients.certAuth;
+  const requiresCertificate = settings.clients.certAuth;
   const { clients: first, peers: firstPeers } = certificates.now;
-  const asksPeers = takesPeers && firstPeers.authorities !== undefined;
+  const requestsPeerCertificates = takesPeers && firstPeers.authorities !== undefined;
   const rejections = new RejectionLog(log);
   /**
    * Certificates are recorded during the handshake, because a rejected socket is closed before the error is reported.
    */
-  const shown = new WeakMap<TLSSocket, { readonly certificate: X509Certificate | undefined; readonly from: string }>();
+  const presentedBySocket = new WeakMap<
+    TLSSocket,
+    { readonly certificate: X509Certificate | undefined; readonly from: string }
+  >();
   const peerContext = () => createSecureContext(certificates.now.peers.server);
   let peers = takesPeers ? peerContext() : undefined;
 
   const options: TlsOptions = {
     ...first.server,
     handshakeTimeout: handshakeMs,
-    requestCert: asksPeers || first.authorities !== undefined,
+    requestCert: requestsPeerCertificates || first.authorities !== undefined,
     // OpenSSL rejects callers without a certificate. Other rejections happen below, or earlier in Node.js.
-    rejectUnauthorized: mustShow && (asksPeers || !takesPeers),
-    SNICallback: (name, answer) => answer(null, name === peerServerName ? peers : undefined),
+    rejectUnauthorized: requiresCertificate && (requestsPeerCertificates || !takesPeers),
+    SNICallback: (name, callback) => callback(null, name === peerServerName ? peers : undefined),
     ALPNCallback(this: TLSSocket, { protocols: offered }) {
       const from = `${this.remoteAddress}:${this.remotePort}`;
-      const note = isolated(log, () => void shown.set(this, { certificate: this.getPeerX509Certificate(), from }));
-      this.prependOnceListener("secure", () => note(this));
+      const recordCertificate = isolateErrors(
+        log,
+        () => void presentedBySocket.set(this, { certificate: this.getPeerX509Certificate(), from }),
+      );
+      this.prependOnceListener("secure", () => recordCertificate(this));
       return protocols.find((protocol) => offered.includes(protocol));
     },
   };
@@ -79,28 +85,28 @@ export function createClientVerifier({
           socket.remoteAddress,
           "the client sent plaintext to a TLS port; use https:// instead of http://",
         );
-        refusePlain(socket);
+        rejectWithHttp400(socket);
       };
-      before<Socket>(server, "connection", log, (socket, proceed) =>
-        byFirstByte(socket, log, { secure: proceed, plain }),
+      interceptEvent<Socket>(server, "connection", log, (socket, proceed) =>
+        dispatchByFirstByte(socket, log, { secure: proceed, plain }),
       );
-      before<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
-        const judgement = judge(socket, certificates);
-        if (judgement.kind === "welcome") return proceed(socket);
-        rejections.report(socket.remoteAddress, judgement.why);
+      interceptEvent<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
+        const result = verifyCaller(socket, certificates);
+        if (result.kind === "welcome") return proceed(socket);
+        rejections.report(socket.remoteAddress, result.why);
         socket.destroy();
       });
       // The HTTP server's own listener would send a response before the handshake has finished.
       server.removeAllListeners("tlsClientError");
       const report = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {
-        const { certificate, from } = shown.get(socket) ?? {};
+        const { certificate, from } = presentedBySocket.get(socket) ?? {};
         const { authorizationError } = socket as { readonly authorizationError?: Error | string | null };
         const failed = { code: error.code, problem: authorizationError?.toString(), certificate };
         const { clients, peers: others } = certificates.now;
-        const why = whyFailed(failed, isPeer(socket) ? others : clients);
+        const why = explainHandshakeFailure(failed, isPeer(socket) ? others : clients);
         if (why !== undefined) rejections.report(from ?? socket.remoteAddress, why);
       };
-      server.on("tlsClientError", (error, socket) => isolated(log, () => report(error, socket))(socket));
+      server.on("tlsClientError", (error, socket) => isolateErrors(log, () => report(error, socket))(socket));
       certificates.onRenewal(() => {
         server.setSecureContext(certificates.now.clients.server);
         trustIntermediates(server, certificates.now.clients.server);
@@ -128,17 +134,17 @@ export function isPeer(socket: TLSSocket): boolean {
 }
 
 /** Runs `intercept` before the server's own listeners, which receive the connection only if it calls `proceed`. */
-function before<Each extends Socket>(
+function interceptEvent<Connection extends Socket>(
   server: Server,
   event: string,
   log: Logger,
-  look: (each: Each, proceed: (each: Each) => void) => void,
+  intercept: (connection: Connection, proceed: (connection: Connection) => void) => void,
 ): void {
   const listeners = server.listeners(event);
-  const proceed = (each: Each): void => listeners.forEach((listener) => listener.call(server, each));
+  const proceed = (connection: Connection): void => listeners.forEach((listener) => listener.call(server, connection));
   server.removeAllListeners(event);
   server.on(
     event,
-    isolated(log, (each: Each) => look(each, proceed)),
+    isolateErrors(log, (connection: Connection) => intercept(connection, proceed)),
   );
 }

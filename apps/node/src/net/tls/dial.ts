@@ -25,7 +25,7 @@ export function encryptionOf(certificates: Certificates, { access }: Pick<Reques
 }
 
 /** Like {@link encryptionOf}, but without a token: the proxy sets the credentials of each call. */
-export function relayEncryption(certificates: Certificates): Encryption {
+export function proxyEncryption(certificates: Certificates): Encryption {
   return {
     token: undefined,
     isGiven: hasCertificate(certificates.settings),

@@ -3,7 +3,7 @@ import { named, refusal } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 
 /** The details of a failed handshake. */
-export interface Failed {
+export interface HandshakeFailure {
   /** The error code from Node.js or OpenSSL. */
   readonly code: string | undefined;
   /** Why the caller's certificate failed verification, if it did. */
@@ -22,8 +22,8 @@ const causes: readonly (readonly [code: RegExp, why: string])[] = [
 ];
 
 /** Explains a failed handshake for the log; undefined if the caller simply disconnected. */
-export function whyFailed(
-  { code = "", problem, certificate }: Failed,
+export function explainHandshakeFailure(
+  { code = "", problem, certificate }: HandshakeFailure,
   { credentials, authorities }: Identity,
 ): string | undefined {
   if (problem !== undefined) {
@@ -34,6 +34,6 @@ export function whyFailed(
   const [, alert] = /ALERT_(.*)$/.exec(code) ?? [];
   const { own } = credentials;
   if (alert === undefined || own === undefined) return undefined;
-  const said = alert.toLowerCase().replaceAll("_", " ");
-  return `the client rejected ${named(own.certificate, own.origin)} with the alert "${said}"; check that it trusts the CA`;
+  const alertName = alert.toLowerCase().replaceAll("_", " ");
+  return `the client rejected ${named(own.certificate, own.origin)} with the alert "${alertName}"; check that it trusts the CA`;
 }

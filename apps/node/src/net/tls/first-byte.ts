@@ -1,11 +1,11 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { isolated } from "../isolate.ts";
+import { isolateErrors } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
 import { RejectionLog } from "./rejection-log.ts";
 
 /** The first byte of a TLS handshake, which no text protocol starts with. */
-const handshake = 22;
+const tlsHandshakeByte = 22;
 
 /** The handlers for TLS and plaintext connections. */
 export interface ProtocolHandlers {
@@ -14,19 +14,19 @@ export interface ProtocolHandlers {
 }
 
 /** Peeks at the first byte and passes the connection to the matching handler. */
-export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: ProtocolHandlers): void {
+export function dispatchByFirstByte(socket: Socket, log: Logger, { secure, plain }: ProtocolHandlers): void {
   // A client that disconnects before sending anything is not an error.
   socket.on("error", () => undefined);
   // Destroy the socket when the client ends it, because it would otherwise stay half open.
-  const leave = (): void => void socket.destroy();
-  const look = (): void => {
+  const destroy = (): void => void socket.destroy();
+  const peek = (): void => {
     const first: unknown = socket.read();
     if (!Buffer.isBuffer(first)) return;
-    socket.off("readable", look).off("end", leave);
+    socket.off("readable", peek).off("end", destroy);
     socket.unshift(first);
-    isolated(log, first[0] === handshake ? secure : plain)(socket);
+    isolateErrors(log, first[0] === tlsHandshakeByte ? secure : plain)(socket);
   };
-  socket.on("readable", look).once("end", leave);
+  socket.on("readable", peek).once("end", destroy);
 }
 
 const noTls = "the client used TLS on a plaintext port; use http:// instead of https://";
@@ -35,23 +35,23 @@ const noTls = "the client used TLS on a plaintext port; use http:// instead of h
 export function logTlsAttempts(server: Server, log: Logger): void {
   const rejections = new RejectionLog(log);
   server.on("clientError", ({ rawPacket }: Error & { readonly rawPacket?: Buffer }, socket) => {
-    if (rawPacket?.[0] === handshake) rejections.report((socket as Socket).remoteAddress, noTls);
+    if (rawPacket?.[0] === tlsHandshakeByte) rejections.report((socket as Socket).remoteAddress, noTls);
   });
 }
 
 /** Passes plaintext connections on, and rejects and logs TLS connections. */
-export function plaintextOnly(log: Logger, handOn: (socket: Socket) => void): (socket: Socket) => void {
+export function plaintextOnly(log: Logger, onPlaintext: (socket: Socket) => void): (socket: Socket) => void {
   const rejections = new RejectionLog(log);
   const secure = (socket: Socket): void => {
     rejections.report(socket.remoteAddress, noTls);
     // Any plaintext response tells a TLS client that the port does not use TLS.
-    refusePlain(socket, "this port speaks no TLS: write http:// instead of https://\n");
+    rejectWithHttp400(socket, "this port speaks no TLS: write http:// instead of https://\n");
   };
-  return (socket) => byFirstByte(socket, log, { secure, plain: handOn });
+  return (socket) => dispatchByFirstByte(socket, log, { secure, plain: onPlaintext });
 }
 
 /** Sends an HTTP 400 that explains the mismatch, and closes the connection. Most clients show part of it. */
-export function refusePlain(
+export function rejectWithHttp400(
   socket: Socket,
   body: string = "this port speaks TLS: write https:// instead of http://\n",
 ): void {

@@ -6,7 +6,7 @@ import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
 import { testNodes } from "../../embedded/cluster.test-support.ts";
 import type { OpenTls } from "../../embedded/tls.ts";
-import { tlsOf } from "../../start/settings/tls.ts";
+import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
 import { terminateTls } from "./http2-listener.ts";
 import { type TestCertificate, testPki } from "./pki.test-support.ts";
@@ -40,7 +40,11 @@ it("the TLS listener closes only the connection whose handler throws", async () 
   const { certFile, keyFile } = await testPki().issue("n1", { subject: "CN=n1" });
   const lines: string[] = [];
   const log = pino({}, { write: (line: string) => void lines.push(line) });
-  const certificates = new Certificates(tlsOf({ "cert-file": certFile, "key-file": keyFile }), undefined, log);
+  const certificates = new Certificates(
+    tlsSettingsFromFlags({ "cert-file": certFile, "key-file": keyFile }),
+    undefined,
+    log,
+  );
   let connections = 0;
   const enter = terminateTls(certificates, log, (socket) => {
     if (++connections === 1) throw new TypeError("a bug in the handler");

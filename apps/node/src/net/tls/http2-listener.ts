@@ -8,10 +8,10 @@ import { createClientVerifier, isPeer } from "./client-verification.ts";
 export function terminateTls(
   certificates: Certificates,
   log: Logger,
-  handOn: (socket: TLSSocket, isNode: boolean) => void,
+  onVerified: (socket: TLSSocket, isNode: boolean) => void,
 ): (socket: Socket) => void {
   const verifier = createClientVerifier({ certificates, log, protocols: ["h2"], takesPeers: true });
-  const server = createServer(verifier.options, (socket) => handOn(socket, isPeer(socket)));
+  const server = createServer(verifier.options, (socket) => onVerified(socket, isPeer(socket)));
   verifier.guard(server);
   return (socket) => void server.emit("connection", socket);
 }

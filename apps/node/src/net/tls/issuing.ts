@@ -2,14 +2,20 @@ import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { writeSmallFile } from "../../base/small-file.ts";
-import { type Authority, type Issued, issue, makeAuthority, readAuthority } from "./certificate-authority.ts";
+import {
+  type Authority,
+  type IssuedCertificate,
+  issue,
+  makeAuthority,
+  readAuthority,
+} from "./certificate-authority.ts";
 
 /** The names by which a node is reached from its own host. */
-const ownHosts = ["localhost", "127.0.0.1", "::1"];
+const loopbackHosts = ["localhost", "127.0.0.1", "::1"];
 const authorityDays = 3_650;
 
 /** The certificates to issue in a directory. A CA is created there if it has none. */
-export interface Order {
+export interface IssueRequest {
   readonly folder: string;
   readonly nodes: readonly { readonly name: string; readonly hosts: readonly string[] }[];
   readonly clients: readonly string[];
@@ -17,7 +23,7 @@ export interface Order {
 }
 
 /** The paths of the files that were written. */
-export interface Delivery {
+export interface IssuedFiles {
   readonly authority: string;
   readonly certificates: readonly {
     readonly name: string;
@@ -28,17 +34,17 @@ export interface Delivery {
 }
 
 /** Issues the certificates and writes them, replacing existing files. */
-export async function writeCertificates({ folder, nodes, clients, days }: Order): Promise<Delivery> {
+export async function writeCertificates({ folder, nodes, clients, days }: IssueRequest): Promise<IssuedFiles> {
   await mkdir(folder, { recursive: true });
-  const authority = await authorityIn(folder);
+  const authority = await loadOrCreateAuthority(folder);
   const wanted = [
-    ...nodes.map(({ name, hosts }) => ({ name, hosts: [...new Set([...hosts, ...ownHosts])], days })),
+    ...nodes.map(({ name, hosts }) => ({ name, hosts: [...new Set([...hosts, ...loopbackHosts])], days })),
     ...clients.map((name) => ({ name, hosts: [], days })),
   ];
   const certificates = [];
   for (const one of wanted) {
     const issued = await issue(authority, one);
-    const files = await write(folder, one.name, issued);
+    const files = await writePair(folder, one.name, issued);
     certificates.push({
       name: one.name,
       ...files,
@@ -48,7 +54,7 @@ export async function writeCertificates({ folder, nodes, clients, days }: Order)
   return { authority: join(folder, "ca.pem"), certificates };
 }
 
-async function authorityIn(folder: string): Promise<Authority> {
+async function loadOrCreateAuthority(folder: string): Promise<Authority> {
   const [cert, key] = await Promise.all(
     ["ca.pem", "ca.key"].map((file) =>
       readFile(join(folder, file), "utf8").catch((error: NodeJS.ErrnoException) => {
@@ -65,15 +71,15 @@ async function authorityIn(folder: string): Promise<Authority> {
     );
   }
   const authority = await makeAuthority("quorate authority", authorityDays);
-  await write(folder, "ca", authority);
+  await writePair(folder, "ca", authority);
   return authority;
 }
 
 /** Writes each file atomically, because running nodes reload them. */
-async function write(
+async function writePair(
   folder: string,
   name: string,
-  issued: Issued,
+  issued: IssuedCertificate,
 ): Promise<{ readonly cert: string; readonly key: string }> {
   const files = { cert: join(folder, `${name}.pem`), key: join(folder, `${name}.key`) };
   for (const [file, text, mode] of [

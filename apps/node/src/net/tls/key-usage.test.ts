@@ -4,9 +4,9 @@ import { refusal } from "@quorate/client/tls";
 import { pino } from "pino";
 import { expect, it } from "vitest";
 import { mutualTrustFindings } from "../../diagnostics/security.ts";
-import { tlsOf } from "../../start/settings/tls.ts";
+import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
-import { problemsOfOwn } from "./own-certificate.ts";
+import { findOwnCertificateProblems } from "./own-certificate.ts";
 import { testPki } from "./pki.test-support.ts";
 
 const both = ["serverAuth", "clientAuth"] as const;
@@ -41,9 +41,13 @@ it.each([
     const { certFile, keyFile } = await issue("n1", { subject: "CN=n1", issuer, usages, chain: [issuer] });
     const expected = causes.map((cause): unknown => expect.stringContaining(cause));
 
-    const settings = tlsOf({ "cert-file": certFile, "key-file": keyFile, "trusted-ca-file": root.certFile });
+    const settings = tlsSettingsFromFlags({
+      "cert-file": certFile,
+      "key-file": keyFile,
+      "trusted-ca-file": root.certFile,
+    });
     const { peers } = new Certificates(settings, undefined, pino({ level: "silent" })).now;
-    expect(problemsOfOwn(peers, "https://127.0.0.1:4270")).toEqual(expected);
+    expect(findOwnCertificateProblems(peers, "https://127.0.0.1:4270")).toEqual(expected);
 
     const n1 = { member: "n1", peerChain: readFileSync(certFile, "utf8"), peerAuthorities: root.pem };
     const n2 = { member: "n2", peerAuthorities: root.pem };

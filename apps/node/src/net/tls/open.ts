@@ -11,7 +11,7 @@ export async function openCertificates(
   let made: Pair | undefined;
   if (tls.clients.auto || tls.peers.auto) {
     // Loaded lazily, because generating a certificate needs a large library.
-    const { ownCertificate } = await import("./certificate-authority.ts");
+    const { ownCertificate: createSelfSignedCertificate } = await import("./certificate-authority.ts");
     made = await ownCertificate(name);
   }
   return new Certificates(tls, made, log);

@@ -4,7 +4,7 @@ import type { Identity } from "./identities.ts";
 import { issuersOf, missingUsage, parseCertificates } from "./chain.ts";
 
 /** The reasons why peers would reject this node's certificate at its advertised URL. */
-export function problemsOfOwn({ credentials, authorities }: Identity, address: string): readonly string[] {
+export function findOwnCertificateProblems({ credentials, authorities }: Identity, address: string): readonly string[] {
   const { own, verifies } = credentials;
   if (own === undefined || !verifies) return [];
   const host = new URL(address).hostname.replace(/^\[(.*)\]$/, "$1");

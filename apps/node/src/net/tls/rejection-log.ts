@@ -3,7 +3,7 @@ import type { Logger } from "../../base/log.ts";
 /** The minimum interval between identical log lines. */
 const repeatIntervalMs = 60_000;
 /** The most host and cause pairs that are remembered. */
-const rememberedMax = 1_000;
+const entriesMax = 1_000;
 
 /** Logs rejected connections, at most once a minute for each host and cause. */
 export class RejectionLog {
@@ -19,7 +19,7 @@ export class RejectionLog {
     const host = from?.replace(/:\d+$/, "");
     const key = `${host} ${why}`;
     if (now - (this.#loggedAt.get(key) ?? Number.NEGATIVE_INFINITY) < repeatIntervalMs) return;
-    if (this.#loggedAt.size >= rememberedMax) this.#loggedAt.clear();
+    if (this.#loggedAt.size >= entriesMax) this.#loggedAt.clear();
     this.#loggedAt.set(key, now);
     this.#log.warn({ from }, `rejected a connection: ${why}`);
   }

@@ -1,5 +1,5 @@
 /** The TLS flags for one kind of caller: clients or peers. */
-export interface Side {
+export interface TlsRoleSettings {
   /** Paths of a certificate and its key. */
   readonly certFile: string | undefined;
   readonly keyFile: string | undefined;
@@ -13,8 +13,8 @@ export interface Side {
 
 /** The TLS flags of a node. */
 export interface TlsSettings {
-  readonly clients: Side;
-  readonly peers: Side & {
+  readonly clients: TlsRoleSettings;
+  readonly peers: TlsRoleSettings & {
     /** The common names allowed in peer certificates; undefined allows any. */
     readonly allowedNames: readonly string[] | undefined;
   };
@@ -27,22 +27,22 @@ export function hasCertificate({ clients, peers }: Pick<TlsSettings, "clients" |
 }
 
 /** The effective peer settings; unset ones default to the client settings. */
-export function sideOfPeers({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): Side {
+export function effectivePeerSettings({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): TlsRoleSettings {
   // No CA can verify self-signed certificates.
   if (peers.auto) return peers;
-  const shown = peers.certFile === undefined ? clients : peers;
-  return { ...shown, trustedCaFile: peers.trustedCaFile ?? clients.trustedCaFile };
+  const source = peers.certFile === undefined ? clients : peers;
+  return { ...source, trustedCaFile: peers.trustedCaFile ?? clients.trustedCaFile };
 }
 
 /** The effective client settings; a node with only a peer certificate presents that to clients too. */
-export function sideOfClients({ clients, peers }: TlsSettings): Side {
+export function effectiveClientSettings({ clients, peers }: TlsSettings): TlsRoleSettings {
   if (clients.certFile !== undefined || clients.auto) return clients;
   return { ...clients, certFile: peers.certFile, keyFile: peers.keyFile, auto: peers.auto };
 }
 
 /** Whether peers must present a certificate signed by a CA. */
-export function knowsNodes(settings: TlsSettings): boolean {
-  return sideOfPeers(settings).trustedCaFile !== undefined;
+export function hasPeerCa(settings: TlsSettings): boolean {
+  return effectivePeerSettings(settings).trustedCaFile !== undefined;
 }
 
 /** What TLS checks of a caller that connects as a node: nothing, the peer CA, or the CA and the allowed names. */
@@ -50,12 +50,12 @@ export type PeerVerification = "nothing" | "ca" | "name";
 
 /** Returns how TLS verifies peers. `settings` is undefined for a listener without TLS. */
 export function peerVerification(settings: TlsSettings | undefined): PeerVerification {
-  if (settings === undefined || !knowsNodes(settings)) return "nothing";
+  if (settings === undefined || !hasPeerCa(settings)) return "nothing";
   return settings.peers.allowedNames === undefined ? "ca" : "name";
 }
 
 /** Describes a conflict between the TLS flags; undefined if there is none. */
-export function problemIn({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): string | undefined {
+export function findTlsFlagConflict({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): string | undefined {
   for (const [side, prefix] of [
     [clients, "--"],
     [peers, "--peer-"],
@@ -68,11 +68,11 @@ export function problemIn({ clients, peers }: Pick<TlsSettings, "clients" | "pee
       return `${prefix}client-cert-auth requires ${prefix}trusted-ca-file, the CA that verifies the certificates`;
     }
   }
-  const knowsAuthority = sideOfPeers({ clients, peers }).trustedCaFile !== undefined;
-  if (clients.certAuth && !knowsAuthority) {
+  const hasAuthority = effectivePeerSettings({ clients, peers }).trustedCaFile !== undefined;
+  if (clients.certAuth && !hasAuthority) {
     return "--client-cert-auth requires --peer-trusted-ca-file: peers use the same port, so any client could claim to be a peer";
   }
-  if (peers.allowedNames !== undefined && !knowsAuthority) {
+  if (peers.allowedNames !== undefined && !hasAuthority) {
     return "--peer-cert-allowed-cn requires --peer-trusted-ca-file: without a CA, anyone can create a certificate with any name";
   }
   return undefined;

@@ -4,12 +4,12 @@ import { Client, Metadata, status } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
 import { addAdministrator, testNodes } from "../../embedded/cluster.test-support.ts";
-import { peerClientAt } from "../../start/joining/peer-client.ts";
+import { connectToPeer } from "../../start/joining/peer-client.ts";
 import { peerServerName } from "./names.ts";
 import { type TestCertificate, testPki } from "./pki.test-support.ts";
 
 /** Returns an encrypter that connects as a peer with this certificate. */
-function asNode({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encrypt {
+function encryptAsPeer({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encrypt {
   const credentials = readCredentials({ ca: ca.certFile, cert: certFile, key: keyFile });
   return (socket, { host, port }) => secure({ host, port, socket, serverName: peerServerName }, credentials).ready;
 }
@@ -18,7 +18,7 @@ function asNode({ certFile, keyFile }: TestCertificate, ca: TestCertificate): En
  * Opens a peer stream without a handshake message and returns its status. FAILED_PRECONDITION means that the caller
  * passed authentication.
  */
-function exchange(url: string, encrypt: Encrypt): Promise<status> {
+function peerCallStatus(url: string, encrypt: Encrypt): Promise<status> {
   const client = new Client(targetOf(url), new PeerCredentials(placeOf(url), encrypt));
   onTestFinished(() => client.close());
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -43,17 +43,17 @@ it("the certificate of a restricted or deleted user is not accepted as a node's 
 
   const reasons = { "CN=eve": "PERMISSION_DENIED", "CN=gone": "UNAUTHENTICATED", "CN=n9, CN=eve": "UNAUTHENTICATED" };
   for (const [subject, reason] of Object.entries(reasons)) {
-    const encrypt = asNode(await issue("user", { subject, issuer: ca }), ca);
-    const neighbour = peerClientAt(n1.url, new AbortController().signal, encrypt);
-    onTestFinished(() => neighbour.close());
+    const encrypt = encryptAsPeer(await issue("user", { subject, issuer: ca }), ca);
+    const peer = connectToPeer(n1.url, new AbortController().signal, encrypt);
+    onTestFinished(() => peer.close());
     await expect(
-      neighbour.admit("n9", "https://127.0.0.1:1", () => undefined),
+      peer.addMember("n9", "https://127.0.0.1:1", () => undefined),
       subject,
     ).rejects.toMatchObject({ reason });
-    expect(await exchange(n1.url, encrypt), subject).toBe(status.UNAUTHENTICATED);
+    expect(await peerCallStatus(n1.url, encrypt), subject).toBe(status.UNAUTHENTICATED);
   }
-  const node = asNode(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
-  expect(await exchange(n1.url, node)).toBe(status.FAILED_PRECONDITION);
+  const node = encryptAsPeer(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
+  expect(await peerCallStatus(n1.url, node)).toBe(status.FAILED_PRECONDITION);
 
   // Adding a user with the common name of a member's certificate does not lock that member out.
   const tls = await tlsOf("n2");

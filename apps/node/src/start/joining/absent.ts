@@ -10,19 +10,19 @@ export async function logUnreachable(
   listed: readonly (readonly [node: NodeId, peer: Pick<PeerClient, "members">])[],
   { signal, log }: { readonly signal: AbortSignal; readonly log: Logger },
 ): Promise<never> {
-  let said = "";
+  let lastLogged = "";
   for (;;) {
-    const absent = (await Promise.all(listed.map(([node, peer]) => whyAbsent(node, peer)))).flat();
+    const absent = (await Promise.all(listed.map(([node, peer]) => probeReachability(node, peer)))).flat();
     signal.throwIfAborted();
     const names = absent.map(({ node }) => node).join(", ");
-    if (names !== said && names !== "")
+    if (names !== lastLogged && names !== "")
       log.info({ because: absent.map(({ reason }) => reason) }, `waiting for ${names} to start`);
-    said = names;
+    lastLogged = names;
     await sleep(pollMs, undefined, { signal });
   }
 }
 
-async function whyAbsent(
+async function probeReachability(
   node: NodeId,
   peer: Pick<PeerClient, "members">,
 ): Promise<{ readonly node: NodeId; readonly reason: string }[]> {

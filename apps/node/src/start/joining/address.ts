@@ -4,10 +4,10 @@ import { formatUrl, isWildcard } from "@quorate/services/values";
 import type { StartOptions } from "../settings/options.ts";
 import { listedUrl } from "../settings/bootstrap-mode.ts";
 
-type Reachable = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "bootstrapMode">;
+type AddressOptions = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "bootstrapMode">;
 
 /** The advertised URL of a node that is not yet a member. `--initial-cluster` can also supply it. */
-export function initialAddress({ name, advertiseUrl, listen, bootstrapMode }: Reachable): string {
+export function initialAddress({ name, advertiseUrl, listen, bootstrapMode }: AddressOptions): string {
   return advertiseUrl ?? listedUrl(bootstrapMode, name) ?? formatUrl(listen);
 }
 
@@ -15,8 +15,8 @@ export function initialAddress({ name, advertiseUrl, listen, bootstrapMode }: Re
  * The advertised URL of the node with this store. For a member, bootstrap flags are ignored: its address may have
  * changed.
  */
-export function addressOf(
-  options: Reachable,
+export function advertisedAddressOf(
+  options: AddressOptions,
   { stage, configuration, store }: Pick<ReplicaStatus, "stage" | "configuration" | "store">,
 ): string {
   const member = configuration === undefined ? undefined : findMember(configuration, store);
@@ -25,9 +25,9 @@ export function addressOf(
 }
 
 /** The advertised URL of a member whose address in the configuration is `known`. */
-export function addressOfMember({ name, advertiseUrl, listen, bootstrapMode }: Reachable, known: string): string {
+export function addressOfMember({ name, advertiseUrl, listen, bootstrapMode }: AddressOptions, known: string): string {
   if (advertiseUrl !== undefined) return advertiseUrl;
   // The original `--initial-cluster` keeps working while the configuration still has that address.
-  const isWhereItWas = listedUrl(bootstrapMode, name) === known;
-  return isWhereItWas || isWildcard(listen) ? known : formatUrl(listen);
+  const isAddressUnchanged = listedUrl(bootstrapMode, name) === known;
+  return isAddressUnchanged || isWildcard(listen) ? known : formatUrl(listen);
 }

@@ -1,8 +1,8 @@
 import { rolesLevel } from "@quorate/membership";
 import { ExitCode } from "../../base/exit-code.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Self, standingIn, storeMismatch } from "./identity.ts";
-import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
+import { type NodeIdentity, listingStatusOf, storeMismatchError } from "./identity.ts";
+import { PeerRequestError, type PeerClient, connectToPeer } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { backoff } from "./backoff.ts";
@@ -17,21 +17,21 @@ const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUS
  * Sends a join request to each of the given nodes in turn, retrying until one succeeds. Rejects with a StartRefusal on
  * a permanent error.
  */
-export async function seekAdmission(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
+export async function joinCluster(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
   const { options, signal, encrypt, log } = bootstrap;
-  const peers = urls.map((url) => peerClientAt(url, signal, encrypt, options.token));
+  const peers = urls.map((url) => connectToPeer(url, signal, encrypt, options.token));
   const pause = backoff(retryMaxMs, signal);
-  let said: string | undefined;
+  let lastLogged: string | undefined;
   try {
-    await refuseItself(peers, urls, selfOf(bootstrap), options);
+    await rejectSelfJoin(peers, urls, selfOf(bootstrap), options);
     for (;;) {
       for (const peer of peers) {
-        const answer = await askOnce(peer, selfOf(bootstrap), options, log);
-        if (answer === "admitted") return;
+        const result = await tryJoin(peer, selfOf(bootstrap), options, log);
+        if (result === "admitted") return;
         signal.throwIfAborted();
         // Log each distinct error once, not on every attempt.
-        if (answer !== said) log.info(`cannot join the cluster yet, retrying: ${answer}`);
-        said = answer;
+        if (result !== lastLogged) log.info(`cannot join the cluster yet, retrying: ${result}`);
+        lastLogged = result;
       }
       await pause();
     }
@@ -41,13 +41,13 @@ export async function seekAdmission(bootstrap: Bootstrap, urls: readonly string[
 }
 
 /** A node that joins only through itself would wait forever. */
-async function refuseItself(
+async function rejectSelfJoin(
   peers: readonly PeerClient[],
   urls: readonly string[],
-  { name, store }: Self,
+  { name, store }: NodeIdentity,
   { bootstrapMode }: StartOptions,
 ): Promise<void> {
-  const found = await Promise.allSettled(peers.map((peer) => peer.whoIsThere()));
+  const found = await Promise.allSettled(peers.map((peer) => peer.identify()));
   if (!found.every((each) => each.status === "fulfilled" && each.value.storeId === store)) return;
   const message = [
     `--${bootstrapMode.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
@@ -57,16 +57,16 @@ async function refuseItself(
 }
 
 /** Returns "admitted", or the reason why the node has not joined yet. */
-async function askOnce(peer: PeerClient, self: Self, options: StartOptions, log: Logger): Promise<string> {
+async function tryJoin(peer: PeerClient, self: NodeIdentity, options: StartOptions, log: Logger): Promise<string> {
   try {
     const list = await peer.members();
-    const standing = standingIn(list, self);
-    if (standing.kind === "other-store") throw storeMismatch(list, standing.member, self, options);
-    if (standing.kind === "listed") return "the membership change is being committed";
+    const listing = listingStatusOf(list, self);
+    if (listing.kind === "other-store") throw storeMismatchError(list, listing.member, self, options);
+    if (listing.kind === "listed") return "the membership change is being committed";
     const role = options.role === "witness" ? options.role : undefined;
     if (role !== undefined || options.zone !== undefined)
       await requireRolesLevel(peer, role ? "--role witness" : "--zone");
-    await peer.admit(
+    await peer.addMember(
       self.name,
       self.address,
       ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, "joining the cluster"),
@@ -84,7 +84,7 @@ async function askOnce(peer: PeerClient, self: Self, options: StartOptions, log:
 }
 
 async function requireRolesLevel(peer: PeerClient, flag: string): Promise<void> {
-  const { level = rolesLevel } = await peer.whoIsThere();
+  const { level = rolesLevel } = await peer.identify();
   if (level >= rolesLevel) return;
   const requirement = `${flag} requires format level ${rolesLevel}, but the cluster has level ${Math.max(1, level)}`;
   throw new StartRefusal(

@@ -4,22 +4,22 @@ import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
 import { logUnreachable } from "./absent.ts";
-import { seekAdmission } from "./admission.ts";
+import { joinCluster } from "./admission.ts";
 import { warnIfFormedWithout } from "./formed.ts";
-import { foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
+import { foreignDirectoryError, listingStatusOf, storeMismatchError } from "./identity.ts";
 import { formatUrl, isWildcard } from "@quorate/services/values";
 import { LogThrottle } from "../../base/log-throttle.ts";
-import { type PeerClient, peerClientAt } from "./peer-client.ts";
-import { seekReplacement } from "./replacement.ts";
+import { type PeerClient, connectToPeer } from "./peer-client.ts";
+import { replaceDamagedStore } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
 import { UsageError } from "../settings/sources.ts";
 import { type Bootstrap, selfOf } from "./context.ts";
 
 /** How often a node that waits to become a member checks its own stage. */
-const stageMs = 50;
+const stagePollMs = 50;
 /** How often it checks whether other nodes have its name registered with another store. */
-const standingMs = 1_000;
+const membershipPollMs = 1_000;
 
 /**
  * Throws a {@link StartRefusal} or UsageError if the state of the data directory forbids starting with these options.
@@ -28,7 +28,7 @@ export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "op
   const { stage, store, configuration } = replica.status();
   const { kind } = options.bootstrapMode;
   const member = configuration === undefined ? undefined : findMember(configuration, store);
-  if (member !== undefined && member.node !== options.name) throw foreignDirectory(member.node, store, options);
+  if (member !== undefined && member.node !== options.name) throw foreignDirectoryError(member.node, store, options);
   if (stage.kind === "member" && member !== undefined && configuration !== undefined) {
     checkMemberFlags(options, member.role === "witness" ? "witness" : "voter", levelOf(configuration));
   }
@@ -66,18 +66,18 @@ function checkMemberFlags(
 export async function becomeMember(bootstrap: Bootstrap): Promise<void> {
   const settled = new AbortController();
   const inner = { ...bootstrap, signal: AbortSignal.any([bootstrap.signal, settled.signal]) };
-  const waiting = untilMember(inner);
-  const acting = act(inner);
+  const waiting = waitUntilMember(inner);
+  const bootstrapping = runBootstrapMode(inner);
   try {
-    await Promise.race([waiting, acting.then(() => waiting)]);
+    await Promise.race([waiting, bootstrapping.then(() => waiting)]);
   } finally {
     settled.abort();
-    await Promise.allSettled([waiting, acting]);
+    await Promise.allSettled([waiting, bootstrapping]);
   }
 }
 
 /** After an aborted join, the store is reformatted so that the node can join again (R12). */
-async function untilMember({ replica, signal, log, options }: Bootstrap): Promise<void> {
+async function waitUntilMember({ replica, signal, log, options }: Bootstrap): Promise<void> {
   for (;;) {
     const { stage } = replica.status();
     if (stage.kind === "member" || (stage.kind === "retired" && stage.removed)) return;
@@ -89,12 +89,12 @@ async function untilMember({ replica, signal, log, options }: Bootstrap): Promis
         "adding this node to the cluster was aborted; the node erased the data copied so far and is waiting to be added again",
       );
     }
-    await sleep(stageMs, undefined, { signal });
+    await sleep(stagePollMs, undefined, { signal });
   }
 }
 
 /** Carries out the bootstrap mode. Resolves when only waiting remains. */
-async function act(bootstrap: Bootstrap): Promise<void> {
+async function runBootstrapMode(bootstrap: Bootstrap): Promise<void> {
   const { replica, options } = bootstrap;
   const { bootstrapMode } = options;
   const { stage } = replica.status();
@@ -110,11 +110,11 @@ async function act(bootstrap: Bootstrap): Promise<void> {
       if (stage.kind === "blank") await replica.form();
       return;
     case "join":
-      return seekAdmission(bootstrap, bootstrapMode.urls);
+      return joinCluster(bootstrap, bootstrapMode.urls);
     case "replacement":
-      return seekReplacement(bootstrap, bootstrapMode.lost);
+      return replaceDamagedStore(bootstrap, bootstrapMode.lost);
     case "initial-cluster":
-      return formTogether(bootstrap, bootstrapMode);
+      return formInitialCluster(bootstrap, bootstrapMode);
     default:
       unreachable(bootstrapMode);
   }
@@ -123,35 +123,35 @@ async function act(bootstrap: Bootstrap): Promise<void> {
 /**
  * The node with the lowest name forms the cluster. Every node checks for an existing cluster that has its name (R12).
  */
-async function formTogether(
+async function formInitialCluster(
   bootstrap: Bootstrap,
   bootstrapMode: BootstrapMode & { readonly kind: "initial-cluster" },
 ): Promise<void> {
   const { replica, options, signal, encrypt, log } = bootstrap;
-  const [least] = bootstrapMode.members.map(({ node }) => node).toSorted();
+  const [lowestName] = bootstrapMode.members.map(({ node }) => node).toSorted();
   const others = bootstrapMode.members.filter(({ node }) => node !== options.name);
   const listed = others.map(
-    ({ node, address }) => [node, peerClientAt(address, signal, encrypt, options.token)] as const,
+    ({ node, address }) => [node, connectToPeer(address, signal, encrypt, options.token)] as const,
   );
   const peers = listed.map(([, peer]) => peer);
-  const own = peerClientAt(bootstrap.address, signal, encrypt);
-  const obstacle = new LogThrottle();
+  const own = connectToPeer(bootstrap.address, signal, encrypt);
+  const logThrottle = new LogThrottle();
   try {
     await Promise.all([
-      keepTrying(),
+      retryForming(),
       logUnreachable(listed, bootstrap),
-      warnIfMisplaced(own, bootstrap),
+      warnIfListedUrlIsWrong(own, bootstrap),
       warnIfFormedWithout(peers, others, bootstrap),
     ]);
   } finally {
     for (const peer of [own, ...peers]) peer.close();
   }
 
-  async function keepTrying(): Promise<never> {
+  async function retryForming(): Promise<never> {
     for (;;) {
-      await refuseOtherStore(bootstrap, peers);
-      if (options.name === least && replica.status().stage.kind === "blank") await form();
-      else await sleep(standingMs, undefined, { signal });
+      await rejectIfListedWithOtherStore(bootstrap, peers);
+      if (options.name === lowestName && replica.status().stage.kind === "blank") await form();
+      else await sleep(membershipPollMs, undefined, { signal });
     }
   }
 
@@ -162,17 +162,17 @@ async function formTogether(
       // A listed node may be reformatting its store. If it belongs to a cluster, the check of its member list detects
       // that.
       if (!(error instanceof OperationError) || error.reason !== "STORE_MISMATCH") throw error;
-      if (obstacle.isNews(error.message)) {
+      if (logThrottle.shouldLog(error.message)) {
         log.warn({ reason: error.reason }, `cannot form the initial cluster yet, retrying: ${error.message}`);
       }
-      await sleep(standingMs, undefined, { signal });
+      await sleep(membershipPollMs, undefined, { signal });
     }
   }
 }
 
 /** Warns once if this node is not reachable at its URL in `--initial-cluster`. */
-async function warnIfMisplaced(own: PeerClient, { replica, options, address, log }: Bootstrap): Promise<void> {
-  const found = await own.whoIsThere().catch((error: unknown) => error as Error);
+async function warnIfListedUrlIsWrong(own: PeerClient, { replica, options, address, log }: Bootstrap): Promise<void> {
+  const found = await own.identify().catch((error: unknown) => error as Error);
   if (!(found instanceof Error) && found.storeId === replica.status().store) return;
   const who = found instanceof Error ? found.message : `${address} is node ${found.member}`;
   const listens = formatUrl(options.listen);
@@ -183,12 +183,12 @@ async function warnIfMisplaced(own: PeerClient, { replica, options, address, log
   );
 }
 
-async function refuseOtherStore(bootstrap: Bootstrap, peers: readonly PeerClient[]): Promise<void> {
+async function rejectIfListedWithOtherStore(bootstrap: Bootstrap, peers: readonly PeerClient[]): Promise<void> {
   const lists = await Promise.allSettled(peers.map((peer) => peer.members()));
   const self = selfOf(bootstrap);
   for (const list of lists) {
     if (list.status === "rejected") continue;
-    const standing = standingIn(list.value, self);
-    if (standing.kind === "other-store") throw storeMismatch(list.value, standing.member, self, bootstrap.options);
+    const listing = listingStatusOf(list.value, self);
+    if (listing.kind === "other-store") throw storeMismatchError(list.value, listing.member, self, bootstrap.options);
   }
 }

@@ -2,7 +2,7 @@ import type { Replica } from "@quorate/replica";
 import type { Encrypt } from "@quorate/transport-grpc";
 import type { Logger } from "../../base/log.ts";
 import type { StartOptions } from "../settings/options.ts";
-import type { Self } from "./identity.ts";
+import type { NodeIdentity } from "./identity.ts";
 
 /** The parts of the running node that bootstrap uses. */
 export interface Bootstrap {
@@ -18,6 +18,6 @@ export interface Bootstrap {
 }
 
 /** The current identity of this node. Call it for each attempt: an aborted change gives the node a new store. */
-export function selfOf({ replica, options, address }: Bootstrap): Self {
+export function selfOf({ replica, options, address }: Bootstrap): NodeIdentity {
   return { name: options.name, store: replica.status().store, address };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Target } from "@quorate/membership";
 import { type Bootstrap, selfOf } from "./context.ts";
-import { standingIn } from "./identity.ts";
+import { listingStatusOf } from "./identity.ts";
 import { type PeerClient, PeerRequestError } from "./peer-client.ts";
 
 const pollMs = 1_000;
@@ -17,17 +17,17 @@ export async function warnIfFormedWithout(
 ): Promise<void> {
   const { options, address, replica, signal, log } = bootstrap;
   for (;;) {
-    const answers = await Promise.all(peers.map((peer) => standingAt(peer, bootstrap)));
-    const urls = others.filter((_, index) => answers[index] !== undefined).map((other) => other.address);
+    const listings = await Promise.all(peers.map((peer) => checkListingAt(peer, bootstrap)));
+    const urls = others.filter((_, index) => listings[index] !== undefined).map((other) => other.address);
     if (urls.length > 0 && replica.status().stage.kind === "blank") {
       const { name } = options;
       const target = `--peer-urls ${address} --endpoints ${urls.join(",")}`;
-      const unsure = answers.includes("absent")
+      const replaceHint = listings.includes("absent")
         ? ""
         : `, or \`quorate member replace ${name} ${name} ${target}\` if it is still listed`;
       log.warn(
         `the cluster of --initial-cluster is already running without this store; to add ${name} as a voter, run ` +
-          `\`quorate member add ${name} ${target}\`${unsure}. To make it a standby, restart it with ` +
+          `\`quorate member add ${name} ${target}\`${replaceHint}. To make it a standby, restart it with ` +
           `--role standby --join ${urls.join(",")} instead of --initial-cluster`,
       );
       return;
@@ -40,10 +40,10 @@ export async function warnIfFormedWithout(
  * Returns "absent" if the peer's running cluster does not list this node, and "hidden" if its member list requires
  * authentication. Returns undefined otherwise.
  */
-async function standingAt(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
+async function checkListingAt(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
   try {
-    if ((await peer.whoIsThere()).stage !== "member") return undefined;
-    return standingIn(await peer.members(), selfOf(bootstrap)).kind === "unknown" ? "absent" : undefined;
+    if ((await peer.identify()).stage !== "member") return undefined;
+    return listingStatusOf(await peer.members(), selfOf(bootstrap)).kind === "unknown" ? "absent" : undefined;
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;
     // Authentication can only be enabled after the bootstrap.

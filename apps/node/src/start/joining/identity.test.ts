@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { standingIn, storeMismatch } from "./identity.ts";
+import { listingStatusOf, storeMismatchError } from "./identity.ts";
 import { readOptions } from "../settings/options.ts";
-import { gather } from "../settings/sources.ts";
+import { mergeFlagSources } from "../settings/sources.ts";
 
 const self = { name: "n2", store: "new", address: "http://127.0.0.1:4271" };
 const other = { name: "n1", storeId: "s1", peerUrl: "http://127.0.0.1:4270", role: "voter", zone: "" };
@@ -26,7 +26,7 @@ describe("listingStatusOf", () => {
       "other-store",
     ],
   ])("%s", (_, members, joining, kind) => {
-    expect(standingIn({ members, joining }, self).kind).toBe(kind);
+    expect(listingStatusOf({ members, joining }, self).kind).toBe(kind);
   });
 });
 
@@ -48,10 +48,10 @@ describe("the STORE_MISMATCH error for a wiped data directory", () => {
       "warning-unary-request-duration": "1s",
     };
     const header = { clusterId: "c1", member: "n1", epoch: "3" };
-    const options = readOptions(gather(flags, {}));
-    const refusal = storeMismatch({ members: [other, lost], header }, lost, self, options);
-    expect(refusal).toMatchObject({ reason: "STORE_MISMATCH", exitCode: 5 });
-    expect(refusal.message.split("\n").filter((line) => line.startsWith("  "))).toEqual([
+    const options = readOptions(mergeFlagSources(flags, {}));
+    const error = storeMismatchError({ members: [other, lost], header }, lost, self, options);
+    expect(error).toMatchObject({ reason: "STORE_MISMATCH", exitCode: 5 });
+    expect(error.message.split("\n").filter((line) => line.startsWith("  "))).toEqual([
       "  quorate start --standby --name n2 --data-dir '/data/n 2' --listen-url http://127.0.0.1:4271 " +
         "--listen-http-url http://127.0.0.1:4281 --machines /m/icbm.ts --allowed-hosts q.example.com " +
         "--cors https://app.example.com --request-timeout 1500ms --reconfig-timeout 60000ms --max-value-bytes 64KiB " +

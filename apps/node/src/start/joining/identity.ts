@@ -6,14 +6,14 @@ import { tlsArguments } from "../settings/tls.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 
 /** The identity of this node in a cluster. */
-export interface Self {
+export interface NodeIdentity {
   readonly name: string;
   readonly store: string;
   readonly address: string;
 }
 
 /** This node's status in a member list. */
-export type Standing =
+export type ListingStatus =
   | { readonly kind: "unknown" }
   /** The list contains this store; the node only has to wait for the configuration. */
   | { readonly kind: "listed" }
@@ -21,10 +21,10 @@ export type Standing =
   | { readonly kind: "other-store"; readonly member: MemberReceived };
 
 /** Finds this node in a member list, including members that are joining (R12). */
-export function standingIn(
+export function listingStatusOf(
   { members, joining }: Pick<MemberListResponseReceived, "members" | "joining">,
-  self: Self,
-): Standing {
+  self: NodeIdentity,
+): ListingStatus {
   const all = [...members, ...joining];
   if (all.some(({ storeId }) => storeId === self.store)) return { kind: "listed" };
   const member = all.find(({ name }) => name === self.name);
@@ -32,10 +32,10 @@ export function standingIn(
 }
 
 /** The error for a node whose name belongs to another store, with the commands that recover it (R12). */
-export function storeMismatch(
+export function storeMismatchError(
   list: Pick<MemberListResponseReceived, "members" | "header">,
   lost: MemberReceived,
-  self: Self,
+  self: NodeIdentity,
   options: StartOptions,
 ): StartRefusal {
   const others = list.members.filter(({ name }) => name !== self.name).map(({ peerUrl }) => peerUrl);
@@ -53,7 +53,7 @@ export function storeMismatch(
 }
 
 /** The error for a node that was given another member's data directory. */
-export function foreignDirectory(
+export function foreignDirectoryError(
   owner: string,
   store: string,
   { name, dataDirectory }: Pick<StartOptions, "name" | "dataDirectory">,
@@ -65,28 +65,28 @@ export function foreignDirectory(
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
 }
 
-function startCommandLine(self: Self, options: StartOptions): string {
-  const words = ["quorate", "start", "--standby", "--name", self.name, "--data-dir", options.dataDirectory];
-  words.push("--listen-url", formatUrl(options.listen));
-  if (options.listenHttp !== undefined) words.push("--listen-http-url", formatUrl(options.listenHttp));
-  if (self.address !== formatUrl(options.listen)) words.push("--advertise-url", self.address);
-  for (const file of options.machineFiles) words.push("--machines", file);
-  if (options.role === "witness") words.push("--role", options.role);
-  if (options.zone !== undefined) words.push("--zone", options.zone);
-  if (options.failoverTimeoutMs !== undefined) words.push("--failover-timeout", `${options.failoverTimeoutMs}ms`);
-  if (options.insecure) words.push("--insecure");
-  words.push(...tlsArguments(options.tls));
-  if (options.allowedHosts.length > 0) words.push("--allowed-hosts", options.allowedHosts.join(","));
-  if (options.corsOrigins.length > 0) words.push("--cors", options.corsOrigins.join(","));
-  const usual = tuning(readOptions(new Map()));
-  for (const [index, [flag, value]] of tuning(options).entries()) {
-    if (value !== usual[index]?.[1]) words.push(flag, value);
+function startCommandLine(self: NodeIdentity, options: StartOptions): string {
+  const args = ["quorate", "start", "--standby", "--name", self.name, "--data-dir", options.dataDirectory];
+  args.push("--listen-url", formatUrl(options.listen));
+  if (options.listenHttp !== undefined) args.push("--listen-http-url", formatUrl(options.listenHttp));
+  if (self.address !== formatUrl(options.listen)) args.push("--advertise-url", self.address);
+  for (const file of options.machineFiles) args.push("--machines", file);
+  if (options.role === "witness") args.push("--role", options.role);
+  if (options.zone !== undefined) args.push("--zone", options.zone);
+  if (options.failoverTimeoutMs !== undefined) args.push("--failover-timeout", `${options.failoverTimeoutMs}ms`);
+  if (options.insecure) args.push("--insecure");
+  args.push(...tlsArguments(options.tls));
+  if (options.allowedHosts.length > 0) args.push("--allowed-hosts", options.allowedHosts.join(","));
+  if (options.corsOrigins.length > 0) args.push("--cors", options.corsOrigins.join(","));
+  const defaults = tuningFlags(readOptions(new Map()));
+  for (const [index, [flag, value]] of tuningFlags(options).entries()) {
+    if (value !== defaults[index]?.[1]) args.push(flag, value);
   }
-  return words.map(quoted).join(" ");
+  return args.map(shellQuote).join(" ");
 }
 
 /** The flags that have defaults, formatted as command-line values. */
-function tuning(options: StartOptions): readonly (readonly [flag: string, value: string])[] {
+function tuningFlags(options: StartOptions): readonly (readonly [flag: string, value: string])[] {
   return [
     ["--request-timeout", `${options.requestTimeoutMs}ms`],
     ["--reconfig-timeout", `${options.reconfigTimeoutMs}ms`],
@@ -97,6 +97,6 @@ function tuning(options: StartOptions): readonly (readonly [flag: string, value:
   ];
 }
 
-function quoted(bootstrapMode: string): string {
-  return /^[\w@%+=:,./[\]-]+$/.test(bootstrapMode) ? bootstrapMode : `'${bootstrapMode.replaceAll("'", `'\\''`)}'`;
+function shellQuote(word: string): string {
+  return /^[\w@%+=:,./[\]-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

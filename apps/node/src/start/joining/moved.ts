@@ -1,43 +1,43 @@
 import { type Stable, findMember } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import { readMemberToken } from "../security/member-token.ts";
-import { standingIn } from "./identity.ts";
-import { PeerRequestError, type PeerClient, membersAt, peerClientAt } from "./peer-client.ts";
+import { listingStatusOf } from "./identity.ts";
+import { PeerRequestError, type PeerClient, fetchMembers, connectToPeer } from "./peer-client.ts";
 import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
 import { backoff } from "./backoff.ts";
 import type { Bootstrap } from "./context.ts";
 
 const retryMaxMs = 5_000;
 /** The timeout of the change in a single-member cluster, which waits for no peer. */
-const aloneMs = 10_000;
+const soleVoterTimeoutMs = 10_000;
 
 /**
  * Updates the configuration after a member was started at a new address. Another member coordinates the change, which
  * verifies that this store is reachable there. Resolves when the configuration is up to date.
  */
-export async function followAddress(bootstrap: Bootstrap): Promise<void> {
+export async function updatePeerUrlIfChanged(bootstrap: Bootstrap): Promise<void> {
   const { replica, options, address, signal, log } = bootstrap;
-  const known = knownAddress(replica);
-  if (known === undefined || known === address || (await leadsHere(known, bootstrap))) return;
+  const known = configuredAddress(replica);
+  if (known === undefined || known === address || (await reachesThisNode(known, bootstrap))) return;
   log.info(
     { from: known, to: address },
     `the peer URL of ${options.name} has changed; updating the cluster membership`,
   );
   const peers = new Map<string, PeerClient>();
   const pause = backoff(retryMaxMs, signal);
-  let said: string | undefined;
+  let lastLogged: string | undefined;
   try {
     for (;;) {
-      const obstacle = await askAll(bootstrap, peers);
+      const problem = await tryUpdateViaAnyPeer(bootstrap, peers);
       signal.throwIfAborted();
-      if (obstacle === undefined) {
+      if (problem === undefined) {
         log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
         return;
       }
       // Log each distinct error once, not on every attempt.
-      if (obstacle !== said)
-        log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${obstacle}`);
-      said = obstacle;
+      if (problem !== lastLogged)
+        log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${problem}`);
+      lastLogged = problem;
       await pause();
     }
   } finally {
@@ -48,42 +48,45 @@ export async function followAddress(bootstrap: Bootstrap): Promise<void> {
 /**
  * Whether the configured address still reaches this node, for example through a proxy that the flags do not mention.
  */
-async function leadsHere(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
+async function reachesThisNode(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
   if (options.advertiseUrl !== undefined) return false;
-  const { header } = (await membersAt(known, signal, encrypt, await readMemberToken(options.dataDirectory))) ?? {};
+  const { header } = (await fetchMembers(known, signal, encrypt, await readMemberToken(options.dataDirectory))) ?? {};
   return header?.member === options.name && header.clusterId === replica.status().cluster;
 }
 
-function knownAddress(replica: Replica): string | undefined {
+function configuredAddress(replica: Replica): string | undefined {
   const { configuration, store } = replica.status();
   return configuration === undefined ? undefined : findMember(configuration, store)?.address;
 }
 
 /** Returns undefined once the configuration has the new address or no longer has this store, otherwise the error. */
-async function askAll(bootstrap: Bootstrap, peers: Map<string, PeerClient>): Promise<string | undefined> {
+async function tryUpdateViaAnyPeer(bootstrap: Bootstrap, peers: Map<string, PeerClient>): Promise<string | undefined> {
   const { replica, options, address, signal, encrypt } = bootstrap;
   const { configuration, store } = replica.status();
-  const known = knownAddress(replica);
+  const known = configuredAddress(replica);
   if (configuration === undefined || known === undefined || known === address) return undefined;
   if (configuration.kind === "joint") return "a membership change is in progress";
   const others = configuration.members.filter((member) => member.store !== store);
   // A witness or a suspended voter cannot coordinate a change.
-  if (others.every(({ role }) => role !== undefined)) return await moveAlone(bootstrap, configuration);
-  const obstacles: string[] = [];
+  if (others.every(({ role }) => role !== undefined)) return await updateAsSoleVoter(bootstrap, configuration);
+  const problems: string[] = [];
   // If all members have moved, only the URLs on the command line are reachable.
-  for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.bootstrapMode)])) {
+  for (const url of new Set([...others.map((member) => member.address), ...bootstrapUrlsOf(options.bootstrapMode)])) {
     if (url === address) continue;
-    const peer = peers.get(url) ?? peerClientAt(url, signal, encrypt, await readMemberToken(options.dataDirectory));
+    const peer = peers.get(url) ?? connectToPeer(url, signal, encrypt, await readMemberToken(options.dataDirectory));
     peers.set(url, peer);
-    const obstacle = await askOnce(peer, bootstrap);
+    const problem = await tryUpdateViaPeer(peer, bootstrap);
     signal.throwIfAborted();
-    if (obstacle === undefined) return undefined;
-    obstacles.push(obstacle);
+    if (problem === undefined) return undefined;
+    problems.push(problem);
   }
-  return obstacles.join("; ");
+  return problems.join("; ");
 }
 
-async function askOnce(peer: PeerClient, { replica, options, address }: Bootstrap): Promise<string | undefined> {
+async function tryUpdateViaPeer(
+  peer: PeerClient,
+  { replica, options, address }: Bootstrap,
+): Promise<string | undefined> {
   const { store, cluster } = replica.status();
   const self = { name: options.name, store, address };
   try {
@@ -91,7 +94,8 @@ async function askOnce(peer: PeerClient, { replica, options, address }: Bootstra
     const { header } = list;
     if (header === null || header.clusterId !== cluster)
       return `the peer belongs to another cluster, ${header?.clusterId}`;
-    if (standingIn(list, self).kind !== "listed") return "the peer's member list does not contain this node's store";
+    if (listingStatusOf(list, self).kind !== "listed")
+      return "the peer's member list does not contain this node's store";
     const members = list.members.map(({ name, peerUrl, storeId }) => ({
       name,
       peerUrl: storeId === store ? address : peerUrl,
@@ -105,7 +109,7 @@ async function askOnce(peer: PeerClient, { replica, options, address }: Bootstra
 }
 
 /** The only voter of a cluster makes the change itself. */
-async function moveAlone(
+async function updateAsSoleVoter(
   { replica, options, address }: Bootstrap,
   { members, epoch }: Stable,
 ): Promise<string | undefined> {
@@ -116,7 +120,7 @@ async function moveAlone(
     await replica.reconfigure(
       request,
       () => undefined,
-      performance.now() + Math.max(aloneMs, options.requestTimeoutMs),
+      performance.now() + Math.max(soleVoterTimeoutMs, options.requestTimeoutMs),
     );
     return undefined;
   } catch (error) {
@@ -125,7 +129,7 @@ async function moveAlone(
   }
 }
 
-function urlsIn(bootstrapMode: BootstrapMode): readonly string[] {
+function bootstrapUrlsOf(bootstrapMode: BootstrapMode): readonly string[] {
   if (bootstrapMode.kind === "join") return bootstrapMode.urls;
   return bootstrapMode.kind === "initial-cluster" ? bootstrapMode.members.map((member) => member.address) : [];
 }

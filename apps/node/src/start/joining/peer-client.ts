@@ -2,7 +2,7 @@ import { type CallOptions, type ClientReadableStream, Metadata, type ServiceErro
 import { type ChangeProgressReceived, type MemberListResponseReceived, clients } from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
 
-const listMs = 2_000;
+const requestTimeoutMs = 2_000;
 
 /** A failed request to another node during startup. */
 export class PeerRequestError extends Error {
@@ -21,14 +21,14 @@ export interface PeerClient {
   /** Returns that node's member list. Rejects with {@link PeerRequestError}. */
   members(): Promise<MemberListResponseReceived>;
   /** Returns that node's identity. Rejects with {@link PeerRequestError}. */
-  whoIsThere(): Promise<{
+  identify(): Promise<{
     readonly storeId: string;
     readonly member: string;
     readonly level?: number;
     readonly stage?: string;
   }>;
   /** Adds a member and resolves when the change is complete. Rejects with {@link PeerRequestError}. */
-  admit(
+  addMember(
     name: string,
     peerUrl: string,
     onProgress: (progress: ChangeProgressReceived) => void,
@@ -50,20 +50,20 @@ interface NamedUrl {
  * Connects on the first request. `signal` cancels requests. `encrypt` is used for `https://` URLs, and for nodes that
  * have enabled TLS although their URL is still `http://`. `token` authenticates the requests.
  */
-export function peerClientAt(url: string, signal: AbortSignal, encrypt?: Encrypt, token?: string): PeerClient {
-  let known = peerClientOver(url, signal, encrypt, token);
-  if (encrypt === undefined || url.startsWith("https:")) return known;
-  const ask = async <Answer>(question: (peer: PeerClient) => Promise<Answer>): Promise<Answer> => {
+export function connectToPeer(url: string, signal: AbortSignal, encrypt?: Encrypt, token?: string): PeerClient {
+  let current = createPeerClient(url, signal, encrypt, token);
+  if (encrypt === undefined || url.startsWith("https:")) return current;
+  const callWithTlsFallback = async <Result>(call: (peer: PeerClient) => Promise<Result>): Promise<Result> => {
     try {
-      return await question(known);
+      return await call(current);
     } catch (error) {
       if (!(error instanceof PeerRequestError) || error.reason !== "NOT_GRPC") throw error;
-      const secure = peerClientOver(url.replace(/^http:/, "https:"), signal, encrypt, token);
+      const secure = createPeerClient(url.replace(/^http:/, "https:"), signal, encrypt, token);
       try {
-        const answer = await question(secure);
-        known.close();
-        known = secure;
-        return answer;
+        const result = await call(secure);
+        current.close();
+        current = secure;
+        return result;
       } catch (second) {
         secure.close();
         throw second instanceof PeerRequestError && second.message.includes("does not use TLS") ? error : second;
@@ -71,12 +71,12 @@ export function peerClientAt(url: string, signal: AbortSignal, encrypt?: Encrypt
     }
   };
   return {
-    members: () => ask((peer) => peer.members()),
-    whoIsThere: () => ask((peer) => peer.whoIsThere()),
-    admit: (...given) => ask((peer) => peer.admit(...given)),
-    replace: (...given) => ask((peer) => peer.replace(...given)),
-    reconfigure: (...given) => ask((peer) => peer.reconfigure(...given)),
-    close: () => known.close(),
+    members: () => callWithTlsFallback((peer) => peer.members()),
+    identify: () => callWithTlsFallback((peer) => peer.identify()),
+    addMember: (...given) => callWithTlsFallback((peer) => peer.addMember(...given)),
+    replace: (...given) => callWithTlsFallback((peer) => peer.replace(...given)),
+    reconfigure: (...given) => callWithTlsFallback((peer) => peer.reconfigure(...given)),
+    close: () => current.close(),
   };
 }
 
@@ -84,13 +84,13 @@ export function peerClientAt(url: string, signal: AbortSignal, encrypt?: Encrypt
  * Returns the member list of the node at a URL, or undefined if the request fails. It uses only the URL's scheme: an
  * `http://` address is stale if the node now requires TLS there.
  */
-export async function membersAt(
+export async function fetchMembers(
   url: string,
   signal: AbortSignal,
   encrypt: Encrypt | undefined,
   token: string | undefined,
 ): Promise<MemberListResponseReceived | undefined> {
-  const peer = peerClientOver(url, signal, url.startsWith("https:") ? encrypt : undefined, token);
+  const peer = createPeerClient(url, signal, url.startsWith("https:") ? encrypt : undefined, token);
   try {
     return await peer.members();
   } catch (error) {
@@ -101,25 +101,25 @@ export async function membersAt(
   }
 }
 
-function peerClientOver(
+function createPeerClient(
   url: string,
   signal: AbortSignal,
   encrypt: Encrypt | undefined,
   token: string | undefined,
 ): PeerClient {
   const metadata = (): Metadata => {
-    const shown = new Metadata();
-    if (token !== undefined) shown.set("authorization", `Bearer ${token}`);
-    return shown;
+    const headers = new Metadata();
+    if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
+    return headers;
   };
-  const changed = (
+  const followChange = (
     call: ClientReadableStream<ChangeProgressReceived>,
     onProgress: (progress: ChangeProgressReceived) => void,
   ): Promise<void> =>
     new Promise((resolve, reject) => {
-      cancelOn(signal, call);
+      cancelOnAbort(signal, call);
       call.on("data", onProgress);
-      call.on("error", (error: ServiceError) => reject(askError(url, error)));
+      call.on("error", (error: ServiceError) => reject(toPeerRequestError(url, error)));
       call.on("end", resolve);
     });
   const target = targetOf(url);
@@ -136,32 +136,35 @@ function peerClientOver(
   return {
     members: () =>
       new Promise((resolve, reject) => {
-        const call = client.memberList({}, metadata(), within(listMs), (error, response) => {
+        const call = client.memberList({}, metadata(), callOptionsWithTimeout(requestTimeoutMs), (error, response) => {
           if (error === null && response !== undefined) resolve(response);
-          else reject(askError(url, error));
+          else reject(toPeerRequestError(url, error));
         });
-        cancelOn(signal, call);
+        cancelOnAbort(signal, call);
       }),
-    whoIsThere: () =>
+    identify: () =>
       new Promise((resolve, reject) => {
-        const call = maintenance.status({}, metadata(), within(listMs), (error, response) => {
-          if (error !== null || response === undefined) return reject(askError(url, error));
+        const call = maintenance.status({}, metadata(), callOptionsWithTimeout(requestTimeoutMs), (error, response) => {
+          if (error !== null || response === undefined) return reject(toPeerRequestError(url, error));
           const { storeId, header, level, stage } = response;
           resolve({ storeId, member: header?.member ?? "", level: Number(level), stage });
         });
-        cancelOn(signal, call);
+        cancelOnAbort(signal, call);
       }),
-    admit: (name, peerUrl, onProgress, role) =>
-      changed(
+    addMember: (name, peerUrl, onProgress, role) =>
+      followChange(
         role === undefined
           ? client.memberAdd({ name, peerUrl }, metadata())
           : client.memberChange({ add: { name, peerUrl, role } }, metadata()),
         onProgress,
       ),
     replace: (name, peerUrl, onProgress) =>
-      changed(client.memberReplace({ oldName: name, newName: name, peerUrl }, metadata()), onProgress),
+      followChange(client.memberReplace({ oldName: name, newName: name, peerUrl }, metadata()), onProgress),
     reconfigure: (members, expectedEpoch) =>
-      changed(client.reconfigure({ members: [...members], options: { expectedEpoch } }, metadata()), () => undefined),
+      followChange(
+        client.reconfigure({ members: [...members], options: { expectedEpoch } }, metadata()),
+        () => undefined,
+      ),
     close: () => {
       client.close();
       maintenance.close();
@@ -169,11 +172,11 @@ function peerClientOver(
   };
 }
 
-function within(timeoutMs: number): CallOptions {
+function callOptionsWithTimeout(timeoutMs: number): CallOptions {
   return { deadline: Date.now() + timeoutMs };
 }
 
-function cancelOn(
+function cancelOnAbort(
   signal: AbortSignal,
   call: { cancel(): void; on(event: "status", listener: () => void): unknown },
 ): void {
@@ -182,15 +185,15 @@ function cancelOn(
   call.on("status", () => signal.removeEventListener("abort", cancel));
 }
 
-function askError(url: string, error: ServiceError | null): PeerRequestError {
+function toPeerRequestError(url: string, error: ServiceError | null): PeerRequestError {
   if (error === null) return new PeerRequestError(undefined, `${url} returned no response`);
-  if (/^Protocol error|HTTP\/1/.test(causeIn(error.details))) {
+  if (/^Protocol error|HTTP\/1/.test(extractCause(error.details))) {
     const message = `${url} is an HTTP/1.1 port, not a gRPC port; use the node's --listen-url (port 4270 by default), with https:// if it uses TLS`;
     return new PeerRequestError("NOT_GRPC", message, { cause: error });
   }
   const [reason] = error.metadata.get("quorate-reason");
   const message =
-    reason === undefined ? `${url} cannot be reached: ${causeIn(error.details)}` : `${url}: ${error.details}`;
+    reason === undefined ? `${url} cannot be reached: ${extractCause(error.details)}` : `${url}: ${error.details}`;
   return new PeerRequestError(reason?.toString(), message, { cause: error });
 }
 
@@ -198,7 +201,7 @@ function askError(url: string, error: ServiceError | null): PeerRequestError {
  * Extracts the cause from a grpc-js message. A message without a cause means that the peer accepted the connection and
  * closed it.
  */
-function causeIn(details: string): string {
+function extractCause(details: string): string {
   return details
     .replace(/^No connection established\. Last error: (\w*Error: )?/, "")
     .replace(/^(null|Failed to connect)\b.*$/s, "the connection was closed")

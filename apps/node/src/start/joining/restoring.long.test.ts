@@ -6,32 +6,36 @@ import { type AcceptorStore, BackupResolver, mergeStoreRegisters } from "@quorat
 import { openLevelStore, openStoreCopy } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
-import type { About } from "../../backup/format/about.ts";
+import type { BackupMetadata } from "../../backup/format/about.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupWriter } from "../../backup/format/writer.ts";
 import { encodeContent, parseLock } from "@quorate/services/leases/content";
 import { readOptions } from "../settings/options.ts";
-import { restoreIfAsked } from "./restoring.ts";
+import { restoreIfRequested } from "./restoring.ts";
 
 const log = pino({ level: "silent" });
 const text = (value: string) => Buffer.from(value);
-const place = (lease: string, fence: number) => ({ lease, by: "", fence, value: "" });
-const whole: readonly Entry[] = [
+const lockEntry = (lease: string, fence: number) => ({ lease, by: "", fence, value: "" });
+const fullEntries: readonly Entry[] = [
   { key: "kv/a", payload: text("1"), version: 3 },
   { key: "kv/b", payload: text("2"), version: 1, tag: "lease" },
-  { key: "time/lock/l", payload: encodeContent({ fence: 8, places: [place("x", 7), place("y", 8)] }), version: 2 },
+  {
+    key: "time/lock/l",
+    payload: encodeContent({ fence: 8, places: [lockEntry("x", 7), lockEntry("y", 8)] }),
+    version: 2,
+  },
 ];
-const later: readonly Entry[] = [
+const differentialEntries: readonly Entry[] = [
   { key: "kv/a", payload: undefined },
   { key: "kv/c", payload: text("3"), version: 1 },
 ];
 
-async function started() {
+async function setUp() {
   const folder = await mkdtemp(join(tmpdir(), "quorate-restore-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const write = async (name: string, entries: readonly Entry[], since?: string): Promise<string> => {
     const takenAt = "2026-12-24T08:00:00.000Z";
-    const about: About = {
+    const metadata: BackupMetadata = {
       id: name,
       takenAt,
       cluster: "c1",
@@ -41,7 +45,12 @@ async function started() {
       since: since === undefined ? undefined : { id: since, takenAt },
     };
     const chunks: Uint8Array[] = [];
-    const writer = await BackupWriter.begin({ write: async (bytes) => void chunks.push(bytes) }, about, undefined, 4);
+    const writer = await BackupWriter.begin(
+      { write: async (bytes) => void chunks.push(bytes) },
+      metadata,
+      undefined,
+      4,
+    );
     await writer.add(entries);
     await writer.end();
     await writeFile(join(folder, name), Buffer.concat(chunks));
@@ -51,7 +60,7 @@ async function started() {
   const restore = (files: readonly string[], failpoint = async () => {}) => {
     const flags = { name: "n1", "data-dir": directory, form: true, restore: files };
     const given = new Map(Object.entries(flags).map(([flag, value]) => [flag, { value, origin: flag }]));
-    return restoreIfAsked({ options: readOptions(given as Parameters<typeof readOptions>[0]), failpoint, log });
+    return restoreIfRequested({ options: readOptions(given as Parameters<typeof readOptions>[0]), failpoint, log });
   };
   const contents = async () => {
     const copy = await openStoreCopy(directory, join(folder, "scratch"));
@@ -70,22 +79,22 @@ async function started() {
 }
 
 it("a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones", async () => {
-  const { write, restore, contents } = await started();
+  const { write, restore, contents } = await setUp();
   const nowUs = Date.now() * 1_000;
-  await restore([await write("whole", whole)]);
+  await restore([await write("whole", fullEntries)]);
   const found = await contents();
   expect([...found.keys()]).toEqual(["kv/a", "kv/b", "time/fence", "time/lock/l"]);
   expect([found.get("kv/a"), found.get("kv/b")]).toEqual(["1", "2"]);
   const { least } = JSON.parse(found.get("time/fence") ?? "") as { readonly least: number };
   expect(least).toBeGreaterThanOrEqual(nowUs);
   const { fence, places } = parseLock({ payload: text(found.get("time/lock/l") ?? "") });
-  expect(places).toEqual([place("x", least + 1), place("y", least + 2)]);
+  expect(places).toEqual([lockEntry("x", least + 1), lockEntry("y", least + 2)]);
   expect(fence).toBe(least + 2);
 });
 
 it("fencing tokens still increase if the clock is behind that of an earlier restore", async () => {
-  const { write, restore, contents, directory } = await started();
-  await restore([await write("whole", whole)]);
+  const { write, restore, contents, directory } = await setUp();
+  await restore([await write("whole", fullEntries)]);
   const first = await contents();
   const { least } = JSON.parse(first.get("time/fence") ?? "") as { readonly least: number };
   // The second backup is of the restored cluster, which issued a million more tokens before it was lost.
@@ -96,7 +105,7 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
   const clock = vi.spyOn(Date, "now");
   onTestFinished(() => clock.mockRestore());
   const dayMs = 24 * 60 * 60 * 1_000;
-  for (const [clockMs, isRight] of [
+  for (const [clockMs, isClockCorrect] of [
     [least / 1_000 + dayMs, true],
     [least / 1_000, false],
     [least / 1_000 - 10 * dayMs, false],
@@ -111,11 +120,11 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
     expect(parseLock({ payload: text(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
     // With a correct clock the minimum token follows the time, so a later restore of an older backup gets higher tokens
     // still.
-    if (isRight) expect(next.least).toBe(clockMs * 1_000);
+    if (isClockCorrect) expect(next.least).toBe(clockMs * 1_000);
   }
   clock.mockReturnValue(1_000);
   await rm(directory, { recursive: true });
-  await restore([await write("third", whole)]);
+  await restore([await write("third", fullEntries)]);
   // The cluster of this backup was never restored, so its tokens started at 1.
   expect(JSON.parse((await contents()).get("time/fence") ?? "")).toEqual({ least: expect.any(Number) });
   expect(parseLock({ payload: text((await contents()).get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(
@@ -124,9 +133,9 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
 });
 
 it("a restore accepts a full and a differential backup in any order, and rejects mismatched or corrupt files before writing", async () => {
-  const { write, restore, contents, directory } = await started();
-  const files = [await write("later", later, "whole"), await write("whole", whole)];
-  const other = await write("other", whole);
+  const { write, restore, contents, directory } = await setUp();
+  const files = [await write("later", differentialEntries, "whole"), await write("whole", fullEntries)];
+  const other = await write("other", fullEntries);
   for (const wrong of [[files[0] ?? ""], [files[0] ?? "", other], [other, files[1] ?? ""]]) {
     await expect(restore(wrong)).rejects.toMatchObject({ reason: "BACKUPS_APART", exitCode: 3 });
   }
@@ -141,8 +150,8 @@ it("a restore accepts a full and a differential backup in any order, and rejects
 });
 
 it("a failed restore leaves the existing files of a non-empty directory unchanged", async () => {
-  const { write, restore, contents, directory } = await started();
-  const [file, full] = [await write("whole", whole), new Error("no room")];
+  const { write, restore, contents, directory } = await setUp();
+  const [file, full] = [await write("whole", fullEntries), new Error("no room")];
   const bytes = await readFile(file);
   await writeFile(`${file}.cut`, bytes.subarray(0, -3));
   // Simulate the root of a file system, and a LOG file left by an earlier start.
@@ -160,10 +169,10 @@ it("a failed restore leaves the existing files of a non-empty directory unchange
 });
 
 it("a backup is verified completely before an interrupted restore is repeated", async () => {
-  const { write, restore, contents, directory } = await started();
+  const { write, restore, contents, directory } = await setUp();
   const file = await write("whole", [
     { key: "kv/a", payload: Buffer.alloc(3_000_000, "x"), version: 1 },
-    ...whole.slice(1),
+    ...fullEntries.slice(1),
   ]);
   const bytes = await readFile(file);
   await writeFile(`${file}.cut`, bytes.subarray(0, -3));
@@ -179,8 +188,8 @@ it("a backup is verified completely before an interrupted restore is repeated", 
 });
 
 it("the second of two concurrent restores into one directory fails with LOCKED and leaves the first intact", async () => {
-  const { write, restore, contents, directory } = await started();
-  const file = await write("whole", whole);
+  const { write, restore, contents, directory } = await setUp();
+  const file = await write("whole", fullEntries);
   // Reading the FIFO blocks until the test writes to it.
   execFileSync("mkfifo", [`${file}.late`]);
   const late = restore([`${file}.late`]).catch((error: unknown) => error);
@@ -193,8 +202,8 @@ it("the second of two concurrent restores into one directory fails with LOCKED a
 });
 
 it("a restore can be repeated after a failure, and is ignored in a member's directory", async () => {
-  const { write, restore, contents } = await started();
-  const file = await write("whole", whole);
+  const { write, restore, contents } = await setUp();
+  const file = await write("whole", fullEntries);
   await expect(restore([file], () => Promise.reject(new Error("stopped")))).rejects.toThrow("stopped");
   await restore([file]);
   await restore([await write("later", [{ key: "kv/z", payload: text("9"), version: 1 }])]);

@@ -15,7 +15,7 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { RestoredFences } from "@quorate/services/internal";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
-import { memberNote } from "../member-note.ts";
+import { memberFile } from "../member-note.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { initialAddress } from "./address.ts";
@@ -23,10 +23,10 @@ import { initialAddress } from "./address.ts";
 /** Reached after all registers are written and before the new configuration is. */
 export const restoreFailpoint = "restore-filled";
 
-const sayEveryMs = 2_000;
+const progressIntervalMs = 2_000;
 
 /** The backup and the node to restore it into. */
-export interface Restoring {
+export interface RestoreOptions {
   readonly options: StartOptions;
   readonly failpoint: Failpoint;
   readonly log: Logger;
@@ -37,59 +37,59 @@ export interface Restoring {
  * crash leaves the store blank. Like all bootstrap flags, it is ignored in a member's directory. Throws a {@link
  * StartRefusal} if the backup is invalid or the disk is full.
  */
-export async function restoreIfAsked({ options, failpoint, log }: Restoring): Promise<void> {
+export async function restoreIfRequested({ options, failpoint, log }: RestoreOptions): Promise<void> {
   const { restore, bootstrapMode, dataDirectory } = options;
   if (restore === undefined || bootstrapMode.kind !== "form") return;
   const ignore = (): void => log.warn(`ignoring --restore, because ${dataDirectory} already belongs to a cluster`);
-  if ((await memberNote.read(dataDirectory)) !== undefined) return ignore();
-  const before = await namesIn(dataDirectory);
-  const hasNone = before?.includes("CURRENT") === false;
+  if ((await memberFile.read(dataDirectory)) !== undefined) return ignore();
+  const before = await listDirectory(dataDirectory);
+  const hasNoStore = before?.includes("CURRENT") === false;
   // Loaded lazily, because few starts need it.
-  const { checkFiles } = await import("../../backup/backup-set.ts");
-  let isOurs = false;
+  const { checkFiles: verifyBackupFiles } = await import("../../backup/backup-set.ts");
+  let ownsStore = false;
   const begin = async (): Promise<void> => {
     // An existing store may turn out to be a member's, which needs no backup, so the files are verified only once it is
     // open.
-    if (!hasNone) await checkFiles(restore);
-    isOurs = true;
+    if (!hasNoStore) await checkFiles(restore);
+    ownsStore = true;
   };
   try {
-    if (hasNone) {
+    if (hasNoStore) {
       refuseLeftovers(dataDirectory, before);
       await checkFiles(restore);
     }
-    const { cluster, registers } = await found(restore, begin, { options, failpoint, log });
+    const { cluster, registers } = await runRestore(restore, begin, { options, failpoint, log });
     log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
   } catch (error) {
     if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return ignore();
     // Free the space of the partial restore, unless the store may be that of another process.
-    if (hasNone && isOurs) await removeAllBut(before, dataDirectory).catch(() => undefined);
-    throw refusalOf(error, dataDirectory);
+    if (hasNoStore && ownsStore) await removeAllExcept(before, dataDirectory).catch(() => undefined);
+    throw toStartError(error, dataDirectory);
   }
 }
 
 /** Returns undefined if the directory is unreadable; opening the store reports the cause. */
-async function namesIn(directory: string): Promise<readonly string[] | undefined> {
+async function listDirectory(directory: string): Promise<readonly string[] | undefined> {
   return await readdir(directory).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : undefined));
 }
 
-async function removeAllBut(kept: readonly string[], directory: string): Promise<void> {
+async function removeAllExcept(kept: readonly string[], directory: string): Promise<void> {
   for (const name of await readdir(directory)) {
     if (!kept.includes(name)) await rm(join(directory, name), { recursive: true });
   }
 }
 
 /** Writes the backup into the store as a new cluster. Awaits `begin` once the store is open and known to be blank. */
-async function found(
+async function runRestore(
   restore: BackupFiles,
   begin: () => Promise<void>,
-  { options, failpoint, log }: Restoring,
+  { options, failpoint, log }: RestoreOptions,
 ): Promise<RestoredCluster> {
-  const { openTogether } = await import("../../backup/backup-set.ts");
+  const { openTogether: openMergedBackup } = await import("../../backup/backup-set.ts");
   const pages = async function* (): AsyncGenerator<readonly BackupEntry[], void, void> {
     await begin();
-    const { about, entries } = await openTogether(restore);
-    const facts = { clusterId: about.cluster, takenAt: about.takenAt, epoch: about.epoch };
+    const { metadata, entries } = await openTogether(restore);
+    const facts = { clusterId: metadata.cluster, takenAt: metadata.takenAt, epoch: metadata.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
     yield* withProgressLog(restoredPages(entries, log), log);
   };
@@ -127,17 +127,17 @@ async function* withProgressLog(
   pages: AsyncIterable<readonly BackupEntry[]>,
   log: Logger,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
-  let [registers, saidAt] = [0, performance.now()];
+  let [registers, loggedAt] = [0, performance.now()];
   for await (const page of pages) {
     yield page;
     registers += page.length;
-    if (performance.now() - saidAt < sayEveryMs) continue;
-    saidAt = performance.now();
+    if (performance.now() - loggedAt < progressIntervalMs) continue;
+    loggedAt = performance.now();
     log.info({ registers }, "restoring");
   }
 }
 
-function refusalOf(error: unknown, dataDirectory: string): unknown {
+function toStartError(error: unknown, dataDirectory: string): unknown {
   if (error instanceof BackupError) {
     const { reason, message, next } = error;
     return new StartRefusal(ExitCode.invalidInput, reason, `${message}; nothing was restored.\nNext: ${next}.`, {

@@ -1,6 +1,6 @@
 const mebibyte = 1024 * 1024;
 /** With more memory, what the allocator retains is harmless. */
-const plentyBytes = 4096 * mebibyte;
+const ampleMemoryBytes = 4096 * mebibyte;
 
 /**
  * Environment variables that tune glibc's allocator when memory is small. After the first large block is freed, glibc
@@ -9,9 +9,9 @@ const plentyBytes = 4096 * mebibyte;
  * these variables.
  */
 export function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const isChosen =
-    environment["MALLOC_MMAP_THRESHOLD_"] !== undefined || /malloc\.mmap_threshold/.test(tunables(environment));
-  if (memory >= plentyBytes || isChosen) return {};
+  const isSetByUser =
+    environment["MALLOC_MMAP_THRESHOLD_"] !== undefined || /malloc\.mmap_threshold/.test(glibcTunables(environment));
+  if (memory >= ampleMemoryBytes || isSetByUser) return {};
   return {
     MALLOC_MMAP_THRESHOLD_: String(mebibyte / 8),
     // Otherwise the heap would grow and shrink every few small allocations.
@@ -19,6 +19,6 @@ export function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv
   };
 }
 
-function tunables(environment: NodeJS.ProcessEnv): string {
+function glibcTunables(environment: NodeJS.ProcessEnv): string {
   return environment["GLIBC_TUNABLES"] ?? "";
 }

@@ -14,9 +14,9 @@ afterEach(() => {
 });
 
 /** Replaces the global `process` with one that has these overrides. */
-function stubProcess(other: Readonly<Record<string, unknown>>): void {
+function stubProcess(overrides: Readonly<Record<string, unknown>>): void {
   const constrainedMemory = (): number => 8_192 * mebibyte;
-  const own = Object.getOwnPropertyDescriptors({ execve, constrainedMemory, ...other });
+  const own = Object.getOwnPropertyDescriptors({ execve, constrainedMemory, ...overrides });
   vi.stubGlobal("process", Object.create(process, own));
 }
 
@@ -34,14 +34,14 @@ describe("heapFlags", () => {
     ["--max-semi-space-size=8", ["--max-old-space-size=204"]],
     ["--max_old_space_size=300", ["--max-semi-space-size=16", "--no-allocation-site-pretenuring"]],
     ["--max-semi-space-size=8 --max-heap-size=300", []],
-  ])("does not override the user's %s", (chosen, flags) => {
-    expect(heapFlags(512 * mebibyte, chosen)).toEqual(flags);
+  ])("does not override the user's %s", (userFlags, flags) => {
+    expect(heapFlags(512 * mebibyte, userFlags)).toEqual(flags);
   });
 
   it.each(["--max-old-space-size=100", "--initial-heap-size=50"])(
     "sets no initial heap size if the user passed %s",
-    (chosen) => {
-      expect(heapFlags(8_192 * mebibyte, chosen).join()).not.toContain("initial");
+    (userFlags) => {
+      expect(heapFlags(8_192 * mebibyte, userFlags).join()).not.toContain("initial");
     },
   );
 });
@@ -84,8 +84,8 @@ describe("sizeHeap", () => {
   it.each([
     ["on Windows", { platform: "win32" }],
     ["without the child process permission", { permission: { has: (scope: string) => scope !== "child" } }],
-  ])("does not re-execute the process %s", async (_, other) => {
-    stubProcess(other);
+  ])("does not re-execute the process %s", async (_, overrides) => {
+    stubProcess(overrides);
     await sizeHeap();
     expect(execve).not.toHaveBeenCalled();
   });

@@ -1,17 +1,17 @@
 import { setFlagsFromString } from "node:v8";
 import { allocatorSettings } from "./allocator.ts";
-import { budgetOf } from "../../base/memory-budget.ts";
+import { computeMemoryBudget } from "../../base/memory-budget.ts";
 import { memoryBytes } from "../../base/memory-limit.ts";
 import { replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
 /** Below this, memory outside the heap takes a larger share. */
-const narrowMebibytes = 1024;
+const smallMebibytes = 1024;
 /** From this much memory upwards, the heap may grow to `oldMebibytesMin` between full collections. */
-const roomyMebibytes = 2048;
+const mediumMebibytes = 2048;
 const oldMebibytesMin = 128;
 /** Above this, V8's default limit for the old generation leaves enough for the rest. */
-const wideMebibytes = 4096;
+const largeMebibytes = 4096;
 
 /**
  * Re-executes this process (same PID, arguments and descriptors) with heap and allocator settings for its memory,
@@ -22,7 +22,7 @@ export async function sizeHeap(): Promise<void> {
   const memory = memoryBytes();
   const flags = heapFlags(memory, `${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
   const settings = allocatorSettings(memory, process.env);
-  if ((flags.length === 0 && Object.keys(settings).length === 0) || !isReplaceable()) return;
+  if ((flags.length === 0 && Object.keys(settings).length === 0) || !canReplaceProcess()) return;
   Object.assign(process.env, settings);
   await replaceProcess([...flags, ...process.execArgv, ...process.argv.slice(1)]);
 }
@@ -31,7 +31,7 @@ export async function sizeHeap(): Promise<void> {
  * Sets whether V8 grows the young generation with its survivors. Code loaded at startup survives and would grow the
  * heap by 30 MB, which V8 does not release on an idle node.
  */
-export function letYoungGrow(grows: boolean): void {
+export function setYoungGenerationGrowth(grows: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
 }
 
@@ -43,17 +43,17 @@ export function letYoungGrow(grows: boolean): void {
  * alive until the next full collection. Together these cost up to a third of the CPU time of a write. The young
  * generation uses up to three times its semi-space size.
  */
-export function heapFlags(memory: number, chosen: string): string[] {
+export function heapFlags(memory: number, userFlags: string): string[] {
   const mebibytes = Math.floor(memory / mebibyte);
   const flags: string[] = [];
-  if (!/--max[-_]semi[-_]space[-_]size/.test(chosen)) {
-    const { young } = budgetOf(memory, false);
+  if (!/--max[-_]semi[-_]space[-_]size/.test(userFlags)) {
+    const { young } = computeMemoryBudget(memory, false);
     flags.push(`--max-semi-space-size=${young / mebibyte}`, "--no-allocation-site-pretenuring");
   }
-  if (mebibytes < wideMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(chosen)) {
-    flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < narrowMebibytes ? 0.4 : 0.5))}`);
+  if (mebibytes < largeMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(userFlags)) {
+    flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5))}`);
   }
-  if (mebibytes >= roomyMebibytes && !/--(max|initial)[-_](semi[-_]space|old[-_]space|heap)[-_]size/.test(chosen)) {
+  if (mebibytes >= mediumMebibytes && !/--(max|initial)[-_](semi[-_]space|old[-_]space|heap)[-_]size/.test(userFlags)) {
     // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
     // every value of 1 MB causes a full collection, which doubles its CPU time.
     flags.push(`--initial-old-space-size=${oldMebibytesMin}`);
@@ -62,7 +62,7 @@ export function heapFlags(memory: number, chosen: string): string[] {
 }
 
 /** Where `execve` is unsupported, the function exists but throws. */
-function isReplaceable(): boolean {
+function canReplaceProcess(): boolean {
   const isAllowed = process.permission === undefined || process.permission.has("child");
   return process.platform !== "win32" && isAllowed;
 }

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { leaveSignals } from "../signals.ts";
+import { restoreDefaultSignals } from "../signals.ts";
 
 /**
  * Re-executes Node.js with these arguments, keeping the PID, environment and descriptors. Throws where that is
@@ -8,6 +8,6 @@ import { leaveSignals } from "../signals.ts";
  */
 export async function replaceProcess(args: readonly string[]): Promise<void> {
   await turn();
-  leaveSignals();
+  restoreDefaultSignals();
   process.execve?.(process.execPath, [process.execPath, ...args], process.env);
 }

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { freeYoungBuffers } from "./unused.ts";
+import { startYoungBufferCollection } from "./unused.ts";
 
 const mebibyte = 1024 ** 2;
 /** A script that allocates 60 large values, each of which lives long enough to leave the young generation. */
@@ -32,7 +32,7 @@ it("new buffers trigger one minor collection, and those that survive it trigger 
   onTestFinished(() => void vi.useRealTimers());
   const collect = vi.fn<(options: object) => void>();
   let held = 500 * mebibyte;
-  freeYoungBuffers(collect, () => held);
+  startYoungBufferCollection(collect, () => held);
   const collectionsAt = (mebibytes: number): number => {
     held = mebibytes * mebibyte;
     vi.advanceTimersByTime(1_000);

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { LostDataError } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Membership, damageNote, memberNote } from "../member-note.ts";
-import { isDamage, noteDamage, noteSuccessor, resumeRecovery } from "./recovery.ts";
+import { type Membership, damageFile, memberFile } from "../member-note.ts";
+import { isDamage, recordDamage, recordSuccessor, resumeRecovery } from "./recovery.ts";
 
 const member: Membership = {
   node: "n2",
@@ -16,26 +16,26 @@ const member: Membership = {
   isDispensable: true,
 };
 
-async function scratch(): Promise<string> {
+async function createTempDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-recovery-"));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   return directory;
 }
 
 /** Creates the data directory of a member, with a closed store. */
-async function memberDirectory(): Promise<string> {
-  const directory = await scratch();
+async function createMemberDirectory(): Promise<string> {
+  const directory = await createTempDirectory();
   const store = openLevelStore({ directory });
   await store.open();
   await store.write({ registers: [], meta: [], counter: 0, registersTotal: 0 });
   await store.close();
-  await memberNote.write(directory, member);
+  await memberFile.write(directory, member);
   return directory;
 }
 
 describe("a damaged store", () => {
   it("is detected from lost or corrupt data, but not from I/O errors or a locked directory", () => {
-    const coded = (code: StoreError["code"]) => new StoreError("d", { code, what: "" });
+    const storeErrorWith = (code: StoreError["code"]) => new StoreError("d", { code, what: "" });
     const codes = [
       "CORRUPT",
       "INCOMPLETE",
@@ -46,15 +46,15 @@ describe("a damaged store", () => {
       "FAILED",
       "CLOSED",
     ] as const;
-    expect(codes.filter((code) => isDamage(coded(code)))).toEqual(["CORRUPT", "INCOMPLETE"]);
+    expect(codes.filter((code) => isDamage(storeErrorWith(code)))).toEqual(["CORRUPT", "INCOMPLETE"]);
     expect(isDamage(new LostDataError("n1 saw batch 9"))).toBe(true);
     expect(isDamage(new Error("CORRUPT"))).toBe(false);
   });
 
   it("is moved aside completely when recovery resumes, and only once", async () => {
-    const directory = await memberDirectory();
+    const directory = await createMemberDirectory();
     const before = (await readdir(directory)).filter((name) => !name.endsWith(".json") && !name.startsWith("LOG"));
-    const { folder } = await noteDamage(directory, "bits flipped");
+    const { folder } = await recordDamage(directory, "bits flipped");
     expect(await resumeRecovery(directory)).toMatchObject({ lost: member, reason: "bits flipped", isAside: true });
     expect(await readdir(join(directory, folder))).toEqual(expect.arrayContaining(before));
     const store = openLevelStore({ directory });
@@ -62,24 +62,24 @@ describe("a damaged store", () => {
     expect((await store.open()).sequence).toBe(0);
     // The new store stays in place, however often the node restarts before it is a member.
     await store.close();
-    expect(await resumeRecovery(directory)).toEqual(await damageNote.read(directory));
+    expect(await resumeRecovery(directory)).toEqual(await damageFile.read(directory));
     expect(await readdir(directory)).toContain("CURRENT");
   });
 
   it.each([
     [
       "quorate-member.json is missing",
-      async (directory: string) => memberNote.remove(directory),
+      async (directory: string) => memberFile.remove(directory),
       "quorate-member.json",
     ],
     [
       "the cluster has no other member",
-      async (directory: string) => memberNote.write(directory, { ...member, others: [], isDispensable: false }),
+      async (directory: string) => memberFile.write(directory, { ...member, others: [], isDispensable: false }),
       "no other member",
     ],
     [
       "the other members have no majority",
-      async (directory: string) => memberNote.write(directory, { ...member, isDispensable: false }),
+      async (directory: string) => memberFile.write(directory, { ...member, isDispensable: false }),
       "no majority without n2",
     ],
     [
@@ -90,22 +90,22 @@ describe("a damaged store", () => {
       "replace the disk",
     ],
   ])("is left in place if %s", async (_what, prepare, why) => {
-    const directory = await memberDirectory();
+    const directory = await createMemberDirectory();
     await prepare(directory);
-    await expect(noteDamage(directory, "bits flipped")).rejects.toThrow(why);
+    await expect(recordDamage(directory, "bits flipped")).rejects.toThrow(why);
     expect(await resumeRecovery(directory)).toBeUndefined();
   });
 
   it("that was itself a replacement is recorded with both store IDs that the cluster may have", async () => {
-    const directory = await memberDirectory();
-    await noteDamage(directory, "bits flipped");
+    const directory = await createMemberDirectory();
+    await recordDamage(directory, "bits flipped");
     await resumeRecovery(directory);
-    await noteSuccessor(directory, "aborted");
-    await noteSuccessor(directory, "s3");
+    await recordSuccessor(directory, "aborted");
+    await recordSuccessor(directory, "s3");
     const store = openLevelStore({ directory });
     await store.open();
     await store.close();
-    await noteDamage(directory, "bits flipped again");
+    await recordDamage(directory, "bits flipped again");
     expect(await resumeRecovery(directory)).toMatchObject({
       lost: { ...member, stores: ["s2", "s3"] },
       successor: null,

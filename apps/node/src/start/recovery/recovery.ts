@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isReplaceable, findMember, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
-import { type Damage, type Membership, damageNote, memberNote, removedNote, standbyNote } from "../member-note.ts";
+import { type Damage, type Membership, damageFile, memberFile, removedFile, standbyFile } from "../member-note.ts";
 
 /** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
 const keptMax = 3;
@@ -15,7 +15,7 @@ export function isDamage(error: unknown): boolean {
 }
 
 /** The subdirectories that contain damaged stores. */
-export function damagedIn(directory: string): readonly string[] {
+export function listDamagedStores(directory: string): readonly string[] {
   try {
     return readdirSync(directory).filter((name) => name.startsWith(asidePrefix));
   } catch {
@@ -32,11 +32,11 @@ export class Irreplaceable extends Error {
  * Records that the store is damaged, so that the next start replaces it. Throws {@link Irreplaceable} if it cannot be
  * replaced. `blank` identifies the store if it is open and belongs to no cluster.
  */
-export async function noteDamage(directory: string, reason: string, blank?: Blank): Promise<Damage> {
+export async function recordDamage(directory: string, reason: string, blank?: BlankStore): Promise<Damage> {
   const lost =
-    lostIn(await damageNote.read(directory)) ??
-    (await memberNote.read(directory)) ??
-    (await promotedSinceCopy(directory, blank));
+    lostMemberOf(await damageFile.read(directory)) ??
+    (await memberFile.read(directory)) ??
+    (await membershipOfCopiedStandby(directory, blank));
   if (lost === undefined) {
     throw new Irreplaceable(
       "quorate-member.json is missing or unreadable, so the store cannot be replaced automatically. If the cluster has " +
@@ -52,7 +52,7 @@ export async function noteDamage(directory: string, reason: string, blank?: Blan
         "A cluster of three members replaces a damaged store automatically, unless it is that of the only voter",
     );
   }
-  const kept = damagedIn(directory);
+  const kept = listDamagedStores(directory);
   if (kept.length >= keptMax) {
     throw new Irreplaceable(
       `${kept.length} damaged stores were already replaced in this data directory (${kept.toSorted().join(", ")}). If that ` +
@@ -61,40 +61,40 @@ export async function noteDamage(directory: string, reason: string, blank?: Blan
   }
   const folder = `${asidePrefix}${new Date().toISOString().replaceAll(":", "-")}`;
   const damage: Damage = { lost, reason, folder, isAside: false, successor: null };
-  await damageNote.write(directory, damage);
+  await damageFile.write(directory, damage);
   return damage;
 }
 
 /** Returns the recorded damage whose replacement is incomplete, after moving the damaged store aside. */
 export async function resumeRecovery(directory: string): Promise<Damage | undefined> {
-  const damage = await damageNote.read(directory);
+  const damage = await damageFile.read(directory);
   if (damage === undefined || damage.isAside) return damage;
   await setAsideStore(directory, damage.folder);
   const after = { ...damage, isAside: true };
-  await damageNote.write(directory, after);
+  await damageFile.write(directory, after);
   return after;
 }
 
 /** Records the id of the new store before its replacement is requested. */
-export async function noteSuccessor(directory: string, store: string): Promise<void> {
-  const damage = await damageNote.read(directory);
+export async function recordSuccessor(directory: string, store: string): Promise<void> {
+  const damage = await damageFile.read(directory);
   if (damage === undefined || damage.successor === store) return;
   // An earlier successor never became a member: only an aborted change gives the node another store (R12).
-  await damageNote.write(directory, { ...damage, successor: store });
+  await damageFile.write(directory, { ...damage, successor: store });
 }
 
 /**
  * Records the node's membership, or its removal, next to the store, for use if the store is damaged later. Becoming a
  * member completes a replacement.
  */
-export async function rememberMember(node: string, directory: string, status: ReplicaStatus): Promise<void> {
+export async function recordMembership(node: string, directory: string, status: ReplicaStatus): Promise<void> {
   const { cluster, configuration, stage, store } = status;
-  if (stage.kind === "retired" && stage.removed) return await removedNote.write(directory, { node, store });
+  if (stage.kind === "retired" && stage.removed) return await removedFile.write(directory, { node, store });
   if (stage.kind !== "member" || cluster === undefined || configuration === undefined) return;
   const self = findMember(configuration, store);
   if (self === undefined) return;
   const others = membersOf(configuration).filter(({ node }) => node !== self.node);
-  const note = {
+  const record = {
     node: self.node,
     cluster,
     stores: [store],
@@ -102,11 +102,11 @@ export async function rememberMember(node: string, directory: string, status: Re
     others: others.map(({ address }) => address),
     isDispensable: isReplaceable(configuration, store),
   };
-  if (!isDeepStrictEqual(await memberNote.read(directory), note)) await memberNote.write(directory, note);
-  if ((await damageNote.read(directory)) !== undefined) await damageNote.remove(directory);
+  if (!isDeepStrictEqual(await memberFile.read(directory), record)) await memberFile.write(directory, record);
+  if ((await damageFile.read(directory)) !== undefined) await damageFile.remove(directory);
 }
 
-interface Blank {
+interface BlankStore {
   readonly node: string;
   readonly store: string;
 }
@@ -115,15 +115,18 @@ interface Blank {
  * The lost member if a standby's directory was copied before its promotion. The copy has no data, so moving it aside
  * loses nothing. The members replace it only if they have a quorum without it.
  */
-async function promotedSinceCopy(directory: string, blank: Blank | undefined): Promise<Membership | undefined> {
-  const note = await standbyNote.read(directory);
-  if (note === undefined || blank === undefined) return undefined;
-  const { cluster, url: address, seeds: others } = note;
+async function membershipOfCopiedStandby(
+  directory: string,
+  blank: BlankStore | undefined,
+): Promise<Membership | undefined> {
+  const record = await standbyFile.read(directory);
+  if (record === undefined || blank === undefined) return undefined;
+  const { cluster, url: address, seeds: others } = record;
   return { node: blank.node, cluster, stores: [blank.store], address, others, isDispensable: true };
 }
 
 /** The lost member when a replacement store is itself damaged. The cluster may have either store id. */
-function lostIn(earlier: Damage | undefined): Membership | undefined {
+function lostMemberOf(earlier: Damage | undefined): Membership | undefined {
   if (earlier === undefined || earlier.successor === null) return earlier?.lost;
   return { ...earlier.lost, stores: [...earlier.lost.stores, earlier.successor] };
 }

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 const program = fileURLToPath(new URL("start-again.test-support.ts", import.meta.url));
 
 it(
@@ -12,5 +12,5 @@ it(
     const { stdout } = await promisify(execFile)(process.execPath, [...process.execArgv, program]);
     expect(stdout).toBe("2, then 0\n");
   },
-  patienceMs,
+  timeoutMs,
 );

@@ -11,10 +11,10 @@ const closeMs = 5_000;
  * Re-executes this process with the same PID, arguments and descriptors, so that no supervisor is needed. Where that is
  * unsupported, it exits and leaves the restart to a supervisor.
  */
-export async function startAgain(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
+export async function restartProcess(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
   // The new process would inherit open files and child processes.
-  await inTime(store.close());
-  await inTime(killMachineProcesses());
+  await waitWithTimeout(store.close());
+  await waitWithTimeout(killMachineProcesses());
   if (process.platform !== "win32" && process.execve !== undefined) {
     log.warn("the node is restarting itself, with the same arguments, to recover from a storage failure");
     try {
@@ -27,7 +27,7 @@ export async function startAgain(store: Pick<AcceptorStore, "close">, log: Proce
   process.exit(ExitCode.error);
 }
 
-async function inTime(end: Promise<void>): Promise<void> {
-  const late = new Promise((resolve) => setTimeout(resolve, closeMs));
-  await Promise.race([end.catch(() => undefined), late]);
+async function waitWithTimeout(end: Promise<void>): Promise<void> {
+  const timeout = new Promise((resolve) => setTimeout(resolve, closeMs));
+  await Promise.race([end.catch(() => undefined), timeout]);
 }

@@ -37,12 +37,12 @@ export async function saveMemberToken(directory: string, { pass }: Pick<Services
  */
 export function registerMemberToken(node: Services, directory: string): void {
   const { access, role, clock, requestTimeoutMs, leaseExpiry, log } = node;
-  let isTrying = false;
-  const look = async (): Promise<void> => {
+  let isRegistering = false;
+  const registerIfNeeded = async (): Promise<void> => {
     const [{ users }, current] = [access.userIndex, role.current];
     // A standby has saved its token before it registered.
-    if (isTrying || leaseExpiry.isStopped || current === "standby" || !(users.isEnabled || role.relays)) return;
-    isTrying = true;
+    if (isRegistering || leaseExpiry.isStopped || current === "standby" || !(users.isEnabled || role.relays)) return;
+    isRegistering = true;
     try {
       await saveMemberToken(directory, access);
       const { store, configuration } = node.replica().status();
@@ -53,16 +53,16 @@ export function registerMemberToken(node: Services, directory: string): void {
         const change = { kind: "addNode", node: { store, hash }, members } as const;
         await updateUsers(node, change, operator, clock.now() + requestTimeoutMs);
       }
-      isTrying = false;
-      if (role.current !== current) void look();
+      isRegistering = false;
+      if (role.current !== current) void registerIfNeeded();
     } catch (error) {
       log.debug({ err: error }, "failed to register this node's member token; retrying");
-      isTrying = false;
-      clock.after(retryMs, () => void look());
+      isRegistering = false;
+      clock.after(retryMs, () => void registerIfNeeded());
     }
   };
   access.pass ??= newToken(node.random);
-  access.onChange(() => void look());
-  role.onChange(() => void look());
-  void look();
+  access.onChange(() => void registerIfNeeded());
+  role.onChange(() => void registerIfNeeded());
+  void registerIfNeeded();
 }

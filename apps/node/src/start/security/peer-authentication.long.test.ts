@@ -6,7 +6,9 @@ import type { OpenNode } from "../../embedded/open.ts";
 import { peerKeyFileName } from "./peer-key-file.ts";
 import { openPeerStream, savedCredential } from "./peer-stream.test-support.ts";
 
-async function threeNodes(): Promise<TestNodes & Record<"n1" | "n2" | "n3", OpenNode> & { readonly token: string }> {
+async function startThreeNodes(): Promise<
+  TestNodes & Record<"n1" | "n2" | "n3", OpenNode> & { readonly token: string }
+> {
   const nodes = testNodes();
   const n1 = await nodes.start("n1");
   const n2 = await nodes.start("n2", { join: [n1.url] });
@@ -14,12 +16,12 @@ async function threeNodes(): Promise<TestNodes & Record<"n1" | "n2" | "n3", Open
   return { ...nodes, n1, n2, n3, token: await addAdministrator(n1) };
 }
 
-async function expectStrangers(outcome: string, ...urls: readonly string[]): Promise<void> {
+async function expectKeylessStreamOutcome(outcome: string, ...urls: readonly string[]): Promise<void> {
   for (const url of urls) await expect.poll(() => openPeerStream(url).outcome, { timeout: 10_000 }).toBe(outcome);
 }
 
 it("enabling authentication requires the peer key on new and open peer streams, without failing any write", async () => {
-  const { n1, n2, n3, directoryOf } = await threeNodes();
+  const { n1, n2, n3, directoryOf } = await startThreeNodes();
   const urls = [n1.url, n2.url, n3.url];
   let isLoading = true;
   const load = [n1, n2, n3].map(async (node) => {
@@ -38,7 +40,7 @@ it("enabling authentication requires the peer key on new and open peer streams, 
     oldKey = savedCredential(directoryOf("n3"));
     expect(await openPeerStream(n1.url, oldKey).outcome).toBe("greeted");
     await n3.auth.change({ enabled: false });
-    await expectStrangers("greeted", ...urls);
+    await expectKeylessStreamOutcome("greeted", ...urls);
   }
   isLoading = false;
   const writes = await Promise.all(load);
@@ -48,7 +50,7 @@ it("enabling authentication requires the peer key on new and open peer streams, 
 });
 
 it("a member that missed a peer key learns it from its peers, even after a restart without a quorum", async () => {
-  const { n1, n2, n3, start, directoryOf } = await threeNodes();
+  const { n1, n2, n3, start, directoryOf } = await startThreeNodes();
   await n3.close();
   await n1.auth.change({ enabled: true });
   await (await start("n3")).close();
@@ -57,23 +59,23 @@ it("a member that missed a peer key learns it from its peers, even after a resta
   for (const enabled of [false, true]) await n1.auth.change({ enabled });
   await Promise.all([n1.close(), n2.close()]);
   const alone = start("n3");
-  await expectStrangers("UNAUTHENTICATED", n3.url);
+  await expectKeylessStreamOutcome("UNAUTHENTICATED", n3.url);
   await Promise.all([alone, start("n1")]);
   await (await alone).put("written", "by n1 and n3");
-  await expectStrangers("UNAUTHENTICATED", n1.url, n3.url);
+  await expectKeylessStreamOutcome("UNAUTHENTICATED", n1.url, n3.url);
 });
 
 it("joining nodes receive the peer key, and a member that was down accepts them by it", async () => {
-  const { n1, n2, n3, start, token, logOf } = await threeNodes();
+  const { n1, n2, n3, start, token, logOf } = await startThreeNodes();
   await n1.auth.change({ enabled: true });
-  await expectStrangers("UNAUTHENTICATED", n3.url);
+  await expectKeylessStreamOutcome("UNAUTHENTICATED", n3.url);
   await n3.close();
   const n4 = await start("n4", { join: [n1.url], token });
   expect(await openPeerStream(n4.url).outcome).toBe("UNAUTHENTICATED");
   await n2.close();
   const back = await start("n3");
   const successor = start("n5", { standby: true, listen: n2.url });
-  await expectStrangers("greeted", n2.url);
+  await expectKeylessStreamOutcome("greeted", n2.url);
   const onStandby = openPeerStream(n2.url);
   expect(await onStandby.outcome).toBe("greeted");
   await n4.replaceMember("n2", "n5", n2.url);

@@ -17,7 +17,7 @@ import { systemClock } from "@quorate/transport-grpc/system";
 const enabled: Users = { ...emptyUsers, isEnabled: true };
 const facts = { cluster: "ours", level: 4 };
 
-function authenticatorOf(stage: string, cluster: string | undefined, saved?: PeerKeys) {
+function createAuthenticator(stage: string, cluster: string | undefined, saved?: PeerKeys) {
   const log = pino({ level: "silent" });
   const read = () => Promise.resolve(undefined);
   const access = new Access({ clock: systemClock, log, read, isMember: () => false, askMs: 1 });
@@ -66,13 +66,13 @@ it("withoutPeerKeys removes the peer keys from a backup entry", () => {
 });
 
 it("PeerAuthenticator accepts a credential only if it contains the current key", () => {
-  const { accepts } = authenticatorOf("member", "ours", { cluster: "ours", current: "b", previous: ["a"] });
+  const { accepts } = createAuthenticator("member", "ours", { cluster: "ours", current: "b", previous: ["a"] });
   expect(["b", "b,a", "c,b,a", ",b,a"].map(accepts)).toEqual([true, true, true, true]);
   expect([undefined, "", ",", "a", "bb", "b;"].map(accepts)).toEqual([false, false, false, false, false, false]);
 });
 
 it("PeerAuthenticator requires a key only once a quorum has confirmed it", () => {
-  const { access, accepts } = authenticatorOf("member", "ours");
+  const { access, accepts } = createAuthenticator("member", "ours");
   const current = { payload: encodeUsers(withPeerKeys(enabled, facts, "a")), version: 1 } as Current;
   access.stored(current);
   expect(accepts()).toBe(true);
@@ -81,7 +81,7 @@ it("PeerAuthenticator requires a key only once a quorum has confirmed it", () =>
 });
 
 it("a joining node adopts an offered peer key only for that cluster, and a member adopts none", () => {
-  const { status, authenticator, accepts, offer } = authenticatorOf("blank", undefined);
+  const { status, authenticator, accepts, offer } = createAuthenticator("blank", undefined);
   offer("a", "ours");
   expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "other";
@@ -90,7 +90,7 @@ it("a joining node adopts an offered peer key only for that cluster, and a membe
   offer("b,a", "ours");
   expect([accepts(), authenticator.credential()]).toEqual([false, "a"]);
 
-  const member = authenticatorOf("member", "ours");
+  const member = createAuthenticator("member", "ours");
   member.offer("a", "ours");
   expect(member.accepts()).toBe(true);
 });

@@ -44,7 +44,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     const { access } = options;
     access.onChange(() => {
       // A key that was never chosen would lock this node out permanently: no other member would present it.
-      const hasNewKeys = access.isConfirmed && this.#adopt(access.userIndex.users.peerKeys);
+      const hasNewKeys = access.isConfirmed && this.#adoptKeys(access.userIndex.users.peerKeys);
       options.onChange(hasNewKeys);
     });
   }
@@ -57,12 +57,12 @@ export class PeerAuthenticator implements PeerAuthentication {
   refusalOf(caller: PeerCaller): string | undefined {
     const { access, verified } = this.#options;
     if (verified === "name") return undefined;
-    const refusal = verified === "ca" ? this.#certificateRefusal(caller) : this.#keyRefusal(caller);
-    if (refusal !== undefined) {
+    const rejection = verified === "ca" ? this.#checkCertificate(caller) : this.#checkPeerKey(caller);
+    if (rejection !== undefined) {
       const act = { user: caller.commonNames[0], from: caller.address, call: "/quorate.v1.Peer/Exchange" };
       access.audit.refused(act, "UNAUTHENTICATED");
     }
-    return refusal;
+    return rejection;
   }
 
   /**
@@ -76,7 +76,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     if (own === undefined || isVoter || this.#ownKeys?.current !== undefined) return;
     if (cluster === undefined || (own.cluster !== undefined && own.cluster !== cluster)) return;
     const offered = decodePeerKeys(credential, cluster);
-    if (offered !== undefined && this.#adopt(offered)) this.#options.onChange(false);
+    if (offered !== undefined && this.#adoptKeys(offered)) this.#options.onChange(false);
   }
 
   get #ownKeys(): PeerKeys | undefined {
@@ -87,14 +87,14 @@ export class PeerAuthenticator implements PeerAuthentication {
       : peerKeysOfCluster(this.#keys, status.cluster);
   }
 
-  #adopt(keys: PeerKeys | undefined): boolean {
+  #adoptKeys(keys: PeerKeys | undefined): boolean {
     if (isDeepStrictEqual(keys, this.#keys)) return false;
     this.#keys = keys;
     this.#options.file.save(keys);
     return true;
   }
 
-  #keyRefusal(caller: PeerCaller): string | undefined {
+  #checkPeerKey(caller: PeerCaller): string | undefined {
     const required = this.#ownKeys?.current;
     if (required === undefined || presentsKey(caller.credential, required)) return undefined;
     return (
@@ -103,7 +103,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     );
   }
 
-  #certificateRefusal(caller: PeerCaller): string | undefined {
+  #checkCertificate(caller: PeerCaller): string | undefined {
     const user = this.#options.access.userIndex.restrictedAmong(caller.commonNames);
     if (user === undefined || this.#isMember(caller, user)) return undefined;
     return `the certificate belongs to the user ${JSON.stringify(user)}; if it is a node's, list it in --peer-cert-allowed-cn`;

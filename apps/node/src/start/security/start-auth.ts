@@ -1,5 +1,5 @@
 import { ServiceError, type Services, type UsersChange, operator, updateUsers } from "@quorate/services/internal";
-import { notesIn, removeNotes } from "./auth-recovery-file.ts";
+import { readQueuedChanges, removeQueuedChanges } from "./auth-recovery-file.ts";
 import { registerMemberToken } from "./member-token.ts";
 
 /** The retry interval while there is no quorum. */
@@ -15,7 +15,7 @@ export function startAuth(node: Services, directory: string): void {
 async function applyQueuedChanges(node: Services, directory: string): Promise<void> {
   const { clock, leaseExpiry, log, role } = node;
   try {
-    const { changes, tooOld } = await notesIn(directory);
+    const { changes, tooOld } = await readQueuedChanges(directory);
     if (tooOld > 0)
       log.warn(
         `ignoring changes that \`token add --data-dir\` or \`auth disable --data-dir\` saved in ${directory} more than a day ago; run the command again`,
@@ -32,7 +32,7 @@ async function applyQueuedChanges(node: Services, directory: string): Promise<vo
       clock.after(retryMs, () => void applyQueuedChanges(node, directory));
       return;
     }
-    if (changes.length + tooOld > 0) await removeNotes(directory);
+    if (changes.length + tooOld > 0) await removeQueuedChanges(directory);
   } catch (error) {
     log.error(`failed to apply the token recovery requests in ${directory}: ${(error as Error).message}`);
   }

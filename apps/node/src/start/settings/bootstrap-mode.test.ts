@@ -2,13 +2,13 @@ import { mkdtempSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { initialAddress, addressOf } from "../joining/address.ts";
+import { initialAddress, advertisedAddressOf } from "../joining/address.ts";
 import { type StartOptions, readOptions } from "./options.ts";
-import { type CommandLine, UsageError, gather } from "./sources.ts";
+import { type CommandLine, UsageError, mergeFlagSources } from "./sources.ts";
 import { requireBootstrapMode, requireBootstrapModeIfEmpty } from "./bootstrap-mode.ts";
 
 function read(commandLine: CommandLine): StartOptions {
-  return readOptions(gather(commandLine, {}), "host");
+  return readOptions(mergeFlagSources(commandLine, {}), "host");
 }
 
 const wrong: readonly (readonly [CommandLine, string])[] = [
@@ -78,6 +78,6 @@ describe("the advertised address", () => {
       store: "s2",
       configuration: { kind: "stable", epoch: 1, members: [member] },
     };
-    expect(addressOf(read({ name: "n2", ...flags }), status as never)).toBe(expected);
+    expect(advertisedAddressOf(read({ name: "n2", ...flags }), status as never)).toBe(expected);
   });
 });

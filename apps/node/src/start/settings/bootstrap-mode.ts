@@ -49,20 +49,20 @@ const modesHelp =
  * UsageError} if the mode contradicts the role.
  */
 export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
-  const words: BootstrapMode[] = [];
-  if (flags.form) words.push({ kind: "form" });
-  if (flags.join !== undefined) words.push({ kind: "join", urls: flags.join });
-  if (flags.standby) words.push({ kind: "standby" });
+  const modes: BootstrapMode[] = [];
+  if (flags.form) modes.push({ kind: "form" });
+  if (flags.join !== undefined) modes.push({ kind: "join", urls: flags.join });
+  if (flags.standby) modes.push({ kind: "standby" });
   if (flags.initialCluster !== undefined) {
-    words.push({ kind: "initial-cluster", members: flags.initialCluster, token: flags.token });
+    modes.push({ kind: "initial-cluster", members: flags.initialCluster, token: flags.token });
   }
-  const [bootstrapMode = { kind: "none" }] = words;
-  for (const word of words) checkRole(flags.role, word);
+  const [bootstrapMode = { kind: "none" }] = modes;
+  for (const mode of modes) checkRole(flags.role, mode);
   const problem =
-    (words.length === 0 ? missingModeProblem(flags.role) : undefined) ??
-    conflictOf(words) ??
+    (modes.length === 0 ? missingModeProblem(flags.role) : undefined) ??
+    conflictingModesProblem(modes) ??
     restoreProblem(flags, bootstrapMode) ??
-    clusterProblem(flags) ??
+    initialClusterProblem(flags) ??
     addressProblem(flags, bootstrapMode);
   return problem === undefined ? bootstrapMode : { kind: "wrong", problem };
 }
@@ -86,7 +86,7 @@ export function requireBootstrapModeIfEmpty(options: {
   readonly bootstrapMode: BootstrapMode;
   readonly dataDirectory: string;
 }): void {
-  if (isEmpty(options.dataDirectory)) requireBootstrapMode(options);
+  if (isEmptyDirectory(options.dataDirectory)) requireBootstrapMode(options);
 }
 
 /** The URL of a node in `--initial-cluster`. */
@@ -115,9 +115,9 @@ function missingModeProblem(role: StartRole | undefined): string | undefined {
   return role === "witness" ? `${witnessHelp}; a witness joins a running cluster` : undefined;
 }
 
-function conflictOf(words: readonly BootstrapMode[]): string | undefined {
-  if (words.length < 2) return undefined;
-  return `${words.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${modesHelp}`;
+function conflictingModesProblem(modes: readonly BootstrapMode[]): string | undefined {
+  if (modes.length < 2) return undefined;
+  return `${modes.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${modesHelp}`;
 }
 
 function restoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): string | undefined {
@@ -128,12 +128,12 @@ function restoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): 
   );
 }
 
-function clusterProblem({ initialCluster, node }: BootstrapFlags): string | undefined {
+function initialClusterProblem({ initialCluster, node }: BootstrapFlags): string | undefined {
   if (initialCluster === undefined) return undefined;
   for (const part of ["node", "address"] as const) {
     const values = initialCluster.map((member) => member[part]);
-    const twice = values.find((value, index) => values.indexOf(value) !== index);
-    if (twice !== undefined) return `--initial-cluster lists ${twice} twice`;
+    const duplicate = values.find((value, index) => values.indexOf(value) !== index);
+    if (duplicate !== undefined) return `--initial-cluster lists ${duplicate} twice`;
   }
   if (initialCluster.some((member) => member.node === node)) return undefined;
   const names = initialCluster.map((member) => member.node).join(", ");
@@ -153,7 +153,7 @@ function addressProblem(
 }
 
 /** Whether a directory is missing, or empty except for `lost+found`. */
-export function isEmpty(directory: string): boolean {
+export function isEmptyDirectory(directory: string): boolean {
   try {
     return readdirSync(directory).every((name) => name === "lost+found");
   } catch (error) {

@@ -4,7 +4,7 @@ import { payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { descriptorsMax } from "../../net/descriptors.ts";
-import { type Budget, budgetOf } from "../../base/memory-budget.ts";
+import { type MemoryBudget, computeMemoryBudget } from "../../base/memory-budget.ts";
 import { memoryBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
@@ -12,14 +12,14 @@ const mebibyte = 1024 * 1024;
 const { change, frameBytesMax, pendingOperationsMax, roundMs } = defaultReplicaLimits;
 
 /** How this node divides its memory. */
-export function budget({ machineFiles }: Pick<StartOptions, "machineFiles">): Budget {
-  return budgetOf(memoryBytes(), machineFiles.length > 0);
+export function nodeMemoryBudget({ machineFiles }: Pick<StartOptions, "machineFiles">): MemoryBudget {
+  return computeMemoryBudget(memoryBytes(), machineFiles.length > 0);
 }
 
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
 export function replicaLimits(options: StartOptions): ReplicaLimits {
   const { requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
-  const { cachedRegisters, packedRegisters, cachedPromises, waiting } = budget(options);
+  const { cachedRegisters, packedRegisters, cachedPromises, waiting } = nodeMemoryBudget(options);
   return {
     ...defaultReplicaLimits,
     change: { ...change, probeMs: Math.min(change.probeMs, reconfigTimeoutMs), reachMs: reconfigTimeoutMs },
@@ -38,7 +38,7 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
 /** The memory budgets for large values in requests and responses. */
 export function byteBudgets({
   values: bytesMax,
-}: Budget): Readonly<Record<"arriving" | "answering", { bytesMax: number; waitingMax: number }>> {
+}: MemoryBudget): Readonly<Record<"arriving" | "answering", { bytesMax: number; waitingMax: number }>> {
   // Each queued request already occupies memory with its first bytes.
   const waitingMax = Math.ceil((16 * bytesMax) / mebibyte);
   return { arriving: { bytesMax, waitingMax }, answering: { bytesMax, waitingMax: pendingOperationsMax } };

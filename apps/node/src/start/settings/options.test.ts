@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readOptions } from "./options.ts";
-import { type CommandLine, type Environment, gather, UsageError } from "./sources.ts";
+import { type CommandLine, type Environment, mergeFlagSources, UsageError } from "./sources.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-options-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function read(commandLine: CommandLine, environment: Environment = {}) {
-  return readOptions(gather(commandLine, environment), "host.example");
+  return readOptions(mergeFlagSources(commandLine, environment), "host.example");
 }
 
 function configFile(content: unknown): string {
@@ -198,14 +198,14 @@ describe("flag sources", () => {
   it("a config file in Latin-1 is rejected with the position of the invalid byte", () => {
     const file = configFile({});
     writeFileSync(file, Buffer.from('{"name":"n1",\n "data-dir":"/münchen"}', "latin1"));
-    const words = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
-    expect(() => read({ "config-file": file })).toThrow(words);
+    const message = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
+    expect(() => read({ "config-file": file })).toThrow(message);
   });
 
   it("a config file with a duplicate key is rejected", () => {
     const file = configFile('{"data-dir":"/a","data-dir":"/b"}');
-    const words = `--config-file ${file} has the property "data-dir" twice in one object`;
-    expect(() => read({ "config-file": file })).toThrow(words);
+    const message = `--config-file ${file} has the property "data-dir" twice in one object`;
+    expect(() => read({ "config-file": file })).toThrow(message);
   });
 
   it("a config file may give sizes as numbers and switches as booleans", () => {

@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { NodeId, Target } from "@quorate/membership";
 import * as v from "valibot";
-import { type BackupFiles, standard } from "../../backup/files.ts";
+import { type BackupFiles, stdioFileName } from "../../backup/files.ts";
 import { type LogFormat, type LogLevel, logFormats, logLevels } from "../../base/log.ts";
 import {
   type NodeUrl,
@@ -17,7 +17,7 @@ import {
 import { type TlsSettings, hasCertificate } from "../../net/tls/settings.ts";
 import type { FlagName } from "./flags.ts";
 import { type GivenFlags, UsageError } from "./sources.ts";
-import { tlsOf } from "./tls.ts";
+import { tlsSettingsFromFlags } from "./tls.ts";
 import { type BootstrapMode, type StartRole, bootstrapModeOf } from "./bootstrap-mode.ts";
 
 /** The validated options of a node. */
@@ -70,12 +70,12 @@ const tokenLengthMax = 128;
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 const nameHelp = "must be 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit";
 
-const text = v.string(({ input }) => `must be a string, got ${shown(input)}`);
+const text = v.string(({ input }) => `must be a string, got ${formatValue(input)}`);
 const name = v.pipe(
   text,
   v.regex(namePattern, ({ input }) => `${nameHelp}, got "${input}"`),
 );
-const yes = v.union(
+const booleanFlag = v.union(
   [
     v.boolean(),
     v.pipe(
@@ -92,24 +92,24 @@ const path = v.pipe(
   v.regex(/^[^\ufffd]*$/, "must be valid UTF-8"),
   v.regex(/^\P{Cc}*$/u, "must not contain control characters such as a newline"),
 );
-const duration = numeric(parsed(parseDurationMs));
-const size = numeric(parsed(parseSizeBytes));
+const duration = acceptingNumbers(parsedWith(parseDurationMs));
+const size = acceptingNumbers(parsedWith(parseSizeBytes));
 
 const schema = v.partial(
   v.object({
     name,
     "data-dir": path,
-    "listen-url": parsed(parseListenUrl),
-    "listen-http-url": parsed(parseListenUrl),
-    "advertise-url": parsed(parsePeerUrl),
-    form: yes,
-    join: listOf(parsed(parsePeerUrl)),
-    standby: yes,
+    "listen-url": parsedWith(parseListenUrl),
+    "listen-http-url": parsedWith(parseListenUrl),
+    "advertise-url": parsedWith(parsePeerUrl),
+    form: booleanFlag,
+    join: listOf(parsedWith(parsePeerUrl)),
+    standby: booleanFlag,
     role: oneOf(["voter", "standby", "witness"]),
-    zone: parsed(parseZone),
-    "leave-on-stop": yes,
-    "never-promote": yes,
-    "initial-cluster": listOf(parsed(parseTarget)),
+    zone: parsedWith(parseZone),
+    "leave-on-stop": booleanFlag,
+    "never-promote": booleanFlag,
+    "initial-cluster": listOf(parsedWith(parseTarget)),
     "initial-cluster-token": v.pipe(
       text,
       v.minLength(1, "must not be empty"),
@@ -128,18 +128,18 @@ const schema = v.partial(
       size,
       v.check((bytes) => bytes <= valueBytesLimit, "must be at most 2MiB"),
     ),
-    insecure: yes,
+    insecure: booleanFlag,
     "cert-file": path,
     "key-file": path,
     "trusted-ca-file": path,
-    "client-cert-auth": yes,
-    "auto-tls": yes,
+    "client-cert-auth": booleanFlag,
+    "auto-tls": booleanFlag,
     "peer-cert-file": path,
     "peer-key-file": path,
     "peer-trusted-ca-file": path,
-    "peer-client-cert-auth": yes,
+    "peer-client-cert-auth": booleanFlag,
     "peer-cert-allowed-cn": listOf(text),
-    "peer-auto-tls": yes,
+    "peer-auto-tls": booleanFlag,
     "tls-min-version": oneOf(["tls1.2", "tls1.3"]),
     "allowed-hosts": listOf(
       v.pipe(
@@ -168,23 +168,23 @@ const schema = v.partial(
 /** Validates the result of {@link gather}. Throws a {@link UsageError} that names the flag and its value. */
 export function readOptions(given: GivenFlags, host: string = hostname()): StartOptions {
   const result = v.safeParse(schema, Object.fromEntries([...given].map(([flag, { value }]) => [flag, value])));
-  if (!result.success) throw new UsageError(problemsOf(result.issues, given));
+  if (!result.success) throw new UsageError(describeIssues(result.issues, given));
   const read = result.output;
-  const tls = tlsOf(read);
+  const tls = tlsSettingsFromFlags(read);
   const byDefault = hasCertificate(tls) ? ({ host: "127.0.0.1", secure: true } as const) : { host: "127.0.0.1" };
   const listen = read["listen-url"] ?? { ...byDefault, port: 4270 };
   const listenHttp = read["listen-http-url"] ?? { ...byDefault, port: 4280 };
   const urls = [listen, listenHttp];
   const insecure = urls.some((url) => url.secure !== true && !isLoopback(url));
   if (insecure && read.insecure !== true) throw new UsageError(insecureHelp);
-  const unfounded = hasCertificate(tls) ? undefined : urls.find(({ secure }) => secure);
-  if (unfounded !== undefined) {
+  const urlWithoutCertificate = hasCertificate(tls) ? undefined : urls.find(({ secure }) => secure);
+  if (urlWithoutCertificate !== undefined) {
     throw new UsageError(
-      `${formatUrl(unfounded)} requires a certificate; pass --cert-file and --key-file, or --auto-tls`,
+      `${formatUrl(urlWithoutCertificate)} requires a certificate; pass --cert-file and --key-file, or --auto-tls`,
     );
   }
   checkRoleFlags(read);
-  const node = read.name ?? sanitised(host);
+  const node = read.name ?? nodeNameFromHost(host);
   const bootstrapMode = bootstrapModeOf({
     form: read.form ?? false,
     restores: read.restore !== undefined,
@@ -238,7 +238,7 @@ function checkRoleFlags(read: v.InferOutput<typeof schema>): void {
 
 function backupFiles(files: readonly string[], passphraseFile: string | undefined): BackupFiles {
   return {
-    files: files.map((file) => (file === standard ? file : resolve(file))),
+    files: files.map((file) => (file === stdioFileName ? file : resolve(file))),
     passphraseFile: passphraseFile && resolve(passphraseFile),
   };
 }
@@ -255,7 +255,7 @@ function parseZone(text: string): string {
   return text;
 }
 
-function sanitised(host: string): string {
+function nodeNameFromHost(host: string): string {
   const cleaned = host
     .replaceAll(/[^A-Za-z0-9._-]/g, "-")
     .replace(/^[._-]+/, "")
@@ -264,7 +264,7 @@ function sanitised(host: string): string {
 }
 
 /** A string schema that applies `parse` and reports its error message to the user. */
-function parsed<Value>(parse: (text: string) => Value): v.GenericSchema<unknown, Value> {
+function parsedWith<Value>(parse: (text: string) => Value): v.GenericSchema<unknown, Value> {
   return v.pipe(
     text,
     v.rawTransform(({ dataset, addIssue, NEVER }) => {
@@ -279,13 +279,13 @@ function parsed<Value>(parse: (text: string) => Value): v.GenericSchema<unknown,
 }
 
 /** Also accepts a JSON number, as the configuration file may contain. */
-function numeric<Value>(schema: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, Value> {
-  return before((input) => (typeof input === "number" ? String(input) : input), schema);
+function acceptingNumbers<Value>(schema: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, Value> {
+  return preprocess((input) => (typeof input === "number" ? String(input) : input), schema);
 }
 
 /** A non-empty list: a comma-separated string, or an array of strings. */
 function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, readonly Value[]> {
-  return before(
+  return preprocess(
     (input) => {
       if (typeof input === "string")
         return input
@@ -295,7 +295,7 @@ function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<u
       return input;
     },
     v.pipe(
-      v.array(item, ({ input }) => `must be a list, got ${shown(input)}`),
+      v.array(item, ({ input }) => `must be a list, got ${formatValue(input)}`),
       v.minLength(1, "must not be empty"),
     ),
   );
@@ -310,30 +310,32 @@ function oneOfValues<const Values extends readonly string[]>(
   values: Values,
   message?: (issue: { readonly input: unknown }) => string,
 ): v.GenericSchema<unknown, Values[number]> {
-  const small = (input: unknown): unknown => (typeof input === "string" ? input.trim().toLowerCase() : input);
-  return before(small, v.picklist(values, message));
+  const toLowerCase = (input: unknown): unknown => (typeof input === "string" ? input.trim().toLowerCase() : input);
+  return preprocess(toLowerCase, v.picklist(values, message));
 }
 
 /** Transforms the input before validating it. */
-function before<Value>(
+function preprocess<Value>(
   change: (input: unknown) => unknown,
   schema: v.GenericSchema<unknown, Value>,
 ): v.GenericSchema<unknown, Value> {
   return v.pipe(v.unknown(), v.transform(change), schema);
 }
 
-function problemsOf(issues: readonly v.BaseIssue<unknown>[], given: GivenFlags): string {
+function describeIssues(issues: readonly v.BaseIssue<unknown>[], given: GivenFlags): string {
   const problems = issues.map(({ path, message }) => {
     const flag = path?.[0]?.key;
     const source = given.get(flag as FlagName);
     const problem =
-      message.startsWith("must ") && !message.includes(", got ") ? `${message}, got ${shown(source?.value)}` : message;
+      message.startsWith("must ") && !message.includes(", got ")
+        ? `${message}, got ${formatValue(source?.value)}`
+        : message;
     return `${source?.origin ?? `--${String(flag)}`}: ${problem}`;
   });
   return problems.join("\n");
 }
 
 /** Formats a value for a message. An embedding program can pass values that JSON cannot represent. */
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ?? String(value);
 }

@@ -1,18 +1,18 @@
 import { dirname, resolve } from "node:path";
-import { standard } from "../../backup/files.ts";
+import { stdioFileName } from "../../backup/files.ts";
 import { findLossyJson } from "@quorate/services/values";
 import { type FlagName, environmentName, flags } from "./flags.ts";
 import { readTextFile } from "./text-file.ts";
 
 /** A raw value and its source. */
-export interface Given {
+export interface FlagValue {
   readonly value: unknown;
   /** The source as it appears in messages: `--join`, `QUORATE_JOIN`, or `"join" in FILE`. */
   readonly origin: string;
 }
 
 /** The raw value of each flag, before validation. */
-export type GivenFlags = ReadonlyMap<FlagName, Given>;
+export type GivenFlags = ReadonlyMap<FlagName, FlagValue>;
 
 /** Invalid flags or configuration. The command exits with 64. */
 export class UsageError extends Error {
@@ -30,16 +30,16 @@ export type Environment = Readonly<Record<string, string | undefined>>;
  * Merges the sources: flags override the environment, which overrides the file. Throws {@link UsageError} for an
  * unreadable file or an unknown key in it.
  */
-export function gather(commandLine: CommandLine, environment: Environment): GivenFlags {
+export function mergeFlagSources(commandLine: CommandLine, environment: Environment): GivenFlags {
   const file = configFileOf(commandLine, environment);
-  const given = new Map<FlagName, Given>();
+  const given = new Map<FlagName, FlagValue>();
   for (const source of [
     file === undefined ? [] : readConfigFile(file),
     fromEnvironment(environment),
     fromFlags(commandLine),
   ]) {
     // Bootstrap flags are mutually exclusive, so one overrides all of them from a source of lower precedence.
-    if (source.some(([name, { value }]) => bootstrapFlags.has(name) && !isNo(value))) {
+    if (source.some(([name, { value }]) => bootstrapFlags.has(name) && !isFalseValue(value))) {
       for (const name of bootstrapFlags) given.delete(name);
     }
     for (const [name, value] of source) given.set(name, value);
@@ -49,11 +49,11 @@ export function gather(commandLine: CommandLine, environment: Environment): Give
 
 const bootstrapFlags: ReadonlySet<FlagName> = new Set(["form", "join", "standby", "initial-cluster"]);
 
-function isNo(value: unknown): boolean {
+function isFalseValue(value: unknown): boolean {
   return value === false || value === "false" || value === "0";
 }
 
-type Source = readonly (readonly [FlagName, Given])[];
+type Source = readonly (readonly [FlagName, FlagValue])[];
 
 function fromEnvironment(environment: Environment): Source {
   return flags.flatMap(({ name }) => {
@@ -87,14 +87,14 @@ function readConfigFile(file: string): Source {
         `--config-file ${file}: unknown key "${key}"; valid keys are ${flags.map(({ name }) => name).join(", ")}`,
       );
     }
-    return [flag.name, { value: fromFolderOf(file, flag.name, value), origin: `"${key}" in ${file}` }];
+    return [flag.name, { value: resolveConfigPaths(file, flag.name, value), origin: `"${key}" in ${file}` }];
   });
 }
 
 /** Resolves paths against the directory of the configuration file, not the working directory. */
-function fromFolderOf(file: string, name: FlagName, value: unknown): unknown {
+function resolveConfigPaths(file: string, name: FlagName, value: unknown): unknown {
   const absolute = (path: unknown): unknown =>
-    typeof path === "string" && !["", standard].includes(path.trim()) ? resolve(dirname(file), path.trim()) : path;
+    typeof path === "string" && !["", stdioFileName].includes(path.trim()) ? resolve(dirname(file), path.trim()) : path;
   if (name === "data-dir" || name.endsWith("-file")) return absolute(value);
   if (name !== "machines" && name !== "restore") return value;
   const paths: unknown = typeof value === "string" ? value.split(",") : value;
@@ -109,7 +109,7 @@ function parseConfigFile(file: string): object {
     content = JSON.parse(text);
     lossy = findLossyJson(text);
   } catch (error) {
-    throw new UsageError(`--config-file ${file} ${problemOf(error)}`);
+    throw new UsageError(`--config-file ${file} ${describeReadError(error)}`);
   }
   if (lossy !== undefined) throw new UsageError(`--config-file ${file} ${lossy}`);
   if (typeof content !== "object" || content === null || Array.isArray(content)) {
@@ -118,7 +118,7 @@ function parseConfigFile(file: string): object {
   return content;
 }
 
-function problemOf(error: unknown): string {
+function describeReadError(error: unknown): string {
   if (error instanceof SyntaxError) return `is not valid JSON: ${error.message}`;
   if (!(error instanceof Error)) return String(error);
   // An error with a code comes from the system; the others already continue the sentence.

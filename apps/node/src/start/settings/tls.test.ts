@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { knowsNodes, sideOfClients, sideOfPeers } from "../../net/tls/settings.ts";
+import { hasPeerCa, effectiveClientSettings, effectivePeerSettings } from "../../net/tls/settings.ts";
 import { readOptions } from "./options.ts";
-import { UsageError, gather } from "./sources.ts";
+import { UsageError, mergeFlagSources } from "./sources.ts";
 
-const read = (commandLine: Readonly<Record<string, unknown>>) => readOptions(gather(commandLine, {}), "n1");
+const read = (commandLine: Readonly<Record<string, unknown>>) => readOptions(mergeFlagSources(commandLine, {}), "n1");
 const pair = { "cert-file": "/n1.pem", "key-file": "/n1.key" };
 const everywhere = "0.0.0.0:4270";
 
@@ -22,23 +22,23 @@ describe("TLS flags", () => {
 
   it("default the peer settings to the client settings, and the client certificate to the peer certificate", () => {
     const { tls } = read({ ...pair, "trusted-ca-file": "/ca.pem" });
-    expect([sideOfPeers(tls), knowsNodes(tls)]).toEqual([tls.clients, true]);
+    expect([effectivePeerSettings(tls), hasPeerCa(tls)]).toEqual([tls.clients, true]);
     const own = read({ ...pair, "peer-trusted-ca-file": "/nodes.pem" }).tls;
-    expect(sideOfPeers(own)).toMatchObject({ certFile: "/n1.pem", trustedCaFile: "/nodes.pem" });
-    expect(sideOfClients(own).trustedCaFile).toBeUndefined();
+    expect(effectivePeerSettings(own)).toMatchObject({ certFile: "/n1.pem", trustedCaFile: "/nodes.pem" });
+    expect(effectiveClientSettings(own).trustedCaFile).toBeUndefined();
     const shown = read({
       ...pair,
       "trusted-ca-file": "/ca.pem",
       "peer-cert-file": "/p.pem",
       "peer-key-file": "/p.key",
     });
-    expect(sideOfPeers(shown.tls)).toMatchObject({ certFile: "/p.pem", trustedCaFile: "/ca.pem" });
+    expect(effectivePeerSettings(shown.tls)).toMatchObject({ certFile: "/p.pem", trustedCaFile: "/ca.pem" });
     const alone = read({ "peer-cert-file": "/p.pem", "peer-key-file": "/p.key" }).tls;
-    expect([sideOfClients(alone).certFile, knowsNodes(alone)]).toEqual(["/p.pem", false]);
+    expect([effectiveClientSettings(alone).certFile, hasPeerCa(alone)]).toEqual(["/p.pem", false]);
   });
 
   it("allow --auto-tls together with a trusted CA", () => {
-    expect(knowsNodes(read({ "auto-tls": true, "trusted-ca-file": "/ca.pem" }).tls)).toBe(true);
+    expect(hasPeerCa(read({ "auto-tls": true, "trusted-ca-file": "/ca.pem" }).tls)).toBe(true);
   });
 
   it.each([

@@ -4,7 +4,7 @@ import type { ReplicaStatus } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
 import type { GrpcServer } from "../../grpc/server.ts";
 import type { Host } from "../host.ts";
-import { standbyNote } from "../member-note.ts";
+import { standbyFile } from "../member-note.ts";
 
 /** How long an embedding program's own calls, and then the update of the directory, may delay a standby's shutdown. */
 const withdrawMs = 1_000;
@@ -12,7 +12,7 @@ const withdrawMs = 1_000;
 /** How long a voter that leaves waits for a standby to take over. */
 const leaveMs = 60_000;
 
-interface Surroundings {
+interface DepartureContext {
   readonly grpc: Pick<GrpcServer, "drain">;
   readonly host: Pick<Host, "begun">;
   readonly dataDirectory: string;
@@ -21,15 +21,19 @@ interface Surroundings {
 /**
  * Notifies the cluster that this node is stopping. A voter that will not return transfers its vote to a standby (G7).
  */
-export async function depart(services: Services, surroundings: Surroundings, isLeaving: boolean): Promise<void> {
+export async function announceDeparture(
+  services: Services,
+  context: DepartureContext,
+  isLeaving: boolean,
+): Promise<void> {
   const { role, autopilot, clock, log, name } = services;
   if (role.current === undefined) return;
-  if (role.current === "standby") await withdraw(services, surroundings);
+  if (role.current === "standby") await unregisterStandby(services, context);
   if (!isLeaving) return;
   // The program's pending calls need this node to be a member.
-  await Promise.race([surroundings.host.begun, sleep(withdrawMs, undefined, { ref: false })]);
+  await Promise.race([context.host.begun, sleep(withdrawMs, undefined, { ref: false })]);
   const before = services.replica().status();
-  if (await autopilot.leave(clock.now() + leaveMs)) return await prepareReturn(services, surroundings, before);
+  if (await autopilot.leave(clock.now() + leaveMs)) return await saveStandbyRegistration(services, context, before);
   const next =
     role.current === "witness"
       ? "autopilot never replaces a witness, so use `quorate member replace`"
@@ -38,21 +42,24 @@ export async function depart(services: Services, surroundings: Surroundings, isL
 }
 
 /** Lets a restart make this former voter a standby, even if no member can confirm its invitation by then (G8). */
-async function prepareReturn(
+async function saveStandbyRegistration(
   { replica, log }: Services,
-  { dataDirectory }: Surroundings,
+  { dataDirectory }: DepartureContext,
   { cluster, configuration, store }: ReplicaStatus,
 ): Promise<void> {
   const url = configuration && findMember(configuration, store)?.address;
   const { configuration: current, stage } = replica().status();
   if (cluster === undefined || url === undefined || current === undefined || stage.kind !== "retired") return;
-  await standbyNote
+  await standbyFile
     .write(dataDirectory, { cluster, url, seeds: membersOf(current).map(({ address }) => address) })
     .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-standby.json"));
 }
 
 /** Unregisters a standby, so that it is not promoted. */
-async function withdraw({ relay, health, watchers, clock }: Services, { grpc, host }: Surroundings): Promise<void> {
+async function unregisterStandby(
+  { relay, health, watchers, clock }: Services,
+  { grpc, host }: DepartureContext,
+): Promise<void> {
   // Voters reject the calls of a standby that is not listed, so its clients must move first.
   health.stop();
   await Promise.race([host.begun, sleep(withdrawMs, undefined, { ref: false })]);

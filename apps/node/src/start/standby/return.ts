@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { levelOf, rolesLevel } from "@quorate/membership";
 import { type Retirement, queryRetirement, viewOf } from "@quorate/services/internal";
-import { damageNote, memberNote, removedNote, standbyNote } from "../member-note.ts";
+import { damageFile, memberFile, removedFile, standbyFile } from "../member-note.ts";
 import type { Contacts, StandbyNode } from "./serve.ts";
 
 // Turns a removed member into a standby with a new store (G8).
@@ -11,15 +11,15 @@ const retryMs = 500;
 /** How long the change that removed this node may take to report its end. */
 const coordinatingMsMax = 1_500;
 
-type Removed = Pick<StandbyNode, "services" | "replica" | "options">;
+type RemovedNode = Pick<StandbyNode, "services" | "replica" | "options">;
 
 /** Whether a removed member becomes a standby: it was started as one, or autopilot replaced it. Otherwise it exits. */
-export async function returnsAsStandby(node: Removed): Promise<boolean> {
+export async function shouldReturnAsStandby(node: RemovedNode): Promise<boolean> {
   const { configuration } = node.replica.status();
   if (configuration === undefined || levelOf(configuration) < rolesLevel) return false;
   const { role, dataDirectory } = node.options;
   // If the standby file exists, the node had decided to return but stopped before it erased its store.
-  return role === "standby" || (await standbyNote.read(dataDirectory)) !== undefined || (await ask(node)).isInvited;
+  return role === "standby" || (await standbyFile.read(dataDirectory)) !== undefined || (await ask(node)).isInvited;
 }
 
 /**
@@ -47,27 +47,27 @@ export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
   }
   signal.throwIfAborted();
   const { cluster, members } = retirement.view;
-  const seeds = [...new Set([...members.map((member) => member.address), ...seedsIn(node)])];
+  const seeds = [...new Set([...members.map((member) => member.address), ...commandLineSeeds(node)])];
   // Write this file first: with a blank store and without it, a restart with --form would create another cluster.
-  await standbyNote.write(directory, { cluster, url: address, seeds });
-  await memberNote.remove(directory);
-  await damageNote.remove(directory);
+  await standbyFile.write(directory, { cluster, url: address, seeds });
+  await memberFile.remove(directory);
+  await damageFile.remove(directory);
   await replica.reformat();
-  await removedNote.remove(directory);
+  await removedFile.remove(directory);
   log.info({ storeId: replica.status().store }, `erased the store of ${name}`);
   return { cluster, seeds };
 }
 
-function ask(node: Removed): Promise<Retirement> {
+function ask(node: RemovedNode): Promise<Retirement> {
   const { relay, access } = node.services;
   const { cluster = "", configuration, store } = node.replica.status();
   if (configuration === undefined) throw new Error("internal error: a removed store has no configuration");
   const self = { store, token: access.pass };
-  return queryRetirement(relay.registration, self, viewOf(cluster, configuration), seedsIn(node));
+  return queryRetirement(relay.registration, self, viewOf(cluster, configuration), commandLineSeeds(node));
 }
 
 /** The URLs on the command line, in case all members that the store knows are gone. */
-function seedsIn({ options: { bootstrapMode } }: Removed): readonly string[] {
+function commandLineSeeds({ options: { bootstrapMode } }: RemovedNode): readonly string[] {
   if (bootstrapMode.kind === "initial-cluster") return bootstrapMode.members.map(({ address }) => address);
   return "urls" in bootstrapMode ? bootstrapMode.urls : [];
 }

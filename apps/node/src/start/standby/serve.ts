@@ -4,7 +4,7 @@ import type { ServiceError, Services } from "@quorate/services/internal";
 import { ExitCode } from "../../base/exit-code.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Bootstrap } from "../joining/context.ts";
-import { type StandbyNote, standbyNote } from "../member-note.ts";
+import { type StandbyRegistration, standbyFile } from "../member-note.ts";
 import { saveMemberToken } from "../security/member-token.ts";
 
 /** How often a standby checks its own state. */
@@ -51,16 +51,16 @@ export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onRe
   const failures = new RegistrationFailures(node, () => contacts.cluster === undefined && role.view === undefined);
   relay.registration.onError = (error, url) => failures.add(error, url);
   relay.registration.becomeStandby({ url: address, ...contacts, neverPromote: options.neverPromote });
-  let saved: StandbyNote | undefined;
+  let saved: StandbyRegistration | undefined;
   let isReady = false;
-  const keepNote = async (): Promise<void> => {
-    const note = role.view && { cluster: role.view.cluster, url: address, seeds: relay.registration.seeds };
-    if (note === undefined || isDeepStrictEqual(note, saved)) return;
-    await standbyNote.write(directory, note);
-    saved = note;
+  const saveRegistration = async (): Promise<void> => {
+    const registration = role.view && { cluster: role.view.cluster, url: address, seeds: relay.registration.seeds };
+    if (registration === undefined || isDeepStrictEqual(registration, saved)) return;
+    await standbyFile.write(directory, registration);
+    saved = registration;
   };
   for (; role.current === "standby"; await sleep(isReady ? 4 * pollMs : pollMs, undefined, { signal })) {
-    if (failures.refusal !== undefined) throw failures.refusal;
+    if (failures.fatalError !== undefined) throw failures.fatalError;
     const { stage } = replica.status();
     if (stage.kind === "retired" && stage.removed) return;
     if (stage.kind === "retired") {
@@ -68,7 +68,9 @@ export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onRe
       log.warn({ storeId: replica.status().store }, `the promotion of ${name} was aborted; it remains a standby`);
     }
     // A full disk must not stop a node that stores nothing. The next round tries again.
-    await keepNote().catch((error: unknown) => log.debug({ err: error }, "failed to write quorate-standby.json"));
+    await saveRegistration().catch((error: unknown) =>
+      log.debug({ err: error }, "failed to write quorate-standby.json"),
+    );
     if (isReady || !role.isServing) continue;
     isReady = true;
     log.info({ clusterId: role.view?.cluster, storeId: replica.status().store }, "running as a standby of the cluster");
@@ -78,7 +80,7 @@ export async function serveAsStandby(node: StandbyNode, contacts: Contacts, onRe
 
 /** Logs each distinct failure of a registration once, and decides whether to give up. */
 class RegistrationFailures {
-  refusal: StartRefusal | undefined;
+  fatalError: StartRefusal | undefined;
   readonly #node: StandbyNode;
   readonly #isFirst: () => boolean;
   /** The last logged reason, by URL. */
@@ -97,9 +99,9 @@ class RegistrationFailures {
     // A copy of a running standby's data directory has registered before, as the original.
     const isCopy = metadata["copyOf"] !== undefined && services.role.current === "standby";
     if (isCopy || (this.#isFirst() && (isTaken || permanentReasons.has(reason)))) {
-      this.refusal = new StartRefusal(ExitCode.error, reason, `${options.name} cannot become a standby: ${message}`);
+      this.fatalError = new StartRefusal(ExitCode.error, reason, `${options.name} cannot become a standby: ${message}`);
     }
-    if (this.#logged.get(url) === reason || this.refusal !== undefined) return;
+    if (this.#logged.get(url) === reason || this.fatalError !== undefined) return;
     if (this.#logged.size >= 256) this.#logged.clear();
     this.#logged.set(url, reason);
     const isDenied = reason === "UNAUTHENTICATED" || reason === "PERMISSION_DENIED";

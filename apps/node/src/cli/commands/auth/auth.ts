@@ -35,7 +35,7 @@ function disableCommand(shell: Shell): Command {
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await setAuthEnabled(command, shell, false);
       // Imported lazily, because it loads the storage engine.
-      const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
+      const { leaveNote: queueUsersChange } = await import("../../../start/security/auth-recovery-file.ts");
       return await saveRecoveryRequest(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
     });
 }

@@ -52,7 +52,7 @@ async function addTokenOffline(shell: Shell, user: string, directory: string, ou
   // Imported lazily, because they load the replica and the storage engine.
   const { newToken, storedToken: toStoredToken } = await import("@quorate/services/internal");
   const { systemRandom } = await import("@quorate/transport-grpc/system");
-  const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
+  const { leaveNote: queueUsersChange } = await import("../../../start/security/auth-recovery-file.ts");
   const token = newToken(systemRandom);
   await saveRecoveryRequest(shell, directory, async () => {
     const saveRequest = async (): Promise<string> => {

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { bytesOf, passphraseIn } from "../../../backup/files.ts";
+import { readChunks, readPassphrase } from "../../../backup/files.ts";
 import type { Shell } from "../../shell.ts";
 import { defineCommand } from "../../command.ts";
 import { runOffline } from "./offline.ts";
@@ -27,15 +27,15 @@ export function inspectCommand(shell: Shell): Command {
       const { openBackup } = await import("../../../backup/format/reader.ts");
       let fileBytes = 0;
       const bytes = async function* (): AsyncGenerator<Uint8Array, void, void> {
-        for await (const chunk of bytesOf(file, shell.stdin)) {
+        for await (const chunk of readChunks(file, shell.stdin)) {
           fileBytes += chunk.length;
           yield chunk;
         }
       };
-      const { about, isEncrypted, entries } = await openBackup(bytes(), await passphraseIn(passphraseFile));
+      const { metadata, isEncrypted, entries } = await openBackup(bytes(), await readPassphrase(passphraseFile));
       let next = await entries.next();
       while (next.done !== true) next = await entries.next();
-      writeBackupSummary(shell.stdout, writeOut, file, { about, totals: next.value, isEncrypted, fileBytes });
+      writeBackupSummary(shell.stdout, writeOut, file, { about: metadata, totals: next.value, isEncrypted, fileBytes });
     });
   });
 }

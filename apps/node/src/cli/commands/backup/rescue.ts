@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { Rescued } from "../../../backup/rescue.ts";
+import type { RescueResult } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
@@ -40,7 +40,7 @@ export function rescueCommand(shell: Shell): Command {
     if (flags.out === undefined) return failWithUsageError(command, "--out is required: the backup file to write");
     let { out } = flags;
     await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
-      const [{ passphraseIn }, { rescue }, { StoreError }] = await Promise.all([
+      const [{ passphraseIn: readPassphrase }, { rescue }, { StoreError }] = await Promise.all([
         import("../../../backup/files.ts"),
         import("../../../backup/rescue.ts"),
         import("@quorate/store-level"),
@@ -88,7 +88,7 @@ function hintForStoreError(code: string): string {
   return "pass the --data-dir directories of cluster members";
 }
 
-function formatStores({ survey, isWhole }: Rescued): string {
+function formatStores({ survey, isWhole }: RescueResult): string {
   const { members, strangers, configuration } = survey;
   const all = configuration.kind === "stable" ? configuration.members : configuration.old;
   const quorum = all.some(({ role }) => role !== undefined) ? "a majority of the voters" : "a majority";

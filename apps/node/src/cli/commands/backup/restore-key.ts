@@ -133,7 +133,7 @@ async function findBackupEntry(
   key: string,
   { machine, passphraseFile }: EntryFlags,
 ): Promise<Entry | undefined> {
-  const { findIn } = await import("../../../backup/backup-set.ts");
+  const { findIn: findEntryInBackup } = await import("../../../backup/backup-set.ts");
   return await findIn(
     { files: file.split(","), passphraseFile },
     machine === undefined ? `kv/${key}` : `machine/${machine}/${key}`,

@@ -1,8 +1,8 @@
 import type { Backup, Client } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
-import { passphraseIn } from "../../../backup/files.ts";
-import type { About, Totals } from "../../../backup/format/about.ts";
+import { readPassphrase } from "../../../backup/files.ts";
+import type { BackupMetadata, BackupTotals } from "../../../backup/format/about.ts";
 import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
@@ -42,7 +42,7 @@ export function saveCommand(shell: Shell): Command {
     .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");
   return command.action(async (file: string, flags: SaveFlags) => {
     await runWithClient(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
-      const passphrase = await passphraseIn(flags.passphraseFile);
+      const passphrase = await readPassphrase(flags.passphraseFile);
       const output = await checkOutput(shell, file, flags);
       const line = createCountLine(shell, "saved");
       const summary = await writeOutput(shell, output, flags, async (target) => {
@@ -85,15 +85,15 @@ interface WriteOptions {
 async function writeBackupFile(
   backup: Backup,
   { target, passphrase, since, onProgress }: WriteOptions,
-): Promise<{ about: About; totals: Totals; isEncrypted: boolean; fileBytes: number }> {
-  const [{ BackupWriter }, { differencesFrom }] = await Promise.all([
+): Promise<{ about: BackupMetadata; totals: BackupTotals; isEncrypted: boolean; fileBytes: number }> {
+  const [{ BackupWriter }, { differencesFrom: diffAgainstFullBackup }] = await Promise.all([
     import("../../../backup/format/writer.ts"),
     import("../../../backup/backup-set.ts"),
   ]);
   const { clusterId: cluster, takenAt, epoch, members } = backup;
   const present = entryPagesOf(backup);
   const differential = since === undefined ? undefined : await differencesFrom(since, passphrase, { cluster, present });
-  const about: About = {
+  const about: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: takenAt.toISOString(),
     cluster,

@@ -1,4 +1,4 @@
-import type { About, Group, Totals } from "../../../backup/format/about.ts";
+import type { BackupMetadata, GroupTotals, BackupTotals } from "../../../backup/format/about.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
 import { escapeControlCharacters, writeJson, writeRows } from "../../output.ts";
@@ -6,8 +6,8 @@ import type { Sink } from "../../shell.ts";
 
 /** A backup that was written or read completely. */
 export interface BackupSummary {
-  readonly about: About;
-  readonly totals: Totals;
+  readonly about: BackupMetadata;
+  readonly totals: BackupTotals;
   readonly isEncrypted: boolean;
   /** The size of the file, after compression. */
   readonly fileBytes: number;
@@ -37,7 +37,7 @@ export function writeBackupSummary(
   );
 }
 
-function groupToRow(what: string, { name, count, bytes }: Group): readonly string[] {
+function groupToRow(what: string, { name, count, bytes }: GroupTotals): readonly string[] {
   return [what, name === "" ? "(others)" : name, String(count), String(bytes)];
 }
 
@@ -95,7 +95,7 @@ function formatSummaryLines({ about, totals, isEncrypted, fileBytes }: BackupSum
   ];
 }
 
-function formatGroupLines(what: string, groups: readonly Group[]): readonly string[] {
+function formatGroupLines(what: string, groups: readonly GroupTotals[]): readonly string[] {
   if (groups.length < 2 && what === "") return [];
   return groups.map(
     ({ name, count, bytes }) =>

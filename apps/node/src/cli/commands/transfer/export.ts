@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { ExitCode } from "../../../base/exit-code.ts";
-import { valueInJson } from "../../../base/json-value.ts";
+import { encodeValueForJson } from "../../../base/json-value.ts";
 import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
@@ -116,7 +116,7 @@ async function* generateExportLines(
     shell.stderr.write(`warning: no read permission on all of prefix "${prefix}"; only readable keys are exported\n`);
   }
   for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {
-    yield `${JSON.stringify({ key, ...valueInJson(value), ttlMs })}\n`;
+    yield `${JSON.stringify({ key, ...encodeValueForJson(value), ttlMs })}\n`;
   }
 }
 

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileError } from "../../../backup/files.ts";
+import { toBackupError } from "../../../backup/files.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
 import { isPipe } from "./pipe.ts";
@@ -43,7 +43,7 @@ export async function openInput(file: string, stdin: Shell["stdin"]): Promise<In
     if (file.startsWith("@") && (error as NodeJS.ErrnoException).code === "ENOENT") {
       throw new InvalidInput(`cannot read ${file}: no such file or directory`, 'pass the file name without "@"');
     }
-    throw fileError("read", file, error);
+    throw toBackupError("read", file, error);
   }
 }
 
