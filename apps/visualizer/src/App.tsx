@@ -3,15 +3,15 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Sharing } from "./cluster/index.tsx";
 import { CodePage } from "./code/CodePage.tsx";
 import { LessonList } from "./code/lesson/LessonList.tsx";
-import { Opening } from "./code/panels/Opening.tsx";
+import { LandingPage } from "./code/panels/Opening.tsx";
 import { Page } from "./code/page.ts";
 import { witnessLesson } from "./lessons/index.ts";
 import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
-import { tell } from "./ui/announce.ts";
-import { type Route, hashOf, routeOf, showHash } from "./ui/routes.ts";
+import { showToast } from "./ui/announce.ts";
+import { type Route, hashOf, parseRoute, replaceHash } from "./ui/routes.ts";
 import { share } from "./ui/share.ts";
-import { words } from "./ui/words.ts";
+import { labels } from "./ui/words.ts";
 
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
 const loadWitnessLesson = async () => (await import("./cluster/index.tsx")).WitnessLesson;
@@ -20,15 +20,15 @@ const loadLive = async () => (await import("./live/index.tsx")).LivePage;
 
 /** The root component. The URL hash selects the page to show. */
 export function App(): JSX.Element {
-  const [route, setRoute] = useState<Route>(() => routeOf(location.hash));
+  const [route, setRoute] = useState<Route>(() => parseRoute(location.hash));
   const [isHelpOpen, setHelpOpen] = useState(false);
   const live = useLive();
   const page = useMemo(() => new Page(() => setHelpOpen(true)), []);
   const sharing = useRef<Sharing["current"]>(undefined);
   useEffect(() => {
-    const follow = () => setRoute(routeOf(location.hash));
-    addEventListener("hashchange", follow);
-    return () => removeEventListener("hashchange", follow);
+    const onHashChange = () => setRoute(parseRoute(location.hash));
+    addEventListener("hashchange", onHashChange);
+    return () => removeEventListener("hashchange", onHashChange);
   }, []);
   const onShare = () => void shareRoute(page, route, sharing);
   return (
@@ -40,7 +40,7 @@ export function App(): JSX.Element {
 }
 
 interface SectionProps {
-  readonly live: Live;
+  readonly live: LiveStatus;
   readonly page: Page;
   readonly route: Route;
   readonly sharing: Sharing;
@@ -51,8 +51,8 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   switch (route.kind) {
     case "start":
       // When a node serves the page, the visitor is probably an operator.
-      if (live === "asking") return <p class="notice">{words.loading}</p>;
-      return live === "there" ? <Lazy load={loadLive} props={{ base: "../" }} /> : <Opening />;
+      if (live === "asking") return <p class="notice">{labels.loading}</p>;
+      return live === "there" ? <Lazy load={loadLive} props={{ base: "../" }} /> : <LandingPage />;
     case "code":
     case "run":
     case "lesson":
@@ -73,7 +73,7 @@ function isWitnessLesson(route: Route): boolean {
 }
 
 function showCluster(state: string): void {
-  showHash(hashOf({ kind: "cluster", state }));
+  replaceHash(hashOf({ kind: "cluster", state }));
 }
 
 async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<void> {
@@ -82,7 +82,7 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
     case "code":
     case "run":
     case "lesson":
-      return share(await page.link(), page.session.problems.peek().length > 0 ? words.sharedWithoutDraft : "");
+      return share(await page.link(), page.session.problems.peek().length > 0 ? labels.sharedWithoutDraft : "");
     case "cluster":
       return share(
         sharing.current === undefined ? location.hash : hashOf({ ...route, state: await sharing.current() }),
@@ -92,30 +92,30 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
       return share(location.hash);
     case "trace":
     case "live":
-      return tell(words.shareNothing);
+      return showToast(labels.shareNothing);
   }
 }
 
 /** Timeout of the probe that detects whether a node serves this page. */
-const probeMs = 2000;
+const probeTimeoutMs = 2000;
 
 /** Whether a node serves this page. */
-type Live = "asking" | "there" | "absent";
+type LiveStatus = "asking" | "there" | "absent";
 
 /** Probes the status endpoint to detect whether a node serves this page under `/ui/`. */
-function useLive(): Live {
-  const [live, setLive] = useState<Live>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
+function useLive(): LiveStatus {
+  const [live, setLive] = useState<LiveStatus>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
   useEffect(() => {
     if (live !== "asking") return;
     // The request continues after the timeout, because aborting it would close the browser's login dialog.
-    const timer = setTimeout(() => setLive("absent"), probeMs);
-    const settle = (found: Live): void => {
+    const timer = setTimeout(() => setLive("absent"), probeTimeoutMs);
+    const finishProbe = (found: LiveStatus): void => {
       clearTimeout(timer);
       setLive(found);
     };
     fetch("../v1/status").then(
-      ({ ok }) => settle(ok ? "there" : "absent"),
-      () => settle("absent"),
+      ({ ok }) => finishProbe(ok ? "there" : "absent"),
+      () => finishProbe("absent"),
     );
   }, []);
   return live;

@@ -11,20 +11,20 @@ import {
   raise,
   setup,
 } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
-import { World, expectSameWithWorker } from "./world.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
+import { TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const add = assign({ count: ({ context }) => context["count"] + 1 });
-const door = (world: World) =>
-  setup({ actions: { record: world.note("record") } }).createMachine({
+const door = (world: TestEnvironment) =>
+  setup({ actions: { record: world.recordingAction("record") } }).createMachine({
     id: "door",
     context: { count: 0 },
-    entry: world.note("installed"),
+    entry: world.recordingAction("installed"),
     initial: "shut",
     states: {
       shut: {
-        exit: [world.note("before"), add, world.note("after")],
+        exit: [world.recordingAction("before"), add, world.recordingAction("after")],
         on: {
           OPEN: {
             target: "open",
@@ -35,9 +35,9 @@ const door = (world: World) =>
       open: {
         entry: raise({ type: "DRAFT" }),
         on: { DRAFT: { actions: enqueueActions(({ enqueue }) => enqueue({ type: "record", params: "draft" })) } },
-        after: { 100: { target: "locked", actions: [add, world.note("timeout")] } },
+        after: { 100: { target: "locked", actions: [add, world.recordingAction("timeout")] } },
       },
-      locked: { type: "final", entry: world.note("locked") },
+      locked: { type: "final", entry: world.recordingAction("locked") },
     },
   } as never) as unknown as AnyStateMachine;
 const go = { type: "GO" };
@@ -54,14 +54,17 @@ describe("XState actions run by a worker", () => {
     const slow = async () => void done.push(await Promise.resolve("slow"));
     const broken = () => Promise.reject(new Error("broken"));
     const machine = createMachine({ entry: [slow, broken, () => done.push("last")] });
-    const hosted = await new Hosted(fromXState(machine, { actions: "worker" })).run("start").work();
+    const hosted = await new HostedInstance(fromXState(machine, { actions: "worker" })).run("start").runEffects();
     expect([done, hosted.failures]).toMatchObject([["slow", "last"], [{ message: "broken", code: "ACTION_FAILED" }]]);
   });
 
   it("can send events to their own actor and to other actors", async () => {
-    const relay = (world: World) =>
+    const relay = (world: TestEnvironment) =>
       createMachine({
-        invoke: { systemId: "child", src: createMachine({ on: { PING: { actions: world.note("child") } } }) },
+        invoke: {
+          systemId: "child",
+          src: createMachine({ on: { PING: { actions: world.recordingAction("child") } } }),
+        },
         on: {
           GO: { actions: ({ self }) => self.send({ type: "NEXT" }) },
           NEXT: { actions: ({ system }) => system.get("child").send({ type: "PING" }) },
@@ -76,23 +79,26 @@ describe("XState actions run by a worker", () => {
     onTestFinished(() => logged.mockRestore());
     const machine = createMachine({ on: { GO: { actions: [emit({ type: "went" }), log("a"), log("b", "label")] } } });
     const definition = fromXState(machine, { actions: "worker", onEmit: (event, { id }) => seen.push({ id, event }) });
-    const hosted = await new Hosted(definition).run("send", go).work();
+    const hosted = await new HostedInstance(definition).run("send", go).runEffects();
     expect(seen).toEqual([["a"], ["label", "b"], { id: "instance", event: { type: "went" } }]);
     expect(hosted.actions).toEqual([]);
   });
 
   it("resolve an inline action after states and other actions were added to the machine", async () => {
-    const world = new World();
-    const before = createMachine({ id: "m", initial: "a", states: { a: { entry: world.note("old") } } });
+    const world = new TestEnvironment();
+    const before = createMachine({ id: "m", initial: "a", states: { a: { entry: world.recordingAction("old") } } });
     const after = createMachine({
       id: "m",
       initial: "a",
-      entry: world.note("other"),
-      states: { z: { entry: world.note("other") }, a: { entry: [log("x"), "named", world.note("new")] } },
+      entry: world.recordingAction("other"),
+      states: {
+        z: { entry: world.recordingAction("other") },
+        a: { entry: [log("x"), "named", world.recordingAction("new")] },
+      },
     });
-    await new Hosted(fromXState(before, { actions: "worker" }))
+    await new HostedInstance(fromXState(before, { actions: "worker" }))
       .run("start")
-      .work(fromXState(after, { actions: "worker" }));
+      .runEffects(fromXState(after, { actions: "worker" }));
     expect(world.notes).toMatchObject([{ label: "new" }]);
   });
 });
@@ -103,7 +109,7 @@ describe("default handling of XState actions", () => {
   const shipping = setup({ actions: { ship: () => undefined }, actors: { load: fromPromise(async () => 1) } });
 
   it("returns the actions of a machine without invoke and starts no effect, as in release 0.2.0", () => {
-    const hosted = new Hosted(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run("send", go);
+    const hosted = new HostedInstance(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run("send", go);
     const types = hosted.actions.map(({ type }) => type);
     expect(types).toEqual(["ship", "unimplemented", "notify", "xstate.log", "xstate.emit"]);
     expect(hosted.effects.size).toBe(0);
@@ -111,11 +117,11 @@ describe("default handling of XState actions", () => {
 
   it("returns only the actions that no worker runs for a machine with invoke", () => {
     const machine = shipping.createMachine({ id: "m", invoke: { src: "load" }, on: { GO: { actions } } });
-    const hosted = new Hosted(fromXState(machine)).run("send", go);
+    const hosted = new HostedInstance(fromXState(machine)).run("send", go);
     expect(hosted.actions.map(({ type }) => type)).toEqual(["unimplemented", "xstate.emit"]);
     const types = [...hosted.effects.values()].map(({ type }) => type);
     expect(types).toEqual(["action:ship", "xstate.inline", "xstate.log", "load"]);
-    const returning = new Hosted(fromXState(machine, { actions: "return" })).run("send", go);
+    const returning = new HostedInstance(fromXState(machine, { actions: "return" })).run("send", go);
     expect([returning.actions.length, returning.effects.size]).toEqual([5, 1]);
   });
 });

@@ -1,22 +1,25 @@
 import { expect } from "vitest";
 import { type AnyActorRef, type AnyMachineSnapshot, type AnyStateMachine, createActor } from "xstate";
-import { Hosted, virtualClock } from "./hosted.test-support.ts";
+import { HostedInstance, virtualClock } from "./hosted.test-support.ts";
 import type { SentAction } from "./work.ts";
 import { fromXState } from "./xstate.ts";
 
 /** An event to send, or a number of milliseconds by which to advance the clock. */
-export type Happening = { readonly type: string; readonly value?: string } | number;
+export type TestStep = { readonly type: string; readonly value?: string } | number;
 
-function shown({ value, context, status, output }: AnyMachineSnapshot, actions: readonly SentAction[]): object {
+function observableState(
+  { value, context, status, output }: AnyMachineSnapshot,
+  actions: readonly SentAction[],
+): object {
   return { value, context, status, output, actions };
 }
 
 /** Runs the machine through the adapter and as an XState actor, and compares snapshots and actions after each step. */
-export function expectSame(
+export function expectSameAsActor(
   machine: AnyStateMachine,
-  happenings: readonly Happening[],
+  steps: readonly TestStep[],
   prepare?: (actor: AnyActorRef) => void,
-): Hosted {
+): HostedInstance {
   const { clock, schedule } = virtualClock();
   const executed: SentAction[] = [];
   const actor = createActor(machine, {
@@ -28,17 +31,20 @@ export function expectSame(
   });
   prepare?.(actor);
   actor.start();
-  const hosted = new Hosted(fromXState(machine)).run("start");
-  for (const happening of [0, ...happenings]) {
-    if (typeof happening === "number") {
-      hosted.pass(happening);
-      schedule.pass(happening, ({ run }) => run());
+  const hosted = new HostedInstance(fromXState(machine)).run("start");
+  for (const step of [0, ...steps]) {
+    if (typeof step === "number") {
+      hosted.advanceTime(step);
+      schedule.advanceTime(step, ({ run }) => run());
     } else {
-      hosted.run("send", happening);
+      hosted.run("send", step);
       // A stopped actor ignores the event, and logs a warning.
-      if (actor.getSnapshot().status === "active") actor.send(happening);
+      if (actor.getSnapshot().status === "active") actor.send(step);
     }
-    expect([happening, shown(hosted.state, hosted.actions)]).toEqual([happening, shown(actor.getSnapshot(), executed)]);
+    expect([step, observableState(hosted.state, hosted.actions)]).toEqual([
+      step,
+      observableState(actor.getSnapshot(), executed),
+    ]);
   }
   return hosted;
 }

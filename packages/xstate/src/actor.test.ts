@@ -1,7 +1,7 @@
 import { runTransition } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { and, assign, cancel, createMachine, enqueueActions, not, raise, setup } from "xstate";
-import { expectSame } from "./actor.test-support.ts";
+import { expectSameAsActor } from "./actor.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 // These machines follow the examples in the XState documentation.
@@ -25,7 +25,7 @@ describe("fromXState compared with an XState actor", () => {
       },
     });
     const [play, mute, stop] = [{ type: "PLAY" }, { type: "MUTE" }, { type: "STOP" }];
-    expectSame(player, [play, mute, 60, 60, play, 10, stop, mute, 500]);
+    expectSameAsActor(player, [play, mute, 60, 60, play, 10, stop, mute, 500]);
   });
 
   it("matches for shallow and deep history states", () => {
@@ -46,8 +46,8 @@ describe("fromXState compared with an XState actor", () => {
         review: { on: { PREVIOUS: "method.hist", EXACTLY: "method.exact" } },
       },
     });
-    const happenings = ["SWITCH", "SIGN", "NEXT", "PREVIOUS", "SIGN", "NEXT", "EXACTLY"].map((type) => ({ type }));
-    expectSame(payment, happenings);
+    const steps = ["SWITCH", "SIGN", "NEXT", "PREVIOUS", "SIGN", "NEXT", "EXACTLY"].map((type) => ({ type }));
+    expectSameAsActor(payment, steps);
   });
 
   it("matches for guards and conditionally enqueued actions", () => {
@@ -85,7 +85,7 @@ describe("fromXState compared with an XState actor", () => {
       },
     });
     const submit = { type: "submit" };
-    expectSame(feedback, [submit, 10, 20, submit, { type: "update", value: "very good" }, submit]);
+    expectSameAsActor(feedback, [submit, 10, 20, submit, { type: "update", value: "very good" }, submit]);
   });
 
   it("matches for named and computed delays in nested states", () => {
@@ -112,7 +112,7 @@ describe("fromXState compared with an XState actor", () => {
         off: {},
       },
     });
-    const hosted = expectSame(connection, [900, 200, 300, 300, 700, { type: "RETRY" }, 1_100, 5_000]);
+    const hosted = expectSameAsActor(connection, [900, 200, 300, 300, 700, { type: "RETRY" }, 1_100, 5_000]);
     expect(hosted.alarms.size).toBe(0);
   });
 
@@ -131,7 +131,7 @@ describe("fromXState compared with an XState actor", () => {
       },
       output: ({ context }) => ({ score: context.score }),
     });
-    expectSame(quiz, [{ type: "ANSWER" }]);
+    expectSameAsActor(quiz, [{ type: "ANSWER" }]);
   });
 
   it("ignores root-level events after reaching a final state", () => {
@@ -145,7 +145,7 @@ describe("fromXState compared with an XState actor", () => {
         cancelled: {},
       },
     });
-    expect(expectSame(order, [{ type: "PAY" }, { type: "CANCEL" }, 100]).state.value).toBe("paid");
+    expect(expectSameAsActor(order, [{ type: "PAY" }, { type: "CANCEL" }, 100]).state.value).toBe("paid");
   });
 
   it("matches for an assign that calls self.getSnapshot()", () => {
@@ -153,7 +153,7 @@ describe("fromXState compared with an XState actor", () => {
       context: { count: 0 },
       on: { ADD: { actions: assign({ count: ({ self }): number => self.getSnapshot().context.count + 1 }) } },
     });
-    expect(expectSame(counter, [{ type: "ADD" }, { type: "ADD" }]).state.context).toEqual({ count: 2 });
+    expect(expectSameAsActor(counter, [{ type: "ADD" }, { type: "ADD" }]).state.context).toEqual({ count: 2 });
   });
 
   it("delivers two pending delayed events that have the same id", () => {
@@ -164,7 +164,7 @@ describe("fromXState compared with an XState actor", () => {
         ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) },
       },
     });
-    const hosted = expectSame(counter, [{ type: "LATER" }, 10, { type: "LATER" }, 200]);
+    const hosted = expectSameAsActor(counter, [{ type: "LATER" }, 10, { type: "LATER" }, 200]);
     expect(hosted.state.context).toEqual({ count: 2 });
     expect(hosted.state).not.toHaveProperty("timers");
   });
@@ -193,7 +193,7 @@ describe("fromXState compared with an XState actor", () => {
       },
     });
     const [twice, named] = [{ type: "TWICE" }, { type: "NAMED" }];
-    expectSame(echo, [twice, 60, 60, named, 50, { type: "CANCEL" }, 100, named, 150, twice, 10, twice, 200]);
+    expectSameAsActor(echo, [twice, 60, 60, named, 50, { type: "CANCEL" }, 100, named, 150, twice, 10, twice, 200]);
   });
 });
 

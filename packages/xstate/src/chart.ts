@@ -1,5 +1,5 @@
 import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from "xstate";
-import { type Reaction, hash, reactionOf, wordsOf } from "./identity.ts";
+import { type Reaction, hash, reactionOf, normalizeSource } from "./identity.ts";
 import { kindOf, unsupported } from "./unsupported.ts";
 
 /** A custom action's implementation. */
@@ -64,7 +64,7 @@ export class Chart {
   /** `prefix` and `parent` are given for the machine of a child. */
   constructor(machine: AnyStateMachine, prefix = "", parent?: Chart) {
     this.machine = machine;
-    this.nodes = [...nodesFrom(machine.root)];
+    this.nodes = [...walkStates(machine.root)];
     this.delays = this.nodes.flatMap(delaysOf);
     this.#prefix = prefix;
     this.#parent = parent;
@@ -88,15 +88,15 @@ export class Chart {
   }
 
   /** This chart and those of all machines that it can start. */
-  all(found: Set<Chart> = new Set()): ReadonlySet<Chart> {
+  reachableCharts(found: Set<Chart> = new Set()): ReadonlySet<Chart> {
     found.add(this);
     for (const source of this.sources)
-      if (source.kind === "machine" && !found.has(source.chart)) source.chart.all(found);
+      if (source.kind === "machine" && !found.has(source.chart)) source.chart.reachableCharts(found);
     return found;
   }
 
   /** The invokes of these states, by the id of their actor. */
-  invokedIn(active: readonly AnyStateNode[]): ReadonlyMap<string, Invoke> {
+  invokesOfStates(active: readonly AnyStateNode[]): ReadonlyMap<string, Invoke> {
     return new Map(this.#invoked.filter(({ node }) => active.includes(node)).map((invoke) => [invoke.id, invoke]));
   }
 
@@ -107,7 +107,7 @@ export class Chart {
   }
 
   /** The active states of a stored snapshot. Throws if the machine lacks one of them. */
-  activeIn(snapshot: object): readonly AnyStateNode[] {
+  activeStatesOf(snapshot: object): readonly AnyStateNode[] {
     return this.machine.resolveState({ value: (snapshot as { readonly value: never }).value, context: {} })._nodes;
   }
 
@@ -115,15 +115,15 @@ export class Chart {
    * Returns this chart and those that its definition starts. Throws a TypeError if one of them starts anything
    * unsupported. With `problems`, the errors of `spawnChild` actions are added to it instead.
    */
-  check(problems: string[] | undefined, checked: Set<Chart> = new Set()): ReadonlySet<Chart> {
+  checkSupported(problems: string[] | undefined, checked: Set<Chart> = new Set()): ReadonlySet<Chart> {
     checked.add(this);
     for (const node of this.nodes) {
       const listed = actionLists(node).flatMap(([, actions]) => actions);
-      const spawned = listed.map((action) => this.resolved(action)).filter(isSpawnChild);
+      const spawned = listed.map((action) => this.resolveAction(action)).filter(isSpawnChild);
       for (const { src } of [...node.invoke, ...spawned]) {
         try {
           const source = this.source(src, node.id);
-          if (source.kind === "machine" && !checked.has(source.chart)) source.chart.check(undefined, checked);
+          if (source.kind === "machine" && !checked.has(source.chart)) source.chart.checkSupported(undefined, checked);
         } catch (error) {
           if (problems === undefined) throw error;
           problems.push((error as Error).message);
@@ -155,7 +155,7 @@ export class Chart {
   }
 
   /** The implementation of an action in the definition, if it has one. */
-  resolved(action: unknown): unknown {
+  resolveAction(action: unknown): unknown {
     if (typeof action === "function") return action;
     return this.machine.implementations.actions[
       typeof action === "string" ? action : (action as { type: string })?.type
@@ -177,7 +177,8 @@ export class Chart {
       const transitions = events.flatMap((type) => node.transitions.get(type) ?? []);
       const machine = source.kind === "machine" ? source.chart.machine : undefined;
       const reaction = reactionOf(transitions, [input, Object.keys(machine?.states ?? {})]);
-      const code = source.name === source.reference ? undefined : hash(machine?.id ?? wordsOf(source.logic.config));
+      const code =
+        source.name === source.reference ? undefined : hash(machine?.id ?? normalizeSource(source.logic.config));
       this.#invoked.push({ node, id, source, siblings, code, systemId, syncSnapshot: !!onSnapshot, ...reaction });
     }
   }
@@ -192,7 +193,8 @@ export class Chart {
       if (hasInvokeIndex(`${this.#prefix}${name}`)) this.inline.set(effectType, { kind, code: logic.config });
     } else if (kind === "reducer") this.sources.push({ ...named, kind });
     else {
-      const chart = this.#enclosing(logic) ?? new Chart(logic as AnyStateMachine, `${this.#prefix}${name}>`, this);
+      const chart =
+        this.#findEnclosingChart(logic) ?? new Chart(logic as AnyStateMachine, `${this.#prefix}${name}>`, this);
       this.sources.push({ ...named, kind, chart });
     }
   }
@@ -201,9 +203,9 @@ export class Chart {
    * Finds this chart or an ancestor whose machine is `logic`, because a machine may start itself or one of its
    * ancestors.
    */
-  #enclosing(logic: AnyActorLogic): Chart | undefined {
+  #findEnclosingChart(logic: AnyActorLogic): Chart | undefined {
     if (this.machine === logic) return this;
-    return this.#parent === undefined ? undefined : this.#parent.#enclosing(logic);
+    return this.#parent === undefined ? undefined : this.#parent.#findEnclosingChart(logic);
   }
 
   #addAction(name: string, action: ActionFunction, isInline = false): void {
@@ -247,18 +249,18 @@ function delaysOf(node: AnyStateNode): Delay[] {
 
 /** The action lists of a state, each with its location, such as `entry` or `on.EVENT`. */
 export function actionLists(node: AnyStateNode): (readonly [place: string, actions: readonly unknown[]])[] {
-  const of = (transitions: readonly { readonly actions: readonly unknown[] }[]) =>
+  const actionsOf = (transitions: readonly { readonly actions: readonly unknown[] }[]) =>
     transitions.flatMap(({ actions }) => actions);
   return [
     ["entry", node.entry],
     ["exit", node.exit],
     ["initial", node.initial.actions],
-    ["always", of(node.always ?? [])],
-    ...[...node.transitions].map(([event, transitions]) => [`on.${event}`, of(transitions)] as const),
+    ["always", actionsOf(node.always ?? [])],
+    ...[...node.transitions].map(([event, transitions]) => [`on.${event}`, actionsOf(transitions)] as const),
   ];
 }
 
-function* nodesFrom(node: AnyStateNode): Generator<AnyStateNode> {
+function* walkStates(node: AnyStateNode): Generator<AnyStateNode> {
   yield node;
-  for (const child of Object.values(node.states)) yield* nodesFrom(child);
+  for (const child of Object.values(node.states)) yield* walkStates(child);
 }

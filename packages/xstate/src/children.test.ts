@@ -16,25 +16,25 @@ import {
   spawnChild,
   stopChild,
 } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
-import { World, expectSameWithWorker } from "./world.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
+import { TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-const oven = (world: World) =>
+const oven = (world: TestEnvironment) =>
   createMachine({
     id: "oven",
     context: ({ input }) => ({ dish: String(input) }),
     initial: "heating",
     states: {
       heating: { invoke: { src: world.promise(), input: ({ context }) => `heat ${context["dish"]}`, onDone: "ready" } },
-      ready: { entry: [sendParent({ type: "HOT" }), world.note("beep")], on: { LOAD: "baking" } },
+      ready: { entry: [sendParent({ type: "HOT" }), world.recordingAction("beep")], on: { LOAD: "baking" } },
       baking: { entry: raise({ type: "PEEK" }, { delay: 900 }), after: { 600: "baked" }, on: { OPEN: "ready" } },
       baked: { type: "final" },
     },
     output: ({ context }) => `baked ${context["dish"]}`,
   });
 
-const kitchen = (world: World) =>
+const kitchen = (world: TestEnvironment) =>
   setup({ actors: { oven: oven(world) } }).createMachine({
     id: "kitchen",
     context: { seen: [] as unknown[] },
@@ -48,11 +48,11 @@ const kitchen = (world: World) =>
           onSnapshot: {
             actions: [
               assign({ seen: ({ context, event }) => [...context["seen"], event.snapshot.value] }),
-              world.note("saw"),
+              world.recordingAction("saw"),
             ],
           },
-          onDone: { target: "serving", actions: world.note("serve") },
-          onError: { target: "closed", actions: world.note("apologize") },
+          onDone: { target: "serving", actions: world.recordingAction("serve") },
+          onError: { target: "closed", actions: world.recordingAction("apologize") },
         },
         on: {
           HOT: { actions: sendTo("oven", { type: "LOAD" }) },
@@ -87,15 +87,15 @@ describe("child machine, compared with createActor", () => {
     const fail = assign(() => {
       throw new Error("broken");
     });
-    const guarded = (world: World) =>
+    const guarded = (world: TestEnvironment) =>
       createMachine({
         invoke: [
           {
             id: "late",
             src: createMachine({ on: { GO: { actions: fail } } }),
-            onError: { actions: world.note("late") },
+            onError: { actions: world.recordingAction("late") },
           },
-          { id: "early", src: createMachine({ entry: fail }), onError: { actions: world.note("early") } },
+          { id: "early", src: createMachine({ entry: fail }), onError: { actions: world.recordingAction("early") } },
         ],
         on: { GO: { actions: forwardTo("late") } },
       });
@@ -104,7 +104,7 @@ describe("child machine, compared with createActor", () => {
   });
 
   it("can use references to its parent and siblings in its context and in delayed events", async () => {
-    const library = (world: World) => {
+    const library = (world: TestEnvironment) => {
       const desk = createMachine({
         on: {
           ASK: {
@@ -138,7 +138,7 @@ describe("child machine, compared with createActor", () => {
         on: {
           WANT: { actions: forwardTo("reader") },
           NEVER_MIND: { actions: forwardTo("desk") },
-          READ: { actions: world.note("read") },
+          READ: { actions: world.recordingAction("read") },
         },
       });
     };
@@ -148,7 +148,7 @@ describe("child machine, compared with createActor", () => {
   });
 
   it("can be spawned, kept in the parent's context and stopped", async () => {
-    const bakery = (world: World) =>
+    const bakery = (world: TestEnvironment) =>
       setup({ types: { context: {} as { ovens: AnyActorRef[] } }, actors: { oven: oven(world) } }).createMachine({
         context: { ovens: [] },
         on: {
@@ -162,7 +162,7 @@ describe("child machine, compared with createActor", () => {
           },
           LOAD: { actions: sendTo(({ context, event }) => context.ovens[event["index"]] ?? "none", { type: "LOAD" }) },
           STOP: { actions: stopChild(({ context }) => context.ovens[0] ?? "none") },
-          "xstate.done.actor.*": { actions: world.note("done") },
+          "xstate.done.actor.*": { actions: world.recordingAction("done") },
         },
       });
     const adding = ["pie", "tart"].flatMap((dish) => [{ type: "ADD", dish }, { settle: `heat ${dish}` }]);
@@ -192,7 +192,7 @@ describe("child machine, compared with createActor", () => {
   });
 
   it("can invoke itself recursively", async () => {
-    const countdown = (world: World) => {
+    const countdown = (world: TestEnvironment) => {
       const actors: Record<string, AnyStateMachine> = {};
       const machine = createMachine(
         {
@@ -210,7 +210,7 @@ describe("child machine, compared with createActor", () => {
                 onDone: "over",
               },
             },
-            over: { type: "final", entry: world.note("over") },
+            over: { type: "final", entry: world.recordingAction("over") },
           },
         } as never,
         { actors },
@@ -233,9 +233,9 @@ it("keeps every child that spawnChild starts without an id, with ids that are th
       DUE: { actions: assign({ due: ({ context, event }) => [...context["due"], event["id"]] }) },
     },
   });
-  const hosted = new Hosted(fromXState(machine));
+  const hosted = new HostedInstance(fromXState(machine));
   for (let count = 0; count < 3; count++) hosted.run("send", { type: "ADD" });
-  hosted.pass(10);
+  hosted.advanceTime(10);
   expect(hosted.state.context).toEqual({ due: ["x:1", "x:2", "x:3"] });
 });
 
@@ -245,20 +245,20 @@ it("rejects the event if a child calls reject", () => {
     invoke: { id: "c", src: child, onError: {} },
     on: { GO: { actions: forwardTo("c") } },
   });
-  expect(new Hosted(fromXState(machine)).try("send", { type: "GO" })).toMatchObject({ code: "SOLD_OUT" });
+  expect(new HostedInstance(fromXState(machine)).try("send", { type: "GO" })).toMatchObject({ code: "SOLD_OUT" });
 });
 
 it("restores an inline child with an id after its state's invoke list was reordered", () => {
   const counting = (by: number) => fromTransition((count: number) => count + by, 0);
   const invoke = [1, 100].map((by) => ({ id: `by${by}`, src: counting(by) }));
   const on = { GO: { actions: forwardTo("by1") } };
-  const before = new Hosted(fromXState(createMachine({ invoke, on }))).run("send", { type: "GO" });
-  const after = new Hosted(
+  const before = new HostedInstance(fromXState(createMachine({ invoke, on }))).run("send", { type: "GO" });
+  const after = new HostedInstance(
     fromXState(createMachine({ invoke: invoke.toReversed(), on })),
     JSON.stringify(before.state),
   );
   expect(after.run("send", { type: "GO" }).state.children).toMatchObject({ by1: { snapshot: { context: 2 } } });
-  const removed = new Hosted(fromXState(createMachine({})), JSON.stringify(before.state));
+  const removed = new HostedInstance(fromXState(createMachine({})), JSON.stringify(before.state));
   expect(() => removed.run("send", { type: "GO" })).toThrow(/the child "by1" .* no longer defines/);
 });
 
@@ -268,27 +268,27 @@ describe("cleanup of child actors", () => {
       initial: "counting",
       states: { counting: { invoke: { src: fromTransition(() => 0, 0) }, on: { GO: "over" } }, over: {} },
     });
-    expect(new Hosted(fromXState(machine)).run("start").run("send", { type: "GO" }).state.children).toEqual({});
+    expect(new HostedInstance(fromXState(machine)).run("start").run("send", { type: "GO" }).state.children).toEqual({});
   });
 
   it("cancels the effects of the children of a machine whose code threw", () => {
     const fail = assign(() => {
       throw new Error("broken");
     });
-    const child = createMachine({ invoke: { src: oven(new World()) }, on: { GO: { actions: fail } } });
+    const child = createMachine({ invoke: { src: oven(new TestEnvironment()) }, on: { GO: { actions: fail } } });
     const machine = createMachine({
       invoke: { id: "c", src: child, onError: {} },
       on: { GO: { actions: forwardTo("c") } },
     });
-    const hosted = new Hosted(fromXState(machine)).run("start");
+    const hosted = new HostedInstance(fromXState(machine)).run("start");
     expect([hosted.effects.size, hosted.run("send", { type: "GO" }).effects.size]).toEqual([1, 0]);
   });
 
   it("removes a child's alarm from the stored state once it has fired", () => {
     const child = createMachine({ entry: raise({ type: "LATER" }, { delay: 10 }) });
-    const hosted = new Hosted(fromXState(createMachine({ invoke: { id: "c", src: child } }))).run("start");
+    const hosted = new HostedInstance(fromXState(createMachine({ invoke: { id: "c", src: child } }))).run("start");
     expect(hosted.state.children["c"]).toHaveProperty("alarms");
-    hosted.pass(10);
+    hosted.advanceTime(10);
     expect(hosted.state.children["c"]).not.toHaveProperty("alarms");
   });
 });

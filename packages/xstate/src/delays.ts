@@ -5,10 +5,10 @@ import {
   type StateName,
   haveSameTargets,
   isNear,
-  locate,
+  findState,
   nameFromId,
-  nameOf,
-  pair,
+  stateNameOf,
+  matchByCriteria,
 } from "./identity.ts";
 import { unsupported } from "./unsupported.ts";
 
@@ -30,7 +30,7 @@ export interface StoredDelay extends StateName, Reaction {
  * The outcome of a fired alarm: the type of the event to deliver, or alarms to set. Both are absent if the alarm is
  * obsolete.
  */
-export interface Firing {
+export interface AlarmOutcome {
   readonly type?: string;
   readonly remaining?: readonly (readonly [alarm: string, afterMs: number])[];
 }
@@ -68,8 +68,8 @@ export class Delays {
       this.#entries = delays.map((current) => entryOf(current, { inherited: "active" }));
       return;
     }
-    const olds = stored.map((each) => ({ ...each, node: locate(chart.nodes, each), stored: each }));
-    const pairs = pair(
+    const olds = stored.map((each) => ({ ...each, node: findState(chart.nodes, each), stored: each }));
+    const pairs = matchByCriteria(
       olds.filter(({ inherited }) => inherited !== "exited"),
       delays,
       criteria,
@@ -77,7 +77,7 @@ export class Delays {
     this.#unrecorded = delays.filter((each) => ![...pairs.values()].includes(each));
     this.#entries = olds.flatMap((old) => {
       const [current, { hasFired, inherited }] = [pairs.get(old), old];
-      if (current !== undefined) return entryOf(current, { alarm: alarmOf(old), hasFired, inherited });
+      if (current !== undefined) return entryOf(current, { alarm: alarmNameOf(old), hasFired, inherited });
       if (hasFired && inherited === undefined) return [];
       return { stored: old.stored, node: active.find((node) => node === old.node), current };
     });
@@ -92,7 +92,7 @@ export class Delays {
   start(type: string, random: () => number): string {
     const current = this.#chart.delays.find((delay) => delay.type === type);
     if (current === undefined) return type;
-    const isTaken = this.#live().some(({ stored }) => alarmOf(stored) === type);
+    const isTaken = this.#liveEntries().some(({ stored }) => alarmNameOf(stored) === type);
     const alarm = isTaken ? `${type}.${random()}` : type;
     this.#entries.push(entryOf(current, { alarm }));
     return alarm;
@@ -100,30 +100,30 @@ export class Delays {
 
   /** Removes a timer, and returns the alarms to cancel. */
   cancel(type: string): string[] {
-    const names = this.#end(({ stored, current }) => (current?.type ?? typeOf(stored)) === type);
-    return names.length > 0 || this.#live().some(({ stored }) => alarmOf(stored) === type) ? names : [type];
+    const names = this.#endTimers(({ stored, current }) => (current?.type ?? eventTypeOf(stored)) === type);
+    return names.length > 0 || this.#liveEntries().some(({ stored }) => alarmNameOf(stored) === type) ? names : [type];
   }
 
   /**
    * Removes the timers of states that were exited, including those that the chart no longer cancels. Returns the alarms
    * to cancel.
    */
-  keepOnly(active: readonly AnyStateNode[]): string[] {
-    return this.#end(({ node }) => node !== undefined && !active.includes(node));
+  retainActive(active: readonly AnyStateNode[]): string[] {
+    return this.#endTimers(({ node }) => node !== undefined && !active.includes(node));
   }
 
   /** Removes all timers of an actor that has stopped, and returns the alarms to cancel. */
   clear(): string[] {
-    const names = this.#end(() => true);
+    const names = this.#endTimers(() => true);
     this.#entries = [];
     return names;
   }
 
   /** Records that an alarm has fired. Throws a TypeError if the chart has no transition for it. */
-  fire(alarm: string): Firing {
-    const named = this.#entries.filter(({ stored }) => alarmOf(stored) === alarm);
+  fire(alarm: string): AlarmOutcome {
+    const named = this.#entries.filter(({ stored }) => alarmNameOf(stored) === alarm);
     const entry = named.find(({ stored }) => stored.inherited !== "exited");
-    if (entry !== undefined) return this.#fired(entry, alarm);
+    if (entry !== undefined) return this.#markFired(entry, alarm);
     if (named.length > 0) return {};
     // A failed alarm of an earlier release is retried after its delay was restored.
     return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireInherited(alarm);
@@ -132,26 +132,26 @@ export class Delays {
   /**
    * Handles an alarm that an earlier release set for an earlier version of the chart. Only the alarm's name is known.
    */
-  #fireInherited(alarm: string): Firing {
-    const { delay, ...name } = parsed(alarm, this.#chart.nodes);
+  #fireInherited(alarm: string): AlarmOutcome {
+    const { delay, ...name } = parseDelayEventType(alarm, this.#chart.nodes);
     const { nodes } = this.#chart;
-    const node = locate(nodes, name);
+    const node = findState(nodes, name);
     const inherited = this.#entries.filter(({ stored }) => stored.inherited !== undefined);
-    const sameState = inherited.filter(({ stored }) => node !== undefined && locate(nodes, stored) === node);
+    const sameState = inherited.filter(({ stored }) => node !== undefined && findState(nodes, stored) === node);
     const sameDelay = (node === undefined ? inherited : sameState).filter(({ stored }) => stored.delay === delay);
     const near = sameDelay.filter((each) => each.node !== undefined && isNear(name, each.node));
     const candidates = [sameDelay, near].find(({ length }) => length === 1) ?? sameState;
     if (candidates.some(({ stored }) => stored.inherited === "exited")) return {};
     const open = candidates.filter(({ stored, current }) => !stored.hasFired && current !== undefined);
-    const remaining = open.map(({ stored }) => [alarmOf(stored), Number(stored.delay) - Number(delay)] as const);
+    const remaining = open.map(({ stored }) => [alarmNameOf(stored), Number(stored.delay) - Number(delay)] as const);
     // This delay was either lengthened or removed. In both cases, the longer ones must fire at their own times.
     if (open.length > 0 && remaining.every(([, afterMs]) => afterMs > 0)) return { remaining };
-    return this.#fired(open.length === 1 ? open[0] : undefined, alarm);
+    return this.#markFired(open.length === 1 ? open[0] : undefined, alarm);
   }
 
-  #fired(entry: Entry | undefined, alarm: string): Firing {
+  #markFired(entry: Entry | undefined, alarm: string): AlarmOutcome {
     if (entry?.current === undefined) {
-      const known = this.#live().flatMap(({ current }) => current?.type ?? []);
+      const known = this.#liveEntries().flatMap(({ current }) => current?.type ?? []);
       const advice = known.length === 0 ? "" : `, or send the event that replaces it (${known.join(" or ")})`;
       throw unsupported(
         `the timer ${alarm} matches no delay in the active states of ${this.#chart.machine.id}; restore the delay and retry${advice}, or discard it if it is obsolete`,
@@ -161,64 +161,64 @@ export class Delays {
     return { type: entry.current.type };
   }
 
-  #live(): Entry[] {
+  #liveEntries(): Entry[] {
     return this.#entries.filter(({ stored }) => stored.inherited !== "exited");
   }
 
-  #end(hasEnded: (entry: Entry) => boolean): string[] {
-    const ended = this.#live().filter(hasEnded);
+  #endTimers(hasEnded: (entry: Entry) => boolean): string[] {
+    const ended = this.#liveEntries().filter(hasEnded);
     this.#entries = this.#entries.flatMap((entry) => {
       if (!ended.includes(entry)) return entry;
       const { state, path, delay, alarm, inherited } = entry.stored;
       const stored = { state, path, delay, alarm, inherited: "exited" } as const;
       return inherited === undefined ? [] : { stored, node: undefined, current: undefined };
     });
-    return ended.map(({ stored }) => alarmOf(stored));
+    return ended.map(({ stored }) => alarmNameOf(stored));
   }
 }
 
-type Old = StoredDelay & { readonly node: AnyStateNode | undefined };
+type RestoredDelay = StoredDelay & { readonly node: AnyStateNode | undefined };
 
 /**
  * The criteria that match a stored timer to a current delay, strongest first. A timer's transitions identify it better
  * than its delay: after `{ 1: a, 4: b }` becomes `{ 4: a, 8: b }`, the delay 4 is a different timer. If the timer's
  * state still exists but is inactive, `migrate` has left it, so only an identical timer in another state matches.
  */
-const criteria: readonly ((old: Old, now: Delay) => boolean)[] = [
-  (old, now) => old.node === now.node && old.hash === now.hash && old.delay === now.delay,
-  (old, now) => old.node === now.node && old.hash === now.hash,
-  (old, now) => old.node === now.node && haveSameTargets(old, now) && old.delay === now.delay,
-  (old, now) => old.node === now.node && haveSameTargets(old, now),
-  (old, now) => old.node === now.node && old.delay === now.delay,
-  (old, now) => old.node === now.node,
-  (old, now) => old.hash === now.hash && old.delay === now.delay && isNear(old, now.node),
-  (old, now) => old.hash === now.hash && old.delay === now.delay,
-  (old, now) => old.node === undefined && old.hash === now.hash,
-  (old, now) => old.node === undefined && haveSameTargets(old, now),
-  (old, now) => old.node === undefined && old.delay === now.delay && isNear(old, now.node),
-  (old, now) => old.node === undefined && old.delay === now.delay,
+const criteria: readonly ((old: RestoredDelay, current: Delay) => boolean)[] = [
+  (old, current) => old.node === current.node && old.hash === current.hash && old.delay === current.delay,
+  (old, current) => old.node === current.node && old.hash === current.hash,
+  (old, current) => old.node === current.node && haveSameTargets(old, current) && old.delay === current.delay,
+  (old, current) => old.node === current.node && haveSameTargets(old, current),
+  (old, current) => old.node === current.node && old.delay === current.delay,
+  (old, current) => old.node === current.node,
+  (old, current) => old.hash === current.hash && old.delay === current.delay && isNear(old, current.node),
+  (old, current) => old.hash === current.hash && old.delay === current.delay,
+  (old, current) => old.node === undefined && old.hash === current.hash,
+  (old, current) => old.node === undefined && haveSameTargets(old, current),
+  (old, current) => old.node === undefined && old.delay === current.delay && isNear(old, current.node),
+  (old, current) => old.node === undefined && old.delay === current.delay,
 ];
 
 function entryOf(current: Delay, progress: Pick<StoredDelay, "alarm" | "hasFired" | "inherited">): Entry {
   const { node, type, delay, targets, hash } = current;
   const alarm = progress.alarm === type ? undefined : progress.alarm;
-  return { stored: { ...nameOf(node), delay, targets, hash, ...progress, alarm }, node, current };
+  return { stored: { ...stateNameOf(node), delay, targets, hash, ...progress, alarm }, node, current };
 }
 
-function typeOf({ delay, state }: StoredDelay): string {
+function eventTypeOf({ delay, state }: StoredDelay): string {
   return `${prefix}${delay}.${state}`;
 }
 
-function alarmOf(stored: StoredDelay): string {
-  return stored.alarm ?? typeOf(stored);
+function alarmNameOf(stored: StoredDelay): string {
+  return stored.alarm ?? eventTypeOf(stored);
 }
 
 /** Splits the event type of an `after` into its delay and state. Both may contain dots. */
-function parsed(type: string, nodes: readonly AnyStateNode[]): StateName & { readonly delay: string } {
+function parseDelayEventType(type: string, nodes: readonly AnyStateNode[]): StateName & { readonly delay: string } {
   const rest = type.slice(prefix.length);
   const [, delay = "", state = ""] = /^(\d+\.\d+|[^.]*)\.(.*)$/s.exec(rest) ?? [];
   const known = /^\d/.test(rest) ? undefined : nodes.find(({ id }) => id.includes(".") && rest.endsWith(`.${id}`));
   return known === undefined
     ? { ...nameFromId(state), delay }
-    : { ...nameOf(known), delay: rest.slice(0, -known.id.length - 1) };
+    : { ...stateNameOf(known), delay: rest.slice(0, -known.id.length - 1) };
 }

@@ -10,7 +10,7 @@ import {
   raise,
   sendTo,
 } from "xstate";
-import { type Step, type World, expectSameWithWorker } from "./world.test-support.ts";
+import { type Step, type TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 
 interface Context {
   /** The path of the actor, which makes the inputs of its promises unique. */
@@ -32,10 +32,10 @@ const hasFuel = ({ context }: Args) => context.fuel > 0;
 /** Builds a tree of machines that invoke and spawn promises and each other, from a list of numbers. */
 class Builder {
   readonly #choices: readonly number[];
-  readonly #world: World;
+  readonly #world: TestEnvironment;
   #used = 0;
 
-  constructor(choices: readonly number[], world: World) {
+  constructor(choices: readonly number[], world: TestEnvironment) {
     this.#choices = choices;
     this.#world = world;
   }
@@ -52,29 +52,29 @@ class Builder {
       states: Object.fromEntries(regions),
       output: ({ context }: Args) => context.fuel,
       // XState leaves the children of a machine that fails running in some versions, so errors are always handled.
-      on: { "xstate.error.actor.*": { actions: this.#world.note("unhandled") } },
+      on: { "xstate.error.actor.*": { actions: this.#world.recordingAction("unhandled") } },
     };
-    return createMachine(config as never, { actors, actions: { named: this.#world.note("named") } });
+    return createMachine(config as never, { actors, actions: { named: this.#world.recordingAction("named") } });
   }
 
   #pick<Item>(items: readonly Item[]): Item {
     return items.at((this.#choices[this.#used++ % this.#choices.length] ?? 0) % items.length)!;
   }
 
-  #some<Item>(counts: readonly number[], make: (index: number) => Item): Item[] {
+  #generateList<Item>(counts: readonly number[], make: (index: number) => Item): Item[] {
     return Array.from({ length: this.#pick(counts) }, (_, index) => make(index));
   }
 
   #state(id: string, depth: number): object {
-    const invoke = this.#some([0, 1, 1, 2], (index) => this.#invoke(`${id}-${index}`, depth));
+    const invoke = this.#generateList([0, 1, 1, 2], (index) => this.#invoke(`${id}-${index}`, depth));
     const children = invoke.map((invoked) => invoked.id);
     const transition = () => this.#transition(depth, children);
     return {
       invoke,
       entry: this.#actions(depth, children),
       exit: this.#actions(depth, []),
-      on: Object.fromEntries(this.#some([1, 2, 3], () => [this.#pick(events), transition()])),
-      after: Object.fromEntries(this.#some([0, 1], () => [this.#pick(delays), transition()])),
+      on: Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), transition()])),
+      after: Object.fromEntries(this.#generateList([0, 1], () => [this.#pick(delays), transition()])),
     };
   }
 
@@ -103,20 +103,20 @@ class Builder {
   }
 
   #actions(depth: number, children: readonly string[]): readonly unknown[] {
-    return this.#some([0, 1, 2], () => {
+    return this.#generateList([0, 1, 2], () => {
       const [event, id, delay] = [{ type: this.#pick(events) }, this.#pick(["x", "y"]), this.#pick(delays)];
       const options = this.#pick([undefined, undefined, { delay }, { delay, id }]);
       const child = this.#pick([...children, ...children, undefined]);
       const kind = this.#pick(depth < 2 ? ["promise", "child"] : ["promise"]);
       return this.#pick([
-        this.#world.note(`inline${this.#used}`),
+        this.#world.recordingAction(`inline${this.#used}`),
         { type: "named", params: this.#used },
         assign(({ event: seen }: { readonly event: AnyEventObject }) => ({
           last: seen["error"] ?? seen["output"] ?? seen.type,
         })),
-        fueled(raise(event, options)),
-        fueled(sendTo(({ context, self }) => context["parent"] ?? self, event, options)),
-        child === undefined ? cancel(id) : fueled(sendTo(child, event, options)),
+        limitByFuel(raise(event, options)),
+        limitByFuel(sendTo(({ context, self }) => context["parent"] ?? self, event, options)),
+        child === undefined ? cancel(id) : limitByFuel(sendTo(child, event, options)),
         enqueueActions(({ context, enqueue }) => {
           if (context["fuel"] <= 0) return;
           enqueue(spend as never);
@@ -136,7 +136,7 @@ function inputOf(id: string, isChild: boolean) {
   };
 }
 
-function fueled(action: unknown) {
+function limitByFuel(action: unknown) {
   return enqueueActions(({ context, enqueue }) => {
     if (context["fuel"] <= 0) return;
     enqueue(spend as never);
@@ -166,7 +166,7 @@ it("random systems of actors behave as under createActor", { timeout: 300_000 },
   const reached = new Set<string>();
   await fc.assert(
     fc.asyncProperty(choices, fc.array(step, { minLength: 20, maxLength: 20 }), async (chosen, steps) => {
-      const build = (world: World) => new Builder(chosen, world).machine(0);
+      const build = (world: TestEnvironment) => new Builder(chosen, world).machine(0);
       const { hosted, world } = await expectSameWithWorker(build, steps, {
         input: { name: "root" },
         actions: "worker",

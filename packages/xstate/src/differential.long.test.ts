@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type AnyStateMachine, assign, cancel, createMachine, enqueueActions, raise, stateIn } from "xstate";
-import { type Happening, expectSame } from "./actor.test-support.ts";
+import { type TestStep, expectSameAsActor } from "./actor.test-support.ts";
 
 interface Context {
   /** Each raised event, and each transition that needs no event from outside, uses one unit, so that no generated machine loops forever. */
@@ -40,7 +40,7 @@ class Builder {
     return items.at((this.#choices[this.#used++] ?? 0) % items.length)!;
   }
 
-  #some<Item>(counts: readonly number[], make: () => Item): Item[] {
+  #generateList<Item>(counts: readonly number[], make: () => Item): Item[] {
     return Array.from({ length: this.#pick(counts) }, make);
   }
 
@@ -64,13 +64,17 @@ class Builder {
   }
 
   #connect(state: Record<string, unknown>, isRoot: boolean): void {
-    const limited = () => ({ target: this.#target(), guard: hasFuel, actions: [spend, ...this.#actions()] });
-    state["on"] = Object.fromEntries(this.#some([1, 2, 3], () => [this.#pick(events), this.#transition()]));
+    const fuelLimitedTransition = () => ({
+      target: this.#target(),
+      guard: hasFuel,
+      actions: [spend, ...this.#actions()],
+    });
+    state["on"] = Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), this.#transition()]));
     // A wildcard also takes the done events that its own transition may cause.
-    if (this.#pick([false, false, false, true])) Object.assign(state["on"] as object, { "*": limited() });
-    state["after"] = Object.fromEntries(this.#some([0, 0, 1], () => [this.#pick(delays), this.#transition()]));
-    if (state["type"] === "atomic") state["always"] = this.#some([0, 0, 0, 0, 0, 1], limited);
-    else if (!isRoot) state["onDone"] = this.#some([0, 1], limited);
+    if (this.#pick([false, false, false, true])) Object.assign(state["on"] as object, { "*": fuelLimitedTransition() });
+    state["after"] = Object.fromEntries(this.#generateList([0, 0, 1], () => [this.#pick(delays), this.#transition()]));
+    if (state["type"] === "atomic") state["always"] = this.#generateList([0, 0, 0, 0, 0, 1], fuelLimitedTransition);
+    else if (!isRoot) state["onDone"] = this.#generateList([0, 1], fuelLimitedTransition);
   }
 
   #target(): string {
@@ -88,7 +92,7 @@ class Builder {
   }
 
   #actions(): readonly unknown[] {
-    return this.#some([0, 1, 2], () => {
+    return this.#generateList([0, 1, 2], () => {
       const [event, id, delay] = [{ type: this.#pick(events) }, this.#pick(["x", "y"]), this.#pick(delays)];
       const options = this.#pick([undefined, { delay }, { delay, id }, { delay, id }]);
       return this.#pick([
@@ -110,10 +114,10 @@ class Builder {
 }
 
 /** Compares a machine with its actor, apart from the two differences that the README lists. */
-function compare(machine: AnyStateMachine, happenings: readonly Happening[]) {
+function compare(machine: AnyStateMachine, steps: readonly TestStep[]) {
   let isSetTwice = false;
   try {
-    return expectSame(machine, happenings, (actor) => {
+    return expectSameAsActor(machine, steps, (actor) => {
       // XState tries eventless transitions in the order in which it entered the states, and does not persist that order.
       actor.subscribe((snapshot) => {
         const persisted = { ...machine.getPersistedSnapshot(snapshot), historyValue: {} };
@@ -134,7 +138,7 @@ function compare(machine: AnyStateMachine, happenings: readonly Happening[]) {
 }
 
 const choices = fc.array(fc.noBias(fc.nat(59)), { minLength: 1_500, maxLength: 1_500 });
-const happening: fc.Arbitrary<Happening> = fc.constantFrom<Happening>(
+const anyStep: fc.Arbitrary<TestStep> = fc.constantFrom<TestStep>(
   ...events.map((type) => ({ type, value: "sent" })),
   5,
   30,
@@ -146,8 +150,8 @@ it("random statecharts behave like their XState actors", { timeout: 60_000 }, ()
   onTestFinished(() => warn.mockRestore());
   const reached = { done: 0, history: 0, timers: 0 };
   fc.assert(
-    fc.property(choices, fc.array(happening, { minLength: 20, maxLength: 20 }), (chosen, happenings) => {
-      const { state } = compare(new Builder(chosen).build(), happenings);
+    fc.property(choices, fc.array(anyStep, { minLength: 20, maxLength: 20 }), (chosen, steps) => {
+      const { state } = compare(new Builder(chosen).build(), steps);
       if (state.status === "done") reached.done++;
       if (Object.keys(state.historyValue ?? {}).length > 0) reached.history++;
       if ("timers" in state) reached.timers++;

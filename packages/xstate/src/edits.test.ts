@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { assign, createMachine, fromPromise, raise, spawnChild } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const actors = { charge: fromPromise(async () => "charged"), quote: fromPromise(async () => "quoted") };
@@ -22,9 +22,9 @@ const waiting = (after: object) => ({
 
 describe.each(["this release", "an earlier release"])("editing the chart of an instance started by %s", (release) => {
   const isOld = release !== "this release";
-  const started = (states: object): Hosted => {
-    const hosted = new Hosted(order(states)).run("start");
-    return isOld ? hosted.asRelease() : hosted;
+  const started = (states: object): HostedInstance => {
+    const hosted = new HostedInstance(order(states)).run("start");
+    return isOld ? hosted.asEarlierRelease() : hosted;
   };
 
   it.each([
@@ -44,9 +44,9 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
     ["another machine id and delay", order(waiting({ 5000: "expired" }), { id: "purchase" })],
   ])("a timer survives an edit that introduces %s", (_, edited) => {
     const hosted = started(waiting({ 4000: "expired" })).deploy(edited);
-    hosted.pass(3_999);
+    hosted.advanceTime(3_999);
     expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
-    hosted.pass(1_001);
+    hosted.advanceTime(1_001);
     expect([hosted.state.value, hosted.alarms.size]).toEqual(["expired", 0]);
   });
 
@@ -55,7 +55,7 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
     hosted
       .run("send", { type: "OTHER" })
       .deploy(order({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
-    hosted.deploy(order(waiting({ 2000: "expired" }), { id: "purchase", value: "waiting" })).pass(4_000);
+    hosted.deploy(order(waiting({ 2000: "expired" }), { id: "purchase", value: "waiting" })).advanceTime(4_000);
     expect(hosted.state.value).toBe("expired");
   });
 
@@ -64,21 +64,21 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
     const paid = started(waiting({ 4000: "expired" }))
       .deploy(edited)
       .run("send", { type: "PAY" });
-    paid.pass(10_000);
+    paid.advanceTime(10_000);
     const again = started(waiting({ 4000: "expired" })).deploy(edited);
-    again.pass(3_000);
-    again.run("send", { type: "AGAIN" }).pass(4_999);
+    again.advanceTime(3_000);
+    again.run("send", { type: "AGAIN" }).advanceTime(4_999);
     expect([paid.state.value, again.state.value]).toEqual(["paid", "waiting"]);
-    again.pass(1);
+    again.advanceTime(1);
     expect(again.state.value).toBe("expired");
   });
 
   it("does not fire another timer early when a timer was removed", () => {
     const hosted = started(waiting({ 1000: "reminded", 4000: "expired" })).deploy(order(waiting({ 4000: "expired" })));
-    if (isOld) hosted.pass(3_999);
-    else expect(() => hosted.pass(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
+    if (isOld) hosted.advanceTime(3_999);
+    else expect(() => hosted.advanceTime(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
     expect(hosted.state.value).toBe("waiting");
-    hosted.pass(4_000);
+    hosted.advanceTime(4_000);
     expect(hosted.state.value).toBe("expired");
   });
 
@@ -98,7 +98,9 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
       message: expect.stringContaining("restore the delay"),
     });
     const state = JSON.stringify({ ...hosted.state, value: "waiting" });
-    expect(new Hosted(order(waiting({ 4000: "expired" })), state).run("delayed", alarm).state.value).toBe("expired");
+    expect(new HostedInstance(order(waiting({ 4000: "expired" })), state).run("delayed", alarm).state.value).toBe(
+      "expired",
+    );
   });
 
   it.each([
@@ -110,7 +112,7 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
       order({ paying: invoke() }, { value: "paying" }),
       order({ charging: invoke() }, { id: "b" }),
     ]) {
-      const hosted = await started({ charging: invoke() }).deploy(edited).work();
+      const hosted = await started({ charging: invoke() }).deploy(edited).runEffects();
       expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
     }
   });
@@ -120,7 +122,7 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
     for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
       const hosted = await started({ busy: { invoke } })
         .deploy(order({ busy: { invoke: edited } }))
-        .work();
+        .runEffects();
       expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
     }
   });
@@ -152,25 +154,29 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
       return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
     };
     const hosted = started({ shipping: child("parcel", 4000) });
-    hosted.deploy(order({ sending: child("parcel", 5000) }, { value: "sending" })).pass(5_000);
-    await hosted.deploy(order({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).work();
+    hosted.deploy(order({ sending: child("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
+    await hosted.deploy(order({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).runEffects();
     expect(hosted.state.value).toBe("paid");
   });
 });
 
 it("matches timers by their transitions when an edit gives one timer the delay of another", () => {
   const remind = { actions: assign({ isReminded: true }) };
-  const hosted = new Hosted(order(waiting({ 1000: remind, 4000: "expired" }))).run("start");
-  hosted.deploy(order(waiting({ 4000: remind, 8000: "expired" }))).pass(1_000);
+  const hosted = new HostedInstance(order(waiting({ 1000: remind, 4000: "expired" }))).run("start");
+  hosted.deploy(order(waiting({ 4000: remind, 8000: "expired" }))).advanceTime(1_000);
   expect(hosted.state).toMatchObject({ value: "waiting", context: { isReminded: true } });
-  hosted.pass(3_000);
+  hosted.advanceTime(3_000);
   expect(hosted.state.value).toBe("expired");
 });
 
 it("fails a timer set by an earlier release if it could match either of two delays", () => {
-  const hosted = new Hosted(order(waiting({ 4000: "reminded", 9000: "expired" }))).run("start").asRelease();
+  const hosted = new HostedInstance(order(waiting({ 4000: "reminded", 9000: "expired" })))
+    .run("start")
+    .asEarlierRelease();
   hosted.deploy(order(waiting({ 3000: "reminded", 9000: "expired" })));
-  expect(() => hosted.pass(4_000)).toThrow("send the event that replaces it (xstate.after.3000.order.waiting or");
+  expect(() => hosted.advanceTime(4_000)).toThrow(
+    "send the event that replaces it (xstate.after.3000.order.waiting or",
+  );
   expect(hosted.run("send", { type: "xstate.after.3000.order.waiting" }).state.value).toBe("reminded");
 });
 
@@ -180,17 +186,17 @@ it("matches reordered invokes by inline source, or by transitions if they use th
     { src: fromPromise(async () => "b"), onDone: save("b") },
     ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
   ];
-  const hosted = new Hosted(order({ busy: { invoke } })).run("start");
+  const hosted = new HostedInstance(order({ busy: { invoke } })).run("start");
   hosted.deploy(order({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
   hosted.effects.delete("x:3");
-  expect((await hosted.work()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
+  expect((await hosted.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
 });
 
 it("fails a delayed event whose transitions were all removed", () => {
   const entry = raise({ type: "LATE" }, { delay: 10 });
-  const hosted = new Hosted(order({ a: { entry, on: { LATE: "expired" } } })).run("start");
+  const hosted = new HostedInstance(order({ a: { entry, on: { LATE: "expired" } } })).run("start");
   hosted.deploy(order({ a: { on: { OVERDUE: "expired" } } }));
-  expect(() => hosted.pass(10)).toThrow('no state handles the delayed event "LATE"');
+  expect(() => hosted.advanceTime(10)).toThrow('no state handles the delayed event "LATE"');
 });
 
 it("keeps history states when the machine's id changes", () => {
@@ -202,14 +208,14 @@ it("keeps history states when the machine's id changes", () => {
     },
     help: { on: { BACK: "form.last" } },
   };
-  const hosted = new Hosted(order(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
+  const hosted = new HostedInstance(order(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
   expect(hosted.deploy(order(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({ form: "b" });
 });
 
 it("does not attach a spawned actor to an invoke that was added later", async () => {
   const entry = spawnChild("charge", { id: "10.0.0.1" });
-  const hosted = new Hosted(order({ busy: { entry } })).run("start");
-  await hosted.deploy(order({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).work();
+  const hosted = new HostedInstance(order({ busy: { entry } })).run("start");
+  await hosted.deploy(order({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).runEffects();
   expect(hosted.state).toMatchObject({ value: "busy", children: { "10.0.0.1": { snapshot: { status: "done" } } } });
 });
 
@@ -220,8 +226,8 @@ it("keeps pending work if migrate builds a new state", async () => {
       { actors },
     );
   const migrate = () => ({ value: "b", context: {}, status: "active", isStarted: true }) as const;
-  const hosted = new Hosted(fromXState(chart("a")))
+  const hosted = new HostedInstance(fromXState(chart("a")))
     .run("start")
     .deploy(fromXState(chart("b"), { version: 2, migrate }));
-  expect((await hosted.work()).state.value).toBe("paid");
+  expect((await hosted.runEffects()).state.value).toBe("paid");
 });

@@ -44,12 +44,12 @@ export function handlersOf(root: Chart, policy: Policy, onEmit: EmitHandler<neve
       try {
         output = await handler(input, effect);
       } catch (thrown) {
-        throw failure(thrown, code, retryErrors);
+        throw wrapFailure(thrown, code, retryErrors);
       }
-      return storable(output);
+      return toStorableOutput(output);
     });
   };
-  for (const chart of root.all()) {
+  for (const chart of root.reachableCharts()) {
     for (const source of chart.sources) {
       if (source.kind !== "promise") continue;
       add(source.effectType, "PROMISE_REJECTED", promiseHandler(source.logic.config as (args: object) => unknown));
@@ -92,9 +92,11 @@ function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandle
 }
 
 /** Converts an output as `JSON.stringify` does, but keeps errors. The code has succeeded, so this never throws (R34). */
-function storable(output: unknown): unknown {
+function toStorableOutput(output: unknown): unknown {
   try {
-    const text = JSON.stringify(encode(output, missing("returning an actor reference"))) as string | undefined;
+    const text = JSON.stringify(encode(output, unsupportedInWorker("returning an actor reference"))) as
+      | string
+      | undefined;
     return text === undefined ? undefined : JSON.parse(text);
   } catch (error) {
     // The worker reports an output that it cannot encode in a form that a node of release 0.3.0 also lists as a failure.
@@ -120,12 +122,16 @@ type Reported = { readonly [failureKey]?: { readonly message: string } };
 
 function promiseHandler(create: (args: object) => unknown): EffectHandler {
   return async (input, effect) => {
-    const self = { [effectKey]: effect, send: missing("self.send"), getSnapshot: missing("self.getSnapshot") };
+    const self = {
+      [effectKey]: effect,
+      send: unsupportedInWorker("self.send"),
+      getSnapshot: unsupportedInWorker("self.getSnapshot"),
+    };
     return await create({
       input: revive(input, (reference) => reference),
       signal: effect.signal,
       self,
-      system: { get: missing("system.get") },
+      system: { get: unsupportedInWorker("system.get") },
       // Only the root's events have listeners.
       emit: () => undefined,
     });
@@ -139,7 +145,7 @@ function actionHandler(action: ActionFunction): EffectHandler {
     const reference = (to: SentEvent["to"]) => ({
       ...to,
       [effectKey]: effect,
-      getSnapshot: missing("getSnapshot"),
+      getSnapshot: unsupportedInWorker("getSnapshot"),
       send: (event: AnyEventObject) => {
         if (!isFinished) return void send.push({ to, event: encode(event, () => undefined) });
         // oxlint-disable-next-line no-console -- an exception in the user's timer or listener would end the worker's process
@@ -156,26 +162,26 @@ function actionHandler(action: ActionFunction): EffectHandler {
   };
 }
 
-function missing(feature: string): () => never {
+function unsupportedInWorker(feature: string): () => never {
   return () => {
     throw new TypeError(`${feature} is not supported in a worker, because the instance's actors do not run there`);
   };
 }
 
 /** Wraps what user code threw, so that `errorOf` can rebuild it. Unless retried, it has the form that `reject` throws. */
-function failure(thrown: unknown, defaultCode: string, isRetried: boolean): Error {
+function wrapFailure(thrown: unknown, defaultCode: string, isRetried: boolean): Error {
   const given = (thrown instanceof Error ? thrown : {}) as { kind?: unknown; code?: unknown; message?: string };
   const isRejection = given.kind === "quorate-refusal";
   const encoded = encode(thrown, () => undefined);
-  const value = thrown === undefined || encodeJson(encoded, "error").kind === "ok" ? encoded : describe(thrown);
-  return Object.assign(new Error(given.message ?? describe(thrown), { cause: thrown }), {
+  const value = thrown === undefined || encodeJson(encoded, "error").kind === "ok" ? encoded : safeString(thrown);
+  return Object.assign(new Error(given.message ?? safeString(thrown), { cause: thrown }), {
     ...(isRetried && !isRejection ? {} : { kind: "quorate-refusal" }),
     code: isRejection ? given.code : defaultCode,
     details: { xstate: { thrown: value } },
   });
 }
 
-function describe(thrown: unknown): string {
+function safeString(thrown: unknown): string {
   try {
     return String(thrown);
   } catch {

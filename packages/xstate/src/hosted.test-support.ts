@@ -17,7 +17,7 @@ class Schedule<Timer extends { readonly at: number }> {
   readonly timers = new Map<unknown, Timer>();
   now = 1_700_000_000_000;
 
-  pass(ms: number, fire: (timer: Timer) => void): void {
+  advanceTime(ms: number, fire: (timer: Timer) => void): void {
     for (const end = this.now + ms; ; ) {
       const [next] = [...this.timers].toSorted(([, a], [, b]) => a.at - b.at);
       this.now = Math.min(end, next?.[1].at ?? end);
@@ -46,7 +46,7 @@ export function virtualClock() {
  * Simulates an instance as a cluster runs it: each transition starts from the stored state, alarms fire on a virtual
  * clock, and a worker runs the effects.
  */
-export class Hosted {
+export class HostedInstance {
   /** The actions that were returned to callers. */
   readonly actions: SentAction[] = [];
   readonly effects = new Map<string, StartedEffect>();
@@ -78,7 +78,7 @@ export class Hosted {
   }
 
   /** Removes the fields that releases before 0.4.0 did not store. */
-  asRelease(): this {
+  asEarlierRelease(): this {
     const added = ["delays", "invoke"];
     this.#state = JSON.stringify(this.state, (key, value: unknown) => (added.includes(key) ? undefined : value));
     return this;
@@ -109,12 +109,12 @@ export class Hosted {
     return result;
   }
 
-  pass(ms: number): void {
-    this.#schedule.pass(ms, ({ transition, input }) => this.run(transition, parsed(input)));
+  advanceTime(ms: number): void {
+    this.#schedule.advanceTime(ms, ({ transition, input }) => this.run(transition, parseOptionalJson(input)));
   }
 
   /** Runs effects with the handlers of `worker`, one attempt each, until all that remain are waiting. */
-  async work(worker: AnyMachine = this.#machine): Promise<this> {
+  async runEffects(worker: AnyMachine = this.#machine): Promise<this> {
     for (;;) {
       const queues = new Set<string>();
       for (const [name, effect] of this.effects) {
@@ -139,7 +139,7 @@ export class Hosted {
       const context = { effectId: `effect-${name}`, signal: controller.signal, attempt: 1, id: "instance" };
       const handler = handlers?.[type];
       if (handler === undefined) throw new Error(`no handler for ${type}`);
-      finish(onDone, await handler(parsed(input), context));
+      finish(onDone, await handler(parseOptionalJson(input), context));
     } catch (thrown) {
       const error = thrown as Error & { readonly code?: string };
       if (onError === undefined) this.failures.push(error);
@@ -149,6 +149,6 @@ export class Hosted {
   }
 }
 
-function parsed(text: string | undefined): unknown {
+function parseOptionalJson(text: string | undefined): unknown {
   return text === undefined ? undefined : JSON.parse(text);
 }

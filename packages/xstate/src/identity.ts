@@ -18,7 +18,7 @@ export interface Reaction {
 }
 
 /** The stored name of a state. */
-export function nameOf({ id, path }: AnyStateNode): StateName {
+export function stateNameOf({ id, path }: AnyStateNode): StateName {
   return { state: id, path: path.join(".") };
 }
 
@@ -28,7 +28,7 @@ export function nameFromId(state: string): StateName {
 }
 
 /** Finds a state by its id, or else by its path. */
-export function locate(nodes: readonly AnyStateNode[], { state, path }: StateName): AnyStateNode | undefined {
+export function findState(nodes: readonly AnyStateNode[], { state, path }: StateName): AnyStateNode | undefined {
   return nodes.find(({ id }) => id === state) ?? nodes.find((node) => node.path.join(".") === path);
 }
 
@@ -41,8 +41,8 @@ export function isNear({ path }: StateName, node: AnyStateNode): boolean {
 /** Describes transitions. `other` is anything else that distinguishes them, such as the input of their actor. */
 export function reactionOf(transitions: readonly AnyTransitionDefinition[], other?: unknown): Reaction {
   const targets = transitions.flatMap(({ target = [] }) => target.map(({ key }) => key)).join();
-  const code = transitions.map(({ guard, actions }) => textOf([guard, actions]));
-  return { targets: targets || undefined, hash: hash([targets, ...code, textOf(other)].join("\n")) };
+  const code = transitions.map(({ guard, actions }) => fingerprintOf([guard, actions]));
+  return { targets: targets || undefined, hash: hash([targets, ...code, fingerprintOf(other)].join("\n")) };
 }
 
 /** Whether two reactions have targets, and the same ones. */
@@ -54,20 +54,20 @@ export function haveSameTargets(one: Reaction, other: Reaction): boolean {
  * Pairs stored items with those of the current chart, by each criterion in turn. A criterion pairs two remaining items
  * only if neither of them also matches another item.
  */
-export function pair<Old, New>(
+export function matchByCriteria<Old, New>(
   olds: readonly Old[],
   news: readonly New[],
   criteria: readonly ((old: Old, current: New) => boolean)[],
 ): Map<Old, New> {
   const pairs = new Map<Old, New>();
-  for (const holds of criteria) {
+  for (const matches of criteria) {
     const taken = new Set(pairs.values());
     const [open, free] = [olds.filter((old) => !pairs.has(old)), news.filter((each) => !taken.has(each))];
     if (open.length === 0 || free.length === 0) break;
     for (const old of open) {
-      const [found, ...others] = free.filter((each) => holds(old, each));
+      const [found, ...others] = free.filter((each) => matches(old, each));
       if (found === undefined || others.length > 0) continue;
-      if (!open.some((rival) => rival !== old && holds(rival, found))) pairs.set(old, found);
+      if (!open.some((rival) => rival !== old && matches(rival, found))) pairs.set(old, found);
     }
   }
   return pairs;
@@ -75,16 +75,16 @@ export function pair<Old, New>(
 
 const depthMax = 6;
 
-function textOf(value: unknown, depth = 0): string {
+function fingerprintOf(value: unknown, depth = 0): string {
   if (depth > depthMax) return "";
   if (typeof value === "function") {
     // The source of a built-in action is the same for all its uses.
     const { resolve, type, assignment, event } = value as unknown as Readonly<Record<string, unknown>>;
-    return resolve === undefined ? wordsOf(value) : textOf([type, assignment, event], depth + 1);
+    return resolve === undefined ? normalizeSource(value) : fingerprintOf([type, assignment, event], depth + 1);
   }
   if (typeof value !== "object" || value === null) return String(value);
   return Object.entries(value)
-    .map(([key, field]) => `${key}:${textOf(field, depth + 1)}`)
+    .map(([key, field]) => `${key}:${fingerprintOf(field, depth + 1)}`)
     .join();
 }
 
@@ -95,7 +95,7 @@ const syntax = /=>|\b(?:async|await|const|function|let|return|undefined|var|void
 const word = /(\.?\d[\d_]*(?:\.\d+)?(?:e[+-]?\d+)?)(?![\p{L}\p{N}])|[\p{L}\p{N}_$]+|[-+*/%<>!&|?]/gu;
 
 /** Reduces a function's source to its names, literals and operators, omitting what formatters and compilers change. */
-export function wordsOf(code: unknown): string {
+export function normalizeSource(code: unknown): string {
   const text = String(code).replace(stringOrComment, "$1 ").replace(importPrefix, " ").replace(syntax, " ");
   const words = [...text.matchAll(word)].map(([all, digits]) => (digits ? Number(digits.replaceAll("_", "")) : all));
   // A compiler may expand `{ send }` to `{ send: mail_1.send }`.

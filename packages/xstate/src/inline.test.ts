@@ -1,8 +1,8 @@
 import type { EffectHandler } from "@quorate/machine";
 import { beforeEach, describe, expect, it } from "vitest";
 import { createMachine, fromPromise } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
-import { wordsOf } from "./identity.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
+import { normalizeSource } from "./identity.ts";
 import { fromXState } from "./xstate.ts";
 
 const ran: string[] = [];
@@ -23,7 +23,7 @@ describe.each([
     (list: (() => unknown)[]) => ({ invoke: list.map((run) => ({ src: fromPromise(run as never), onError: {} })) }),
   ],
 ])("a pending inline %s", (_, stateOf) => {
-  const pending = (list: (() => unknown)[]) => new Hosted(order({ paid: stateOf(list) })).run("start");
+  const pending = (list: (() => unknown)[]) => new HostedInstance(order({ paid: stateOf(list) })).run("start");
 
   it.each([
     ["another function was inserted before it", [ship], { paid: stateOf([refund, ship]) }],
@@ -34,12 +34,12 @@ describe.each([
       { paid: stateOf([closure("ship")]), b: stateOf([closure("refund")]) },
     ],
   ])("runs its own function after %s", async (_edit, before, after) => {
-    await pending(before).work(order(after));
+    await pending(before).runEffects(order(after));
     expect(ran).toEqual(["ship"]);
   });
 
   it("runs in the original order after two functions were swapped", async () => {
-    await pending([ship, refund]).work(order({ paid: stateOf([refund, ship]) }));
+    await pending([ship, refund]).runEffects(order({ paid: stateOf([refund, ship]) }));
     expect(ran).toEqual(["ship", "refund"]);
   });
 
@@ -48,20 +48,20 @@ describe.each([
     ["was removed", [ship], []],
     ["cannot be distinguished from an inserted closure", [closure("ship")], [closure("refund"), closure("ship")]],
   ])("fails if its function %s", async (_edit, before, after) => {
-    await expect(pending(before).work(order({ paid: stateOf(after) }))).rejects.toThrow("was changed or removed");
+    await expect(pending(before).runEffects(order({ paid: stateOf(after) }))).rejects.toThrow("was changed or removed");
     expect(ran).toEqual([]);
   });
 
   it("runs the function at its position with matchInline", async () => {
-    const hosted = new Hosted(order({ paid: stateOf([ship]) }, { matchInline: "position" })).run("start");
+    const hosted = new HostedInstance(order({ paid: stateOf([ship]) }, { matchInline: "position" })).run("start");
     expect([...hosted.effects.values()][0]?.type).toMatch(/order\.paid:\w+:0$/);
-    await hosted.work(order({ paid: stateOf([refund]) }));
+    await hosted.runEffects(order({ paid: stateOf([refund]) }));
     expect(ran).toEqual(["refund"]);
   });
 });
 
 it("fails an effect whose inline function is missing as retryable, except on the last attempt", async () => {
-  const { effects } = new Hosted(order({ paid: { entry: ship } }, { effects: {} })).run("start");
+  const { effects } = new HostedInstance(order({ paid: { entry: ship } }, { effects: {} })).run("start");
   const handler = order({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
   const attempt = async (number: number) =>
     await handler(JSON.parse([...effects.values()][0]?.input ?? ""), { attempt: number } as never);
@@ -75,7 +75,7 @@ it("normalizes the output of different compilers for one function to the same te
     'async({context})=>{await (0, mail_1.send)("http://a",{rate:mail_1.rate},1e3,void 0);}',
     'async function ({ context }) { await (0,__vi_import_0__.send)("http://a", { rate: import_mail.rate }, 1000, void 0) }',
   ];
-  expect(new Set(builds.map(wordsOf)).size).toBe(1);
+  expect(new Set(builds.map(normalizeSource)).size).toBe(1);
   const others = ["() => pay(cents)", "() => pay(-cents)", "() => pay2(cents)", "() => pay('//a')", "() => pay('//b')"];
-  expect(new Set(others.map(wordsOf)).size).toBe(others.length);
+  expect(new Set(others.map(normalizeSource)).size).toBe(others.length);
 });

@@ -1,5 +1,5 @@
 import type { Chart } from "./chart.ts";
-import { hash, wordsOf } from "./identity.ts";
+import { hash, normalizeSource } from "./identity.ts";
 
 /** The effect type of all inline code, so that a worker also claims the effects of code that was moved or removed. */
 export const inlineType = "xstate.inline";
@@ -24,9 +24,9 @@ export class InlineCode {
   readonly #names = new Map<string, InlineName>();
 
   constructor(root: Chart) {
-    const all = [...root.all()].flatMap((chart) =>
+    const all = [...root.reachableCharts()].flatMap((chart) =>
       [...chart.inline].map(([type, { code, kind }]) => {
-        const source = hash(`${kind} ${wordsOf(code)}`);
+        const source = hash(`${kind} ${normalizeSource(code)}`);
         return { type, code, source, list: type.replaceAll(/:\d+(?=>|$)/g, "") };
       }),
     );

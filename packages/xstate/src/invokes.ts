@@ -1,6 +1,6 @@
 import type { AnyStateNode } from "xstate";
 import type { Chart, Invoke } from "./chart.ts";
-import { haveSameTargets, isNear, locate, nameFromId, pair } from "./identity.ts";
+import { haveSameTargets, isNear, findState, nameFromId, matchByCriteria } from "./identity.ts";
 import type { StoredChild, StoredInvoke } from "./snapshots.ts";
 
 // Connects stored children with the `invoke` entries of the current chart (R30). XState names an invoked actor after its
@@ -19,16 +19,16 @@ export interface Rebound {
 }
 
 /** Gives each invoked child the id and the logic of its counterpart in the active states. */
-export function rebind(chart: Chart, stored: Children, active: readonly AnyStateNode[]): Rebound {
-  const olds = Object.entries(stored).flatMap(([key, child]) => oldOf(chart, key, child, stored) ?? []);
+export function rebindChildren(chart: Chart, stored: Children, active: readonly AnyStateNode[]): Rebound {
+  const olds = Object.entries(stored).flatMap(([key, child]) => toRestoredChild(chart, key, child, stored) ?? []);
   const [children, detached] = [new Map(Object.entries(stored)), new Map<string, StoredChild>()];
   for (const { key } of olds) children.delete(key);
-  const pairs = new Map<Old, Invoke>();
+  const pairs = new Map<RestoredChild, Invoke>();
   // A detached child may return to its invoke only if no other has been started for it since.
   for (const isDetached of [undefined, true]) {
-    const free = [...chart.invokedIn(active).values()].filter(({ id }) => !children.has(id));
+    const free = [...chart.invokesOfStates(active).values()].filter(({ id }) => !children.has(id));
     const group = olds.filter(({ child }) => child.isDetached === isDetached);
-    for (const [old, invoke] of pair(group, free, criteria)) {
+    for (const [old, invoke] of matchByCriteria(group, free, criteria)) {
       const { id, source, systemId, syncSnapshot } = invoke;
       pairs.set(old, invoke);
       children.set(id, { ...old.child, id, src: source.name, systemId, syncSnapshot });
@@ -51,7 +51,7 @@ export function rebind(chart: Chart, stored: Children, active: readonly AnyState
 }
 
 /** A stored child that an invoke may have started. */
-interface Old extends Partial<StoredInvoke> {
+interface RestoredChild extends Partial<StoredInvoke> {
   readonly key: string;
   readonly id: string;
   readonly child: StoredChild;
@@ -67,16 +67,16 @@ interface Old extends Partial<StoredInvoke> {
 const inlineName = /^(.*):invoke:(.*)$/s;
 const defaultId = /^\d+\.(.*)$/s;
 
-function oldOf(chart: Chart, key: string, child: StoredChild, all: Children): Old | undefined {
+function toRestoredChild(chart: Chart, key: string, child: StoredChild, all: Children): RestoredChild | undefined {
   const { id = key, invoke, src, isDetached } = child;
   const isSpawned = invoke === false || (id !== key && !isDetached) || /^x:\d+$/.test(id);
   if (child.sessionId === undefined || isSpawned) return undefined;
   const common = { key, id, child, isDefined: chart.sources.some(({ name }) => name === src) };
-  if (invoke !== undefined) return { ...common, ...invoke, node: locate(chart.nodes, invoke), isInvoked: true };
+  if (invoke !== undefined) return { ...common, ...invoke, node: findState(chart.nodes, invoke), isInvoked: true };
   const inline = inlineName.exec(src)?.[1];
   const state = inline ?? defaultId.exec(id)?.[1];
   const name = state === undefined ? undefined : nameFromId(state);
-  const node = name && locate(chart.nodes, name);
+  const node = name && findState(chart.nodes, name);
   const isInvoked = (inline ?? node) !== undefined || state?.startsWith(`${chart.machine.id}.`) === true;
   const names = Object.values(all).map((each) => each.src);
   return { ...common, ...name, node, isInvoked, position: positionOf(src, names) };
@@ -88,35 +88,36 @@ function positionOf(name: string, names: readonly string[]): string | undefined 
   return `${last}/${names.filter((each) => /^(.*):invoke:\d+$/s.exec(each)?.[1] === state).length}`;
 }
 
-function hasSameLogic(old: Old, now: Invoke): boolean {
-  if (old.code !== undefined) return old.code === now.code;
-  if (old.position === undefined) return old.child.src === now.source.name;
-  return old.position === positionOf(now.source.name, now.siblings) && fits(old, now);
+function hasSameLogic(old: RestoredChild, current: Invoke): boolean {
+  if (old.code !== undefined) return old.code === current.code;
+  if (old.position === undefined) return old.child.src === current.source.name;
+  return old.position === positionOf(current.source.name, current.siblings) && canRestoreSnapshot(old, current);
 }
 
 /** Whether other logic can take over the child's snapshot. */
-function fits({ child: { snapshot } }: Old, { source }: Invoke): boolean {
+function canRestoreSnapshot({ child: { snapshot } }: RestoredChild, { source }: Invoke): boolean {
   if (source.kind !== "machine") return !("value" in snapshot) && "context" in snapshot === (source.kind !== "promise");
   try {
-    return "value" in snapshot && source.chart.activeIn(snapshot).length > 0;
+    return "value" in snapshot && source.chart.activeStatesOf(snapshot).length > 0;
   } catch {
     return false;
   }
 }
 
-type Criterion = (old: Old, now: Invoke) => boolean;
+type Criterion = (old: RestoredChild, current: Invoke) => boolean;
 
-const isNearby: Criterion = (old, now) => old.path !== undefined && isNear({ state: "", path: old.path }, now.node);
+const isNearby: Criterion = (old, current) =>
+  old.path !== undefined && isNear({ state: "", path: old.path }, current.node);
 
 const sameLogic: readonly Criterion[] = [
-  (old, now) => old.id === now.id && old.hash === now.hash,
-  (old, now) => old.node === now.node && old.hash === now.hash,
-  (old, now) => old.node === now.node && haveSameTargets(old, now),
-  (old, now) => old.id === now.id,
-  (old, now) => old.node === now.node && Number.parseInt(old.id, 10) === Number.parseInt(now.id, 10),
-  (old, now) => old.node === now.node,
-  (old, now) => old.hash === now.hash && isNearby(old, now),
-  (old, now) => old.hash === now.hash,
+  (old, current) => old.id === current.id && old.hash === current.hash,
+  (old, current) => old.node === current.node && old.hash === current.hash,
+  (old, current) => old.node === current.node && haveSameTargets(old, current),
+  (old, current) => old.id === current.id,
+  (old, current) => old.node === current.node && Number.parseInt(old.id, 10) === Number.parseInt(current.id, 10),
+  (old, current) => old.node === current.node,
+  (old, current) => old.hash === current.hash && isNearby(old, current),
+  (old, current) => old.hash === current.hash,
   isNearby,
   () => true,
 ];
@@ -126,24 +127,24 @@ const sameLogic: readonly Criterion[] = [
  * location.
  */
 const otherLogic: readonly Criterion[] = [
-  (old, now) => old.id === now.id && !defaultId.test(now.id),
-  (old, now) => old.node === now.node && old.hash === now.hash && old.id === now.id,
-  (old, now) => old.node === now.node && old.hash === now.hash,
-  (old, now) => old.node === now.node && old.code !== undefined && haveSameTargets(old, now),
-  (old, now) => old.node === undefined && old.hash === now.hash,
-  (old, now) => old.id === now.id && old.node !== now.node && old.child.src === now.source.name,
-  (old, now) => old.id === now.id && old.hash === undefined && !old.isDefined,
+  (old, current) => old.id === current.id && !defaultId.test(current.id),
+  (old, current) => old.node === current.node && old.hash === current.hash && old.id === current.id,
+  (old, current) => old.node === current.node && old.hash === current.hash,
+  (old, current) => old.node === current.node && old.code !== undefined && haveSameTargets(old, current),
+  (old, current) => old.node === undefined && old.hash === current.hash,
+  (old, current) => old.id === current.id && old.node !== current.node && old.child.src === current.source.name,
+  (old, current) => old.id === current.id && old.hash === undefined && !old.isDefined,
 ];
 
 const criteria: readonly Criterion[] = [
   ...sameLogic.map(
-    (holds): Criterion =>
-      (old, now) =>
-        holds(old, now) && hasSameLogic(old, now),
+    (matches): Criterion =>
+      (old, current) =>
+        matches(old, current) && hasSameLogic(old, current),
   ),
   ...otherLogic.map(
-    (holds): Criterion =>
-      (old, now) =>
-        holds(old, now) && fits(old, now),
+    (matches): Criterion =>
+      (old, current) =>
+        matches(old, current) && canRestoreSnapshot(old, current),
   ),
 ];

@@ -2,11 +2,11 @@ import { reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { type AnyActorLogic, assign, createMachine, fromPromise, setup } from "xstate";
 import { effectOf } from "./handlers.ts";
-import { Hosted } from "./hosted.test-support.ts";
-import { type World, expectSameWithWorker } from "./world.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
+import { type TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
-const quote = (world: World) =>
+const quote = (world: TestEnvironment) =>
   setup({
     types: { context: {} as { parcel: string; tries: number; price?: number; error?: unknown; reason?: string } },
     actors: { askCarrier: world.promise() },
@@ -68,7 +68,7 @@ describe("promise actor, compared with createActor", () => {
   });
 
   it("runs alongside other inline promises in the same state and in parallel states", async () => {
-    const trip = (world: World) => {
+    const trip = (world: TestEnvironment) => {
       const booking = (what: string) => ({
         initial: "booking",
         states: {
@@ -96,7 +96,7 @@ describe("promise actor, compared with createActor", () => {
   });
 
   it("ends the machine and cancels the other promises if its error is not handled", async () => {
-    const careless = (world: World) =>
+    const careless = (world: TestEnvironment) =>
       createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
     const { hosted } = await expectSameWithWorker(careless, [{ settle: "a", error: new Error("no") }]);
     expect(hosted.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
@@ -104,7 +104,7 @@ describe("promise actor, compared with createActor", () => {
   });
 });
 
-const invoking = (load: AnyActorLogic) =>
+const machineInvoking = (load: AnyActorLogic) =>
   setup({ actors: { load } }).createMachine({
     id: "loader",
     context: {},
@@ -115,8 +115,8 @@ const invoking = (load: AnyActorLogic) =>
       onError: { actions: assign({ error: ({ event }) => event.error }) },
     },
   });
-const failing = (thrown: unknown) =>
-  invoking(
+const machineFailingWith = (thrown: unknown) =>
+  machineInvoking(
     fromPromise(async () => {
       throw thrown;
     }),
@@ -125,50 +125,53 @@ const effect = { effectId: "e", signal: new AbortController().signal, attempt: 1
 
 describe("the effect of a promise actor", () => {
   it("has the actor's name and input, so that any worker can run it", () => {
-    const { effects } = new Hosted(fromXState(quote({ promise: () => fromPromise(async () => 1) } as World))).run(
-      "start",
-      input,
-    );
+    const { effects } = new HostedInstance(
+      fromXState(quote({ promise: () => fromPromise(async () => 1) } as TestEnvironment)),
+    ).run("start", input);
     expect([...effects.values()]).toMatchObject([{ type: "askCarrier", input: '"box#1"', attempts: 5 }]);
   });
 
   it("takes its timeout and retries from the options", () => {
     const effects = (type: string) => (type === "load" ? { timeoutMs: 90_000, retry: { attempts: 2 } } : undefined);
-    const hosted = new Hosted(fromXState(failing(1), { effects })).run("start");
+    const hosted = new HostedInstance(fromXState(machineFailingWith(1), { effects })).run("start");
     expect([...hosted.effects.values()]).toMatchObject([{ timeoutMs: 90_000, attempts: 2 }]);
   });
 
   it("fails without retries, unless retryErrors is set and the promise did not call reject", async () => {
-    const thrown = (machine: ReturnType<typeof invoking>, retryErrors?: boolean) =>
+    const thrown = (machine: ReturnType<typeof machineInvoking>, retryErrors?: boolean) =>
       Promise.resolve(fromXState(machine, { effects: { retryErrors } }).handlers?.["load"]?.(undefined, effect)).catch(
         (error: unknown) => error,
       );
     const final = { kind: "quorate-refusal", message: "down" };
-    expect(await thrown(failing(new Error("down")))).toMatchObject({ ...final, code: "PROMISE_REJECTED" });
-    expect(await thrown(failing(new Error("down")), true)).not.toHaveProperty("kind");
-    const declining = invoking(fromPromise(async () => reject("DECLINED", undefined, "down")));
+    expect(await thrown(machineFailingWith(new Error("down")))).toMatchObject({ ...final, code: "PROMISE_REJECTED" });
+    expect(await thrown(machineFailingWith(new Error("down")), true)).not.toHaveProperty("kind");
+    const declining = machineInvoking(fromPromise(async () => reject("DECLINED", undefined, "down")));
     expect(await thrown(declining, true)).toMatchObject({ ...final, code: "DECLINED" });
   });
 
   it("gives onError an Error if no attempt finished", () => {
-    const hosted = new Hosted(fromXState(failing(1))).run("start");
+    const hosted = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
     hosted.run("rejected", { message: "timed out", code: "TIMEOUT", attempts: 5 }, { name: "x:1", id: "e" });
     expect(hosted.state.context).toMatchObject({ error: { name: "Error", message: "timed out", code: "TIMEOUT" } });
   });
 
   it("drops the fields of an error that are too large or not JSON", async () => {
     const error = Object.assign(new Error("down"), { body: "x".repeat(1e6), status: 502, socket: new Map() });
-    const hosted = await new Hosted(fromXState(failing(Object.assign(error, { error })))).run("start").work();
+    const hosted = await new HostedInstance(fromXState(machineFailingWith(Object.assign(error, { error }))))
+      .run("start")
+      .runEffects();
     expect(hosted.state.context.error).toEqual({ name: "Error", message: "down", status: 502, "quorate.error": true });
   });
 
   it("is available to the promise through effectOf", async () => {
-    const machine = invoking(fromPromise(async ({ self }) => effectOf(self)?.effectId));
-    expect((await new Hosted(fromXState(machine)).run("start").work()).state.context).toEqual({ output: "effect-x:1" });
+    const machine = machineInvoking(fromPromise(async ({ self }) => effectOf(self)?.effectId));
+    expect((await new HostedInstance(fromXState(machine)).run("start").runEffects()).state.context).toEqual({
+      output: "effect-x:1",
+    });
   });
 
   it("cannot be completed by a client's event", () => {
-    const hosted = new Hosted(fromXState(failing(1))).run("start");
+    const hosted = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
     const result = hosted.try("send", { type: "xstate.done.actor.loading", output: "forged" });
     expect(result).toMatchObject({ kind: "rejected", message: expect.stringContaining('only the actor "loading"') });
   });
@@ -177,7 +180,7 @@ describe("the effect of a promise actor", () => {
     const names = ["a/b", "a%2fb", " a\n", `1${"é".repeat(200)}`, `2${"é".repeat(200)}`];
     const actors = Object.fromEntries(names.map((name) => [name, fromPromise(async () => name)]));
     const machine = fromXState(createMachine({ invoke: names.map((src) => ({ src })) }, { actors }));
-    const types = [...new Hosted(machine).run("start").effects.values()].map(({ type }) => type);
+    const types = [...new HostedInstance(machine).run("start").effects.values()].map(({ type }) => type);
     expect(new Set(types).size).toBe(names.length);
     expect(Object.keys(machine.handlers ?? {})).toEqual(expect.arrayContaining(types));
   });

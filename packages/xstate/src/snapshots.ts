@@ -1,16 +1,16 @@
 import type { AnyActorRef, AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from "xstate";
 import type { Chart, Invoke, Source } from "./chart.ts";
-import { type Reaction, type StateName, locate, nameFromId, nameOf } from "./identity.ts";
+import { type Reaction, type StateName, findState, nameFromId, stateNameOf } from "./identity.ts";
 import type { StoredTimers, Timers } from "./timers.ts";
 import { unsupported } from "./unsupported.ts";
 import { copyOf } from "./values.ts";
 
 /** An actor of an instance, during one transition. */
-export interface Member {
+export interface ActorRecord {
   readonly actor: AnyActorRef;
   readonly source: Source;
-  readonly parent: Member | undefined;
-  readonly children: Member[];
+  readonly parent: ActorRecord | undefined;
+  readonly children: ActorRecord[];
   readonly systemId: string | undefined;
   readonly syncSnapshot: boolean | undefined;
   timers: Timers;
@@ -55,7 +55,7 @@ export interface StoredInvoke extends StateName, Reaction {
  * Whether an actor can still receive events. XState leaves the children of a failed machine running, but this adapter
  * stops them.
  */
-export function isRunning({ actor, phase, parent }: Member): boolean {
+export function isRunning({ actor, phase, parent }: ActorRecord): boolean {
   if (phase === "created" || phase === "stopped" || actor.getSnapshot().status !== "active") return false;
   return parent === undefined || isRunning(parent);
 }
@@ -90,8 +90,8 @@ export function convertValues(snapshot: object, convert: (value: unknown) => unk
 }
 
 /** Returns the JSON form of an actor and its descendants. */
-export function persist(member: Member, encode: (value: unknown) => unknown): Persisted {
-  const { actor, source } = member;
+export function persist(record: ActorRecord, encode: (value: unknown) => unknown): Persisted {
+  const { actor, source } = record;
   const snapshot = actor.getSnapshot() as AnyMachineSnapshot;
   if (isBareError(snapshot)) return convertValues({ ...snapshot }, encode) as Persisted;
   if (source.kind !== "machine") {
@@ -99,22 +99,22 @@ export function persist(member: Member, encode: (value: unknown) => unknown): Pe
   }
   // XState's own form cannot hold a reference to a parent or sibling, or a child that is not in `children`.
   const bare = source.logic.getPersistedSnapshot({ ...snapshot, context: {}, children: {} });
-  const invokes = source.chart.invokedIn(snapshot._nodes);
-  const children = isRunning(member)
+  const invokes = source.chart.invokesOfStates(snapshot._nodes);
+  const children = isRunning(record)
     ? [
-        ...member.children.flatMap((child) => entryOf(child, snapshot, invokes, encode)),
-        ...Object.entries(member.detached),
+        ...record.children.flatMap((child) => persistChild(child, snapshot, invokes, encode)),
+        ...Object.entries(record.detached),
       ]
     : [];
   const persisted = { ...bare, context: snapshot.context, children: Object.fromEntries(children) };
   return convertValues(
-    withHistory(persisted, (id) => ({ id })),
+    mapHistoryStates(persisted, (id) => ({ id })),
     encode,
   ) as Persisted;
 }
 
-function entryOf(
-  child: Member,
+function persistChild(
+  child: ActorRecord,
   { children }: AnyMachineSnapshot,
   invokes: ReadonlyMap<string, Invoke>,
   encode: (value: unknown) => unknown,
@@ -141,11 +141,11 @@ function entryOf(
 }
 
 function storedInvoke({ node, targets, hash, code }: Invoke): StoredInvoke {
-  return { ...nameOf(node), targets, hash, code };
+  return { ...stateNameOf(node), targets, hash, code };
 }
 
 /** Converts a machine's stored snapshot to what XState restores. Each child gets its whole entry as its `snapshot`. */
-export function restorable(chart: Chart, persisted: Persisted): object {
+export function toRestorableSnapshot(chart: Chart, persisted: Persisted): object {
   const children = Object.entries(persisted.children ?? {}).flatMap(([key, child]) => {
     const source = chart.sources.find(({ name }) => name === child.src);
     // Release 0.2.0 stored such children without ever starting them.
@@ -158,14 +158,14 @@ export function restorable(chart: Chart, persisted: Persisted): object {
     return [[key, { ...child, src: source.reference, snapshot: child }] as const];
   });
   const snapshot = { ...persisted, children: Object.fromEntries(children) };
-  return withHistory(snapshot, (id) => locate(chart.nodes, nameFromId(id)));
+  return mapHistoryStates(snapshot, (id) => findState(chart.nodes, nameFromId(id)));
 }
 
 /**
  * Replaces the state nodes in a snapshot's history, and drops those that `convert` does not know. They are stored as
  * `{ id }`, as recent versions of XState do; 5.19 neither writes nor reads that form.
  */
-function withHistory(snapshot: object, convert: (id: string) => { readonly id: string } | undefined): object {
+function mapHistoryStates(snapshot: object, convert: (id: string) => { readonly id: string } | undefined): object {
   const { historyValue = {} } = snapshot as Persisted;
   const entries = Object.entries(historyValue)
     .map(([key, nodes]) => [convert(key)?.id ?? key, nodes.flatMap(({ id }) => convert(id) ?? [])] as const)

@@ -9,9 +9,9 @@ import {
 } from "xstate";
 import type { Chart, Source } from "./chart.ts";
 import { Delays, isDelay } from "./delays.ts";
-import { rebind } from "./invokes.ts";
+import { rebindChildren } from "./invokes.ts";
 import {
-  type Member,
+  type ActorRecord,
   type Persisted,
   type StoredChild,
   convertValues,
@@ -19,7 +19,7 @@ import {
   isBareError,
   isRunning,
   persist,
-  restorable,
+  toRestorableSnapshot,
 } from "./snapshots.ts";
 import { type DelayedEvent, type StoredTimers, Timers } from "./timers.ts";
 import { isUnsupported, unsupported } from "./unsupported.ts";
@@ -33,7 +33,7 @@ export interface StoredSystem extends Persisted, StoredTimers {
 }
 
 /** What a transition provides to its actors. */
-interface Circumstances {
+interface TransitionEnvironment {
   readonly id: string;
   readonly input: unknown;
   readonly random: () => number;
@@ -68,14 +68,14 @@ const eventsMax = 10_000;
  * them are ordered exactly as under `createActor`, but their timers, promises and custom actions are only recorded.
  */
 export class System {
-  readonly #members = new Map<string, Member>();
-  readonly #byActor = new Map<unknown, Member>();
+  readonly #actors = new Map<string, ActorRecord>();
+  readonly #byActor = new Map<unknown, ActorRecord>();
   readonly #stopped = new Map<string, object>();
   readonly #alarms = new Map<string, Alarm | null>();
   readonly #work: Work;
   readonly #random: () => number;
   readonly #onInert: ((problem: string) => void) | undefined;
-  readonly #root: Member;
+  readonly #root: ActorRecord;
   #sequence: number;
   #isRestoring: boolean;
   #events = 0;
@@ -85,7 +85,7 @@ export class System {
   #hasFailed = false;
 
   /** Restores the actors of `stored`, or starts the machine with `input` if there is none. */
-  constructor(chart: Chart, stored: StoredSystem | undefined, given: Circumstances) {
+  constructor(chart: Chart, stored: StoredSystem | undefined, given: TransitionEnvironment) {
     this.#work = given.work;
     this.#random = given.random;
     this.#onInert = given.onInert;
@@ -94,21 +94,21 @@ export class System {
     const root = createActor(chart.machine, {
       id: given.id,
       input: given.input,
-      ...(stored === undefined ? {} : { snapshot: asChild(stored) as never }),
+      ...(stored === undefined ? {} : { snapshot: toStoredChild(stored) as never }),
       // XState reports each new actor before it runs any of its logic.
       inspect: (event) => event.type === "@xstate.actor" && this.#adopt(event.actorRef as AnyActorRef, chart),
     });
-    this.#root = this.#member(root);
-    if (root.getSnapshot().status === "error") this.#fail(root.getSnapshot().error);
-    this.#check();
+    this.#root = this.#actorRecord(root);
+    if (root.getSnapshot().status === "error") this.#failTransition(root.getSnapshot().error);
+    this.#throwIfFailed();
     if (this.#isRestoring) {
-      for (const { actor } of this.#members.values()) convertValues(actor.getSnapshot(), this.#revive);
+      for (const { actor } of this.#actors.values()) convertValues(actor.getSnapshot(), this.#revive);
     }
     // Without an observer, XState would rethrow the error from a timer and end the process.
-    root.subscribe({ error: (error) => this.#hasFailed || this.#fail(error) });
+    root.subscribe({ error: (error) => this.#hasFailed || this.#failTransition(error) });
     root.start();
     this.#isRestoring = false;
-    this.#check();
+    this.#throwIfFailed();
   }
 
   /** Delivers an event from a client to the root. */
@@ -122,11 +122,14 @@ export class System {
 
   /** Delivers the event of an alarm. */
   sendDelayed(delayed: DelayedEvent): void {
-    const from = this.#awaited(delayed["quorate.from"]?.sessionId ?? rootSessionId, `the timer ${delayed.type}`);
-    const event = from.timers.received(delayed);
+    const from = this.#requireRunningActor(
+      delayed["quorate.from"]?.sessionId ?? rootSessionId,
+      `the timer ${delayed.type}`,
+    );
+    const event = from.timers.onAlarmFired(delayed);
     if (event === undefined) return;
     const sessionId = delayed["quorate.to"] ?? from.actor.sessionId;
-    if (delayed["quorate.handled"] && handles(this.#members.get(sessionId), event) === false) {
+    if (delayed["quorate.handled"] && handles(this.#actors.get(sessionId), event) === false) {
       throw unsupported(
         `no state handles the delayed event ${JSON.stringify(event.type)} any more; restore its transition and retry, or discard it if it is obsolete`,
       );
@@ -135,27 +138,27 @@ export class System {
   }
 
   /** Delivers the encoded event with the result of a promise to its actor. */
-  settle(sessionId: string, event: AnyEventObject): void {
-    this.#awaited(sessionId, "the result");
+  settlePromise(sessionId: string, event: AnyEventObject): void {
+    this.#requireRunningActor(sessionId, "the result");
     this.sendTo({ sessionId }, event);
   }
 
   /** Delivers an encoded event to an actor, if it is still running. */
   sendTo(to: { readonly sessionId?: string; readonly systemId?: string }, event: unknown): void {
-    const member =
+    const actorRecord =
       to.systemId === undefined
-        ? this.#members.get(String(to.sessionId))
+        ? this.#actors.get(String(to.sessionId))
         : this.#byActor.get(this.#root.actor.system.get(to.systemId));
-    this.#deliver(member, this.#revive(event) as AnyEventObject);
+    this.#deliver(actorRecord, this.#revive(event) as AnyEventObject);
   }
 
   /** Returns the new state and the alarm changes, and records the promises that started or were cancelled. */
   finish(): { readonly state: StoredSystem; readonly alarms: ReadonlyMap<string, Alarm | null> } {
-    for (const member of this.#members.values()) {
-      const { actor, source, phase, wasRunning } = member;
-      const runs = isRunning(member);
-      if (!runs) member.timers.cancelAll();
-      else if (source.kind === "machine") member.timers.keepOnly(actor.getSnapshot()._nodes);
+    for (const actorRecord of this.#actors.values()) {
+      const { actor, source, phase, wasRunning } = actorRecord;
+      const runs = isRunning(actorRecord);
+      if (!runs) actorRecord.timers.cancelAll();
+      else if (source.kind === "machine") actorRecord.timers.retainActive(actor.getSnapshot()._nodes);
       if (source.kind !== "promise") continue;
       const { input, status } = actor.getSnapshot();
       if (runs && phase === "started") this.#work.startPromise(actor, source.effectType, input);
@@ -170,34 +173,34 @@ export class System {
    * Returns the running actor that a timer or result belongs to. A stopping actor cancels its work, so a missing one
    * was removed by an edit or by `migrate`, and the work must fail.
    */
-  #awaited(sessionId: string, work: string): Member {
-    const member = this.#members.get(sessionId);
-    if (member !== undefined && isRunning(member)) return member;
+  #requireRunningActor(sessionId: string, work: string): ActorRecord {
+    const actorRecord = this.#actors.get(sessionId);
+    if (actorRecord !== undefined && isRunning(actorRecord)) return actorRecord;
     throw unsupported(
       `${work} belongs to the actor ${sessionId}, which no active state invokes any more; restore its invoke and retry, or discard it if it is obsolete`,
     );
   }
 
-  #deliver(member: Member | undefined, event: AnyEventObject): void {
-    if (member !== undefined && isRunning(member)) member.actor.send(event);
-    this.#check();
+  #deliver(actorRecord: ActorRecord | undefined, event: AnyEventObject): void {
+    if (actorRecord !== undefined && isRunning(actorRecord)) actorRecord.actor.send(event);
+    this.#throwIfFailed();
   }
 
-  #fail(error: unknown): void {
+  #failTransition(error: unknown): void {
     this.#fatal ??= { error };
   }
 
-  #check(): void {
+  #throwIfFailed(): void {
     if (this.#fatal !== undefined) throw this.#fatal.error;
   }
 
-  #member(actor: unknown): Member {
-    const member = this.#byActor.get(actor);
-    if (member !== undefined) return member;
+  #actorRecord(actor: unknown): ActorRecord {
+    const actorRecord = this.#byActor.get(actor);
+    if (actorRecord !== undefined) return actorRecord;
     const error = unsupported(
       `the actor ${JSON.stringify((actor as Reference | undefined)?.id)} was created outside this instance, so it cannot be stored or receive events; invoke or spawn it instead`,
     );
-    this.#fail(error);
+    this.#failTransition(error);
     throw error;
   }
 
@@ -205,12 +208,13 @@ export class System {
     return this.#stopped.get((actor as Reference | undefined)?.sessionId ?? "") === actor && actor !== undefined;
   }
 
-  readonly #encode = (value: unknown): unknown => encode(value, (actor) => this.#isStub(actor) || this.#member(actor));
+  readonly #encode = (value: unknown): unknown =>
+    encode(value, (actor) => this.#isStub(actor) || this.#actorRecord(actor));
 
   readonly #revive = (value: unknown): unknown =>
     revive(value, (reference) => {
       const { sessionId } = reference;
-      const found = this.#members.get(sessionId)?.actor ?? this.#stopped.get(sessionId);
+      const found = this.#actors.get(sessionId)?.actor ?? this.#stopped.get(sessionId);
       if (found !== undefined) return found;
       const stub = { ...reference, send: () => undefined, getSnapshot: () => ({ status: "stopped" }) };
       this.#stopped.set(sessionId, stub);
@@ -224,15 +228,16 @@ export class System {
     let source: Source = { kind: "machine", name: "", reference: "", logic: rootChart.machine, chart: rootChart };
     if (parent === undefined) {
       internals.sessionId = rootSessionId;
-      this.#intercept(internals.system);
+      this.#interceptSystem(internals.system);
     } else {
       const { chart } = parent.source as Source & { readonly kind: "machine" };
       source =
-        this.#inert(chart, internals.src) ?? this.#guarded(parent, () => chart.source(internals.src, chart.machine.id));
+        this.#findInertSource(chart, internals.src) ??
+        this.#runGuarded(parent, () => chart.source(internals.src, chart.machine.id));
     }
     const { systemId, syncSnapshot } = internals.options;
     const timers = this.#timers({}, actor, source, []);
-    const member: Member = {
+    const actorRecord: ActorRecord = {
       actor,
       source,
       parent,
@@ -244,17 +249,17 @@ export class System {
       phase: "created",
       wasRunning: false,
     };
-    parent?.children.push(member);
-    this.#byActor.set(actor, member);
-    if (!this.#isRestoring) this.#members.set(actor.sessionId, member);
-    internals.logic = this.#recording(member);
+    parent?.children.push(actorRecord);
+    this.#byActor.set(actor, actorRecord);
+    if (!this.#isRestoring) this.#actors.set(actor.sessionId, actorRecord);
+    internals.logic = this.#wrapLogic(actorRecord);
   }
 
   /**
    * Returns unsupported logic that may be spawned but never starts, because release 0.2.0 let `spawn` create any named
    * actor without starting it.
    */
-  #inert(chart: Chart, src: unknown): Source | undefined {
+  #findInertSource(chart: Chart, src: unknown): Source | undefined {
     const source = chart.sources.find(({ reference }) => reference === src);
     if (source?.kind !== "unsupported" || this.#onInert === undefined) return undefined;
     this.#onInert(`the spawned actor ${JSON.stringify(src)} never starts: it is ${source.problem}`);
@@ -267,91 +272,91 @@ export class System {
     return new Timers(stored, this.#alarms, this.#random, { child, delays });
   }
 
-  #intercept(system: Internals["system"]): void {
+  #interceptSystem(system: Internals["system"]): void {
     // XState numbers actors per process, but these ids are stored and must be the same on every node.
     system._bookId = () => (this.#isRestoring ? "" : `x:${++this.#sequence}`);
     const relay = system._relay;
     system._relay = (source, target, event) => {
       // A restored child announces its snapshot again when it starts.
       if (this.#isRestoring || this.#isStub(target)) return;
-      const { actor, phase } = this.#member(target);
+      const { actor, phase } = this.#actorRecord(target);
       // XState would log a warning.
       if (phase === "stopped" || (phase !== "created" && actor.getSnapshot().status !== "active")) return;
       relay(source, target, event);
     };
     Object.assign(system.scheduler, {
       schedule: (source: AnyActorRef, target: AnyActorRef, event: AnyEventObject, delay: number, id?: string) => {
-        if (!this.#isStub(target)) this.#member(target);
-        const encoded = this.#guarded(undefined, () => this.#encode(event)) as DelayedEvent;
+        if (!this.#isStub(target)) this.#actorRecord(target);
+        const encoded = this.#runGuarded(undefined, () => this.#encode(event)) as DelayedEvent;
         const isHandled = !isDelay(event.type) && handles(this.#byActor.get(target), event);
         const routed = source === target ? encoded : { ...encoded, "quorate.to": target.sessionId };
-        this.#member(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
+        this.#actorRecord(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
       },
-      cancel: (source: AnyActorRef, id: string) => this.#member(source).timers.cancel(id),
+      cancel: (source: AnyActorRef, id: string) => this.#actorRecord(source).timers.cancel(id),
     });
   }
 
   /** Wraps an actor's logic so that it has no side effects. */
-  #recording(member: Member): AnyActorLogic {
-    const { logic, kind } = member.source;
+  #wrapLogic(actorRecord: ActorRecord): AnyActorLogic {
+    const { logic, kind } = actorRecord.source;
     let scoped: AnyActorScope | undefined;
-    const scope = (given: AnyActorScope) => (scoped ??= this.#scope(member, given));
+    const scope = (given: AnyActorScope) => (scoped ??= this.#scope(actorRecord, given));
     return {
       getPersistedSnapshot: (snapshot, options) => logic.getPersistedSnapshot(snapshot, options),
       getInitialSnapshot: (given, input) =>
-        this.#guarded(member, () => {
-          const snapshot = initialSnapshot(member.source, scope(given), input);
+        this.#runGuarded(actorRecord, () => {
+          const snapshot = initialSnapshot(actorRecord.source, scope(given), input);
           // Recent versions of XState return the error instead of throwing it.
-          if (snapshot.status === "error") this.#noteError(member, snapshot.error);
+          if (snapshot.status === "error") this.#handleError(actorRecord, snapshot.error);
           // An entry action or a reducer may have stored a constant of the definition, which an event could mutate.
           return convertValues({ ...snapshot }, copyOf);
         }),
       restoreSnapshot: (stored, given) =>
-        this.#guarded(undefined, () => this.#restore(member, stored as unknown as StoredChild, given)),
+        this.#runGuarded(undefined, () => this.#restore(actorRecord, stored as unknown as StoredChild, given)),
       start: (snapshot, given) => {
-        member.phase = this.#isRestoring ? "restored" : "started";
+        actorRecord.phase = this.#isRestoring ? "restored" : "started";
         if (kind === "machine") logic.start?.(snapshot, scope(given));
       },
       transition: (snapshot, event, given) => {
         if (++this.#events > eventsMax) {
-          this.#fail(new RangeError(`the actors exchanged more than ${eventsMax} events in one transition`));
+          this.#failTransition(new RangeError(`the actors exchanged more than ${eventsMax} events in one transition`));
         }
         if (this.#fatal !== undefined) return snapshot;
-        if (event.type === "xstate.stop") member.phase = "stopped";
+        if (event.type === "xstate.stop") actorRecord.phase = "stopped";
         if (kind === "unsupported") return snapshot;
-        const next = this.#guarded(member, () => logic.transition(snapshot, event, scope(given)));
-        if (member === this.#root && next.status === "error") this.#hasFailed = true;
+        const next = this.#runGuarded(actorRecord, () => logic.transition(snapshot, event, scope(given)));
+        if (actorRecord === this.#root && next.status === "error") this.#hasFailed = true;
         return next;
       },
     };
   }
 
-  #restore(member: Member, stored: StoredChild, scope: AnyActorScope): unknown {
-    const { actor, source } = member;
+  #restore(actorRecord: ActorRecord, stored: StoredChild, scope: AnyActorScope): unknown {
+    const { actor, source } = actorRecord;
     const { sessionId = `x:${++this.#sequence}`, id = actor.id, snapshot } = stored;
     Object.assign(actor, { sessionId, id });
     // A `migrate` function may have dropped the counter.
     this.#sequence = Math.max(this.#sequence, Number(sessionId.slice(2)) || 0);
-    this.#members.set(sessionId, member);
-    member.wasRunning = snapshot.status === "active";
-    const active = source.kind === "machine" && member.wasRunning ? source.chart.activeIn(snapshot) : [];
-    member.timers = this.#timers(stored, actor, source, active);
+    this.#actors.set(sessionId, actorRecord);
+    actorRecord.wasRunning = snapshot.status === "active";
+    const active = source.kind === "machine" && actorRecord.wasRunning ? source.chart.activeStatesOf(snapshot) : [];
+    actorRecord.timers = this.#timers(stored, actor, source, active);
     if (isBareError(snapshot)) return { ...snapshot };
     let restored: object = { ...snapshot };
     if (source.kind === "machine") {
-      const { children, detached } = rebind(source.chart, snapshot.children ?? {}, active);
-      member.detached = detached;
-      restored = restorable(source.chart, { ...snapshot, children });
+      const { children, detached } = rebindChildren(source.chart, snapshot.children ?? {}, active);
+      actorRecord.detached = detached;
+      restored = toRestorableSnapshot(source.chart, { ...snapshot, children });
     }
     return source.logic.restoreSnapshot?.(restored as never, scope) ?? restored;
   }
 
-  #scope(member: Member, given: AnyActorScope): AnyActorScope {
-    const { actor, source, parent } = member;
+  #scope(actorRecord: ActorRecord, given: AnyActorScope): AnyActorScope {
+    const { actor, source, parent } = actorRecord;
     const record = (action: ChosenAction) => () => {
       if (source.kind !== "machine") return;
       const name = () => `action:${++this.#sequence}`;
-      this.#guarded(undefined, () => this.#work.addAction(source.chart, action, { name, encode: this.#encode }));
+      this.#runGuarded(undefined, () => this.#work.addAction(source.chart, action, { name, encode: this.#encode }));
     };
     return {
       ...given,
@@ -362,7 +367,7 @@ export class System {
       actionExecutor: (action) => {
         if (action.type === "xstate.spawnChild" && source.kind === "machine") {
           // Unlike `spawn`, this has always failed for unsupported logic.
-          this.#guarded(member, () =>
+          this.#runGuarded(actorRecord, () =>
             source.chart.source((action.params as { src: unknown }).src, source.chart.machine.id),
           );
         }
@@ -378,28 +383,28 @@ export class System {
   }
 
   /** Runs code on behalf of an actor. Without an actor, any exception fails the transition. */
-  #guarded<Result>(member: Member | undefined, run: () => Result): Result {
+  #runGuarded<Result>(actorRecord: ActorRecord | undefined, run: () => Result): Result {
     try {
       return run();
     } catch (error) {
-      this.#noteError(member, error);
+      this.#handleError(actorRecord, error);
       throw error;
     }
   }
 
   /** An exception in a child goes to its parent, as in XState, unless it comes from `reject` or from this adapter. */
-  #noteError(member: Member | undefined, error: unknown): void {
+  #handleError(actorRecord: ActorRecord | undefined, error: unknown): void {
     const isRejection = (error as { readonly kind?: unknown } | undefined)?.kind === "quorate-refusal";
-    if (member?.parent === undefined || isRejection || isUnsupported(error)) this.#fail(error);
+    if (actorRecord?.parent === undefined || isRejection || isUnsupported(error)) this.#failTransition(error);
   }
 }
 
 /** Whether the receiver's chart has a transition for an event; undefined unless the receiver is a machine. */
-function handles(receiver: Member | undefined, { type }: AnyEventObject): boolean | undefined {
+function handles(receiver: ActorRecord | undefined, { type }: AnyEventObject): boolean | undefined {
   return receiver?.source.kind === "machine" ? receiver.source.chart.handles(type) : undefined;
 }
 
-function asChild(stored: StoredSystem): StoredChild {
+function toStoredChild(stored: StoredSystem): StoredChild {
   const { isStarted: _, sequence: _sequence, timers, delays, ...snapshot } = stored;
   return { src: "", sessionId: rootSessionId, snapshot, timers, delays };
 }

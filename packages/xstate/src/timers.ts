@@ -100,8 +100,8 @@ export class Timers {
   }
 
   /** Cancels the `after` timers of all states that are not in `active`. */
-  keepOnly(active: readonly AnyStateNode[]): void {
-    for (const alarm of this.#delays?.keepOnly(active) ?? []) this.#remove(alarm);
+  retainActive(active: readonly AnyStateNode[]): void {
+    for (const alarm of this.#delays?.retainActive(active) ?? []) this.#remove(alarm);
   }
 
   /** Cancels the timers of an actor that has stopped. The root has no list of its alarms; it ignores those that fire. */
@@ -114,7 +114,7 @@ export class Timers {
   /**
    * Records that an alarm has fired, and returns the event as the current chart would have raised it, if one is due.
    */
-  received(delayed: DelayedEvent): AnyEventObject | undefined {
+  onAlarmFired(delayed: DelayedEvent): AnyEventObject | undefined {
     const { "quorate.timer": id, "quorate.from": from, "quorate.to": to, "quorate.handled": _, ...event } = delayed;
     if (id !== undefined) this.#release(id);
     if (from !== undefined) this.#names.delete(from.alarm);
@@ -129,16 +129,16 @@ export class Timers {
     if (sessionId !== undefined) this.#names.add(alarm);
     const input = sessionId === undefined ? event : { ...event, "quorate.from": { sessionId, alarm } };
     // Keeps the alarms in the order in which they were last set.
-    this.#changes.delete(this.#qualified(alarm));
-    this.#changes.set(this.#qualified(alarm), { afterMs, transition: "delayed", input });
+    this.#changes.delete(this.#qualifiedName(alarm));
+    this.#changes.set(this.#qualifiedName(alarm), { afterMs, transition: "delayed", input });
   }
 
   #remove(alarm: string): void {
     this.#names.delete(alarm);
-    this.#changes.set(this.#qualified(alarm), null);
+    this.#changes.set(this.#qualifiedName(alarm), null);
   }
 
-  #qualified(alarm: string): string {
+  #qualifiedName(alarm: string): string {
     return this.#child === undefined ? alarm : `${this.#child}/${alarm}`;
   }
 

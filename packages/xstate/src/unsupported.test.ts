@@ -13,7 +13,7 @@ import {
   setup,
   spawnChild,
 } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const never = (): never => {
@@ -73,7 +73,9 @@ describe.each(["the root", "a child with onError"])("an unsupported operation in
       invoke: { id: "c", src: inner, onError: {} },
       on: { GO: { actions: forwardTo("c") } },
     });
-    const hosted = new Hosted(fromXState(where === "the root" ? inner : (outer as never), { actions: "worker" }));
+    const hosted = new HostedInstance(
+      fromXState(where === "the root" ? inner : (outer as never), { actions: "worker" }),
+    );
     expect(hosted.try("send", { type: "GO" })).toMatchObject({
       isMistake: true,
       message: expect.stringContaining(message),
@@ -83,5 +85,5 @@ describe.each(["the root", "a child with onError"])("an unsupported operation in
 
 it("fails an event that actors would pass on forever", () => {
   const echo = createMachine({ on: { GO: { actions: sendTo(({ self }) => self, { type: "GO" }) } } });
-  expect(() => new Hosted(fromXState(echo)).run("send", { type: "GO" })).toThrow("more than 10000 events");
+  expect(() => new HostedInstance(fromXState(echo)).run("send", { type: "GO" })).toThrow("more than 10000 events");
 });

@@ -36,11 +36,11 @@ export function kindOf(logic: AnyActorLogic): LogicKind | { readonly problem: st
 
 function creatorOf(logic: AnyActorLogic): string | undefined {
   const data = {};
-  const after = (type: string) => logic.transition({ status: "active" }, { type, data }, { self: {} } as never);
+  const snapshotAfter = (type: string) => logic.transition({ status: "active" }, { type, data }, { self: {} } as never);
   try {
-    if (after("xstate.promise.resolve").output === data) return "fromPromise";
-    if (after("xstate.observable.next").context === data) return "fromObservable";
-    return after("xstate.observable.complete").status === "done" ? "fromEventObservable" : undefined;
+    if (snapshotAfter("xstate.promise.resolve").output === data) return "fromPromise";
+    if (snapshotAfter("xstate.observable.next").context === data) return "fromObservable";
+    return snapshotAfter("xstate.observable.complete").status === "done" ? "fromEventObservable" : undefined;
   } catch {
     // A callback actor cannot receive events before it has started.
     return "fromCallback";

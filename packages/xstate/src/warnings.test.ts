@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { assign, createMachine, enqueueActions, fromCallback, raise, sendTo, spawnChild } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const never = (): never => {
@@ -14,7 +14,7 @@ function load(a: object, b: object = {}, options: object = {}) {
   onTestFinished(() => warn.mockRestore());
   const config = { id: "m", context: {}, initial: "a", states: { a, b, c: { entry: "mail" } } };
   const chart = createMachine(config as never, { actions: { mail: never }, actors: { ticker: fromCallback(never) } });
-  return { hosted: new Hosted(fromXState(chart, { name: `warned ${count++}`, ...options })), warnings };
+  return { hosted: new HostedInstance(fromXState(chart, { name: `warned ${count++}`, ...options })), warnings };
 }
 const go = { type: "GO" };
 
@@ -66,7 +66,7 @@ describe("warning about an action that is neither run nor returned", () => {
   it("is logged at run time if the action is enqueued dynamically", () => {
     const { hosted, warnings } = load({ after: { 10: { actions: enqueueActions(({ enqueue }) => enqueue("mail")) } } });
     expect(warnings).toEqual([]);
-    hosted.run("start").pass(10);
+    hosted.run("start").advanceTime(10);
     expect(warnings).toEqual([expect.stringContaining('"mail" follow a delay')]);
   });
 

@@ -24,7 +24,7 @@ export class Warnings {
 
   /** Inspects the charts that can run. `problems` are other findings to include. */
   check(charts: Iterable<Chart>, policy: Policy, problems: readonly string[]): void {
-    const [inline, lost] = [new Set<string>(), new Set<string>()];
+    const [inline, reportLostActions] = [new Set<string>(), new Set<string>()];
     for (const chart of charts) {
       for (const node of policy.runsActions ? [] : chart.nodes) {
         for (const [place, actions] of actionLists(node)) {
@@ -34,12 +34,12 @@ export class Warnings {
       }
       for (const [action, node] of actionsWithoutCaller(chart)) {
         const name = returnedName(chart, action, policy);
-        if (name !== undefined) lost.add(`${JSON.stringify(name)} in ${node.id}`);
+        if (name !== undefined) reportLostActions.add(`${JSON.stringify(name)} in ${node.id}`);
       }
     }
     const findings = [
       ...(inline.size === 0 ? [] : [`the inline actions in ${listOf(inline)} are not run`]),
-      ...(lost.size === 0 ? [] : [lostText(lost)]),
+      ...(reportLostActions.size === 0 ? [] : [describeLostActions(reportLostActions)]),
     ];
     const all = [
       ...problems,
@@ -49,9 +49,9 @@ export class Warnings {
   }
 
   /** Reports actions that a transition without a caller has returned, such as those of `enqueueActions`. */
-  lost(actions: readonly SentAction[]): void {
+  reportLostActions(actions: readonly SentAction[]): void {
     const names = new Set(actions.filter(({ type }) => type !== "xstate.emit").map(({ type }) => JSON.stringify(type)));
-    if (names.size > 0) this.warn(`${lostText(names)}; to run them, ${this.#advice}`);
+    if (names.size > 0) this.warn(`${describeLostActions(names)}; to run them, ${this.#advice}`);
   }
 
   warn(text: string): void {
@@ -63,7 +63,7 @@ export class Warnings {
   }
 }
 
-function lostText(names: ReadonlySet<string>): string {
+function describeLostActions(names: ReadonlySet<string>): string {
   return `the actions ${listOf(names)} follow a delay or an actor's result, so they are neither run nor returned to a caller`;
 }
 
@@ -74,7 +74,7 @@ function listOf(names: ReadonlySet<string>): string {
 
 /** The name under which an action would be returned; undefined if it is run. */
 function returnedName(chart: Chart, action: unknown, { runsActions }: Policy): string | undefined {
-  const code = chart.resolved(action);
+  const code = chart.resolveAction(action);
   const isLog = (code as { readonly type?: unknown } | undefined)?.type === "xstate.log";
   if (code !== undefined && (runsActions || !(isLog || isCustom(code)))) return undefined;
   if (typeof action === "string") return action;
@@ -85,28 +85,30 @@ function returnedName(chart: Chart, action: unknown, { runsActions }: Policy): s
 /** The actions that can run after a delay or the result of an actor, with their states. */
 function actionsWithoutCaller(chart: Chart): (readonly [unknown, AnyStateNode])[] {
   const all = chart.nodes.flatMap((node) => [...node.transitions.values()].flat());
-  const handling = (action: unknown, isDelayed: boolean): AnyTransitionDefinition[] => {
-    const { type, event, delay } = (chart.resolved(action) ?? {}) as Readonly<Record<string, unknown>>;
+  const transitionsHandling = (action: unknown, isDelayed: boolean): AnyTransitionDefinition[] => {
+    const { type, event, delay } = (chart.resolveAction(action) ?? {}) as Readonly<Record<string, unknown>>;
     if (type !== "xstate.raise" || (delay !== undefined) !== isDelayed) return [];
     return all.filter(({ eventType }) => eventType === (event as { readonly type?: unknown }).type);
   };
   const everyAction = chart.nodes.flatMap((node) => actionLists(node).flatMap(([, actions]) => actions));
   const reached = new Set([
     ...all.filter(({ eventType }) => /^xstate\.(after|done\.actor|error\.actor)\./.test(eventType)),
-    ...everyAction.flatMap((action) => handling(action, true)),
+    ...everyAction.flatMap((action) => transitionsHandling(action, true)),
   ]);
   const found: (readonly [unknown, AnyStateNode])[] = [];
   // Iterating over a Set also visits the entries added meanwhile.
   for (const { source, target = [], actions } of reached) {
-    const entered = target.flatMap((node) => [...outside(node, source), ...enteredWith(node)]);
-    const exited = target.flatMap((node) => (contains(source, node) ? [] : [source, ...outside(source, node)]));
+    const entered = target.flatMap((node) => [...ancestorsNotContaining(node, source), ...statesEnteredWith(node)]);
+    const exited = target.flatMap((node) =>
+      contains(source, node) ? [] : [source, ...ancestorsNotContaining(source, node)],
+    );
     const steps = [
       ...exited.flatMap((node) => node.exit.map((action) => [action, node] as const)),
       ...actions.map((action) => [action, source] as const),
       ...entered.flatMap((node) => node.entry.map((action) => [action, node] as const)),
     ];
     found.push(...steps);
-    for (const next of steps.flatMap(([action]) => handling(action, false))) reached.add(next);
+    for (const next of steps.flatMap(([action]) => transitionsHandling(action, false))) reached.add(next);
     for (const next of entered.flatMap(({ always = [] }) => always)) reached.add(next);
   }
   return found;
@@ -117,11 +119,11 @@ function contains(outer: AnyStateNode, inner: AnyStateNode | undefined): boolean
 }
 
 /** The ancestors of a state that do not contain another. */
-function outside({ parent }: AnyStateNode, other: AnyStateNode): AnyStateNode[] {
-  return parent === undefined || contains(parent, other) ? [] : [parent, ...outside(parent, other)];
+function ancestorsNotContaining({ parent }: AnyStateNode, other: AnyStateNode): AnyStateNode[] {
+  return parent === undefined || contains(parent, other) ? [] : [parent, ...ancestorsNotContaining(parent, other)];
 }
 
-function enteredWith(node: AnyStateNode): AnyStateNode[] {
+function statesEnteredWith(node: AnyStateNode): AnyStateNode[] {
   const below = node.type === "parallel" ? Object.values(node.states) : node.initial.target;
-  return [node, ...below.flatMap(enteredWith)];
+  return [node, ...below.flatMap(statesEnteredWith)];
 }

@@ -61,18 +61,18 @@ export function effectOptions(
   given: XStateEffectOptions | ((effectType: string) => XStateEffectOptions | undefined) | undefined,
 ): Policy["optionsOf"] {
   if (typeof given !== "function") {
-    const options = checked(given);
+    const options = validateEffectOptions(given);
     return () => options;
   }
   const known = new Map<string, XStateEffectOptions>();
   return (type) => {
-    const options = known.get(type) ?? checked(given(type));
+    const options = known.get(type) ?? validateEffectOptions(given(type));
     known.set(type, options);
     return options;
   };
 }
 
-function checked(options: XStateEffectOptions = {}): XStateEffectOptions {
+function validateEffectOptions(options: XStateEffectOptions = {}): XStateEffectOptions {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw new TypeError(`effects must be an object or a function that returns one, got ${JSON.stringify(options)}`);
   }
@@ -104,7 +104,7 @@ export class Work {
         `the input of the promise actor ${JSON.stringify(id)} contains an actor reference, which a worker cannot use; return a result instead`,
       );
     });
-    const copy = input === undefined ? input : json(input, "input", `the promise actor ${JSON.stringify(id)}`);
+    const copy = input === undefined ? input : copyAsJson(input, "input", `the promise actor ${JSON.stringify(id)}`);
     this.#start(sessionId, { type, input: copy, onDone: "resolved", onError: "rejected" });
   }
 
@@ -132,7 +132,7 @@ export class Work {
     }
     const { context, event, self } = info;
     const args = isBuiltIn ? params : { context, event: withPlainSnapshot(event), params, self };
-    const input = json(system.encode(args), "args", `the action ${JSON.stringify(name)}`);
+    const input = copyAsJson(system.encode(args), "args", `the action ${JSON.stringify(name)}`);
     this.#start(system.name(), { type, input, queue: "actions", onDone: isBuiltIn ? undefined : "acted" });
   }
 
@@ -146,7 +146,7 @@ export class Work {
 }
 
 /** Copies a value, because later actions of the same transition may mutate it. */
-function json(value: unknown, name: string, owner: string): unknown {
+function copyAsJson(value: unknown, name: string, owner: string): unknown {
   const encoded = encodeJson(value, name);
   if (encoded.kind === "not-json") throw new TypeError(`${owner} cannot be passed to a worker: ${encoded.message}`);
   return JSON.parse(encoded.text);

@@ -1,21 +1,21 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect } from "vitest";
 import { type AnyStateMachine, createActor, fromPromise } from "xstate";
-import { Hosted, virtualClock } from "./hosted.test-support.ts";
+import { HostedInstance, virtualClock } from "./hosted.test-support.ts";
 import { type FromXStateOptions, fromXState } from "./xstate.ts";
 
 /** Settles a pending promise, chosen by its input or by its index among the sorted inputs. */
-export type Settling = { readonly settle: string | number; readonly output?: unknown; readonly error?: unknown };
+export type Settlement = { readonly settle: string | number; readonly output?: unknown; readonly error?: unknown };
 
 /** An event to send, a number of milliseconds by which to advance the clock, or the settlement of a promise. */
-export type Step = { readonly type: string; readonly [field: string]: unknown } | number | Settling;
+export type Step = { readonly type: string; readonly [field: string]: unknown } | number | Settlement;
 
 type Args = { readonly context: unknown; readonly event: unknown };
 
 /** Everything outside a machine: what its actions did, and its promises, which the test settles. */
-export class World {
+export class TestEnvironment {
   readonly notes: unknown[] = [];
-  readonly #pending: { input: string; signal: AbortSignal; settle: (settling: Settling) => void }[] = [];
+  readonly #pending: { input: string; signal: AbortSignal; settle: (settling: Settlement) => void }[] = [];
 
   /** A new promise actor. Its input must be unique among those pending. */
   promise() {
@@ -23,7 +23,7 @@ export class World {
     return fromPromise<any, string>(
       ({ input, signal }) =>
         new Promise((resolve, reject) => {
-          const settle = (settling: Settling) =>
+          const settle = (settling: Settlement) =>
             // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- users' promises reject with any value
             "error" in settling ? reject(settling.error) : resolve(settling.output);
           this.#pending.push({ input, signal, settle });
@@ -32,9 +32,9 @@ export class World {
   }
 
   /** A new anonymous action that records its arguments. */
-  note(label: string) {
+  recordingAction(label: string) {
     return ({ context, event }: Args, params?: unknown): void => {
-      this.notes.push(plain({ label, context, event, params }));
+      this.notes.push(normalize({ label, context, event, params }));
     };
   }
 
@@ -43,7 +43,7 @@ export class World {
     return this.#pending.flatMap(({ input, signal }) => (signal.aborted ? [] : [input])).toSorted();
   }
 
-  settle(settling: Settling): void {
+  settle(settling: Settlement): void {
     const { pending } = this;
     const input = typeof settling.settle === "string" ? settling.settle : pending[settling.settle % pending.length];
     // By name, an aborted promise can be settled too.
@@ -56,20 +56,20 @@ export class World {
 }
 
 /** Converts live and stored values to a common form for comparison. */
-function plain(value: unknown): unknown {
+function normalize(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(plain);
+  if (Array.isArray(value)) return value.map(normalize);
   const fields = value as Readonly<Record<string, unknown>>;
   if ("quorate.actor" in fields || "send" in fields) return `actor ${String(fields["id"])}`;
   if (value instanceof Error || "quorate.error" in fields) {
     return `${String(fields["name"])}: ${String(fields["message"])} (${String(fields["code"])})`;
   }
-  if ("status" in fields && "value" in fields) return plain([fields["status"], fields["value"], fields["context"]]);
-  return Object.fromEntries(Object.entries(fields).map(([key, field]) => [key, plain(field)]));
+  if ("status" in fields && "value" in fields) return normalize([fields["status"], fields["value"], fields["context"]]);
+  return Object.fromEntries(Object.entries(fields).map(([key, field]) => [key, normalize(field)]));
 }
 
 /** A live or stored snapshot with those of its children. */
-function tree(snapshot: object): unknown {
+function snapshotTree(snapshot: object): unknown {
   const { status, value, context, output, error, children = {} } = snapshot as Record<string, unknown>;
   const below = Object.entries(children as Record<string, { snapshot?: object; getSnapshot?: () => object }>)
     .map(([id, child]) => [id, child.snapshot ?? child.getSnapshot?.() ?? {}] as const)
@@ -77,8 +77,8 @@ function tree(snapshot: object): unknown {
   return {
     status,
     value,
-    values: plain({ context, output, error }),
-    children: Object.fromEntries(below.map(([id, child]) => [id, tree(child)])),
+    values: normalize({ context, output, error }),
+    children: Object.fromEntries(below.map(([id, child]) => [id, snapshotTree(child)])),
   };
 }
 
@@ -87,21 +87,21 @@ function tree(snapshot: object): unknown {
  * promises after each step. The node and the worker each build their own machine, as separate processes do.
  */
 export async function expectSameWithWorker(
-  build: (world: World) => AnyStateMachine,
+  build: (world: TestEnvironment) => AnyStateMachine,
   steps: readonly Step[],
   { input, ...options }: FromXStateOptions<AnyStateMachine> = {},
-): Promise<{ hosted: Hosted; world: World }> {
-  const [reference, onNode, world] = [new World(), new World(), new World()];
+): Promise<{ hosted: HostedInstance; world: TestEnvironment }> {
+  const [reference, onNode, world] = [new TestEnvironment(), new TestEnvironment(), new TestEnvironment()];
   const { clock, schedule } = virtualClock();
   const actor = createActor(build(reference), { id: "instance", clock, input });
   actor.subscribe({ error: () => undefined });
   actor.start();
-  const hosted = new Hosted(fromXState(build(onNode), options)).run("start", input);
+  const hosted = new HostedInstance(fromXState(build(onNode), options)).run("start", input);
   const worker = fromXState(build(world), options);
   for (const step of [0, ...steps]) {
     if (typeof step === "number") {
-      hosted.pass(step);
-      schedule.pass(step, ({ run }) => run());
+      hosted.advanceTime(step);
+      schedule.advanceTime(step, ({ run }) => run());
     } else if ("type" in step) {
       hosted.run("send", step);
       // A stopped actor ignores the event, and logs a warning.
@@ -109,11 +109,11 @@ export async function expectSameWithWorker(
     } else {
       for (const side of [reference, world]) side.settle(step);
     }
-    await Promise.all([hosted.work(worker), nextTurn()]);
+    await Promise.all([hosted.runEffects(worker), nextTurn()]);
     const { status } = actor.getSnapshot();
-    expect({ step, tree: tree(hosted.state), notes: world.notes, pending: world.pending }).toEqual({
+    expect({ step, tree: snapshotTree(hosted.state), notes: world.notes, pending: world.pending }).toEqual({
       step,
-      tree: tree(actor.getSnapshot()),
+      tree: snapshotTree(actor.getSnapshot()),
       notes: reference.notes,
       // XState 5.19 leaves the children of a failed actor running.
       pending: status === "error" ? [] : reference.pending,

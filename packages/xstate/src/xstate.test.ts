@@ -1,7 +1,7 @@
 import { type AnyMachine, type InputOf, checkTransition, runTransition } from "@quorate/machine";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import { type MachineContext, assign, createMachine, fromCallback, setup } from "xstate";
-import { Hosted } from "./hosted.test-support.ts";
+import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 /** A traffic light, as in the XState documentation. */
@@ -103,7 +103,7 @@ describe("XState machine input", () => {
     const definition = fromXState(greeter);
     expect(definition.initial).toEqual({ status: "active", value: "waiting", context: {}, isStarted: false });
     for (const name of ["Ada", "Bo"]) {
-      const { state } = new Hosted(definition).run("start", { name }).run("send", { type: "GO" });
+      const { state } = new HostedInstance(definition).run("start", { name }).run("send", { type: "GO" });
       expect(state).toMatchObject({ value: "gone", context: { greeting: `Hello, ${name}` } });
     }
     expectTypeOf<InputOf<typeof definition, "start">>().toEqualTypeOf<{ readonly name: string } | undefined>();
@@ -111,12 +111,14 @@ describe("XState machine input", () => {
 
   it("defaults to the input option of fromXState", () => {
     const definition = fromXState(greeter, { input: { name: "all" } });
-    expect(new Hosted(definition).run("start", null).state.context).toEqual({ greeting: "Hello, all" });
-    expect(new Hosted(definition).run("start", { name: "Ada" }).state.context).toEqual({ greeting: "Hello, Ada" });
+    expect(new HostedInstance(definition).run("start", null).state.context).toEqual({ greeting: "Hello, all" });
+    expect(new HostedInstance(definition).run("start", { name: "Ada" }).state.context).toEqual({
+      greeting: "Hello, Ada",
+    });
   });
 
   it("is required before the first event, and rejected after the start", () => {
-    const hosted = new Hosted(fromXState(greeter));
+    const hosted = new HostedInstance(fromXState(greeter));
     expect(hosted.try("send", { type: "GO" })).toMatchObject({ code: "INPUT_REQUIRED" });
     expect(hosted.try("start")).toMatchObject({ code: "INPUT_REQUIRED", message: expect.stringContaining("'name'") });
     hosted.run("start", { name: "Ada" }).run("start");
@@ -125,7 +127,7 @@ describe("XState machine input", () => {
 
   it("is not needed at load even if the initial context would be NaN without it", () => {
     const doubling = createMachine({ context: ({ input }) => ({ twice: Number(input) * 2 }) });
-    expect(new Hosted(fromXState(doubling)).run("start", 0).state.context).toEqual({ twice: 0 });
+    expect(new HostedInstance(fromXState(doubling)).run("start", 0).state.context).toEqual({ twice: 0 });
   });
 });
 
@@ -134,7 +136,7 @@ describe("an XState instance stored by release 0.2.0", () => {
 
   it("still processes its pending alarms", () => {
     const state = JSON.stringify({ ...stored, value: "green", context: { cycles: 3 } });
-    const hosted = new Hosted(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
+    const hosted = new HostedInstance(machine, state).run("delayed", { type: "xstate.after.1000.light.green" });
     expect(hosted.state).toMatchObject({ ...stored, value: "yellow", context: { cycles: 3 } });
   });
 
@@ -143,7 +145,9 @@ describe("an XState instance stored by release 0.2.0", () => {
     const chart = setup({ actors: { ticker } }).createMachine({ on: { GO: { actions: assign({ went: true }) } } });
     const children = { "x:7": { src: "ticker", snapshot: { status: "active" } } };
     const state = JSON.stringify({ ...stored, value: {}, context: { ref: { xstate$$type: 1, id: "x:7" } }, children });
-    expect(new Hosted(fromXState(chart), state).run("send", { type: "GO" }).state.context).toEqual({ went: true });
+    expect(new HostedInstance(fromXState(chart), state).run("send", { type: "GO" }).state.context).toEqual({
+      went: true,
+    });
   });
 });
 
@@ -179,7 +183,7 @@ it.each(sharedContexts)("does not share %s between instances whose entry action 
   const shared = { cart: { items: [] } };
   const [config, options] = definitionOf(shared);
   const shop = fromXState(createMachine({ ...config, entry: addGift }), options);
-  const carts = [1, 2].map(() => new Hosted(shop).run("start").state.context.cart);
+  const carts = [1, 2].map(() => new HostedInstance(shop).run("start").state.context.cart);
   expect(carts).toEqual([{ items: ["gift"] }, { items: ["gift"] }]);
   expect(shared.cart.items).toEqual([]);
 });
@@ -188,7 +192,7 @@ it("does not share the constant context of a child whose entry action mutates it
   const context: MachineContext = { cart: { items: [] } };
   const child = createMachine({ context, entry: addGift });
   const shop = fromXState(createMachine({ invoke: { id: "child", src: child } }));
-  expect(new Hosted(shop).run("start").state).toMatchObject({
+  expect(new HostedInstance(shop).run("start").state).toMatchObject({
     children: { child: { snapshot: { context: { cart: { items: ["gift"] } } } } },
   });
 });
@@ -200,7 +204,9 @@ it.each(sharedContexts)("does not share %s between instances whose first event m
     return context;
   });
   const shop = fromXState(createMachine({ ...config, on: { ADD: { actions: add } } }), options);
-  const carts = ["tea", "jam"].map((item) => new Hosted(shop).run("send", { type: "ADD", item }).state.context.cart);
+  const carts = ["tea", "jam"].map(
+    (item) => new HostedInstance(shop).run("send", { type: "ADD", item }).state.context.cart,
+  );
   expect(carts).toEqual([{ items: ["tea"] }, { items: ["jam"] }]);
 });
 

@@ -138,7 +138,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   const warnings = new Warnings(name, policy);
   // Release 0.2.0 loaded a machine without `invoke` regardless of what it spawned, so its problems are only warnings.
   const problems = chart.invokes || options.actions !== undefined ? undefined : [];
-  warnings.check(chart.check(problems), policy, problems ?? []);
+  warnings.check(chart.checkSupported(problems), policy, problems ?? []);
   const onInert = problems && ((problem: string) => warnings.warn(problem));
   const handlers = handlersOf(chart, policy, onEmit);
   const step: Step = (state, context, act, input = options.input) => {
@@ -152,10 +152,10 @@ export function fromXState<Machine extends AnyStateMachine>(
     const finished = system.finish();
     return resultOf(finished.state, work, finished.alarms);
   };
-  const { initial, problem } = initialOf(machine, step, options.input !== undefined);
+  const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
-    ...(migrate === undefined ? {} : { migrate: keepingWork(migrate) }),
+    ...(migrate === undefined ? {} : { migrate: preserveBookkeeping(migrate) }),
     ...(Object.keys(handlers).length === 0 ? {} : { handlers }),
     name,
     migrateEffectInput,
@@ -176,20 +176,20 @@ type Step = (
  * Wraps `migrate` to keep the adapter's bookkeeping. A `migrate` that builds a new state usually omits it, and pending
  * work would be lost.
  */
-function keepingWork(migrate: (state: StoredSystem, version: number) => unknown): unknown {
+function preserveBookkeeping(migrate: (state: StoredSystem, version: number) => unknown): unknown {
   if (typeof migrate !== "function") return migrate;
   return (state: StoredSystem, version: number) => {
     const { children, timers, delays, sequence } = state;
-    const made = migrate(state, version);
-    if (typeof made !== "object" || made === null || !("value" in made)) return made;
-    return { children, timers, delays, sequence, ...made };
+    const migrated = migrate(state, version);
+    if (typeof migrated !== "object" || migrated === null || !("value" in migrated)) return migrated;
+    return { children, timers, delays, sequence, ...migrated };
   };
 }
 
 type MigrateEvent = (event: AnyEventObject, version: number) => object;
 
 /** Hides the routing properties of a delayed event, and the events of `after`, from `migrateEvent`. */
-function keepingRoute(migrateEvent: MigrateEvent): MigrateEvent {
+function preserveRouting(migrateEvent: MigrateEvent): MigrateEvent {
   return (delayed, version) => {
     if (isDelay(delayed.type)) return delayed;
     const part = (isRoute: boolean) =>
@@ -221,10 +221,10 @@ function policyOf(chart: Chart, options: FromXStateOptions<AnyStateMachine>): Po
 }
 
 function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, unknown>): TransitionStep<StoredSystem> {
-  const { isStarted: _, timers: _timers, delays: _delays, sequence: _sequence, ...shown } = state;
+  const { isStarted: _, timers: _timers, delays: _delays, sequence: _sequence, ...publicState } = state;
   return {
     state,
-    output: { ...shown, actions: work.returned },
+    output: { ...publicState, actions: work.returned },
     ...(alarms.size === 0 ? {} : { alarms: Object.fromEntries(alarms) as never }),
     ...(work.effects.size === 0 ? {} : { effects: Object.fromEntries(work.effects) }),
   };
@@ -234,7 +234,11 @@ function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, u
  * The state that an instance shows before it starts. If the machine cannot start without input, that state has an empty
  * context, and `problem` says why.
  */
-function initialOf(machine: AnyStateMachine, step: Step, hasInput: boolean): { initial: object; problem?: string } {
+function computeInitialState(
+  machine: AnyStateMachine,
+  step: Step,
+  hasInput: boolean,
+): { initial: object; problem?: string } {
   const unstarted = { status: "active", isStarted: false };
   try {
     const { timers: _, delays: _delays, sequence: _sequence, ...state } = step(unstarted, { random: () => 0 }).state;
@@ -295,7 +299,7 @@ function transitionsOf(
   const internal = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
     const apply: Apply<Input> = (state, input, context) => {
       const result = step(state, context, (system) => act(system, input, context.effect?.name ?? ""));
-      warnings.lost((result.output as XStateOutput<AnyStateMachine>).actions);
+      warnings.reportLostActions((result.output as XStateOutput<AnyStateMachine>).actions);
       return result;
     };
     return { internal: true, input: anyValue, apply };
@@ -309,13 +313,13 @@ function transitionsOf(
       // does.
       internal: hasActors,
       input: typed("event"),
-      migrateInput: migrateEvent && keepingRoute(migrateEvent),
+      migrateInput: migrateEvent && preserveRouting(migrateEvent),
     },
     resolved: internal((system, data, sessionId) =>
-      system.settle(sessionId, { type: "xstate.promise.resolve", data: checkedOutput(data) }),
+      system.settlePromise(sessionId, { type: "xstate.promise.resolve", data: checkedOutput(data) }),
     ),
     rejected: internal<EffectError>((system, error, sessionId) =>
-      system.settle(sessionId, { type: "xstate.promise.reject", data: errorOf(error) }),
+      system.settlePromise(sessionId, { type: "xstate.promise.reject", data: errorOf(error) }),
     ),
     acted: internal<{ readonly send?: readonly SentEvent[] } | undefined>((system, output) => {
       for (const { to, event } of checkedOutput(output)?.send ?? []) system.sendTo(to, event);

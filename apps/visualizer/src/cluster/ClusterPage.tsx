@@ -3,8 +3,8 @@ import { stageLimits } from "@quorate/simulator/stage";
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button, Panel } from "../ui/controls.tsx";
-import { AskPanel } from "./panels/AskPanel.tsx";
-import { type Controller, firstOptions } from "./controller.ts";
+import { ClientPanel } from "./panels/AskPanel.tsx";
+import { type Controller, defaultOptions } from "./controller.ts";
 import { DiagramPanel } from "./panels/DiagramPanel.tsx";
 import { EventsPanel } from "./panels/EventsPanel.tsx";
 import { clusterKeys } from "./keys.ts";
@@ -15,8 +15,8 @@ import { NodePanel } from "./panels/NodePanel.tsx";
 import { FrameLegend, RingLegend, Stage } from "./panels/Stage.tsx";
 import { type PageState, type Tab, newPageState, tabs } from "./state.ts";
 import { TimePanel } from "./panels/TimePanel.tsx";
-import { WallsPanel } from "./panels/WallsPanel.tsx";
-import { words } from "./words.ts";
+import { PartitionsPanel } from "./panels/WallsPanel.tsx";
+import { labels } from "./words.ts";
 import "./parts.css";
 import "./cluster.css";
 
@@ -35,29 +35,29 @@ export interface Sharing {
 }
 
 /** Debounce delay for URL updates. */
-const linkAfterMs = 400;
+const linkDebounceMs = 400;
 
 /** Cluster mode: visualizes the production replica running in the simulator. */
 export function ClusterPage({ hash, onHash, sharing }: ClusterPageProps): JSX.Element {
   const state = useMemo(newPageState, []);
-  const { controller, looks } = state;
+  const { controller, viewState } = state;
   const sheet = useRef<HTMLDialogElement>(null);
   const shown = controller.shown.value;
   const isRunning = controller.isRunning.value;
 
-  useLink(controller, { hash, onHash, sharing });
-  useEffect(() => whileRunning(state), [isRunning]);
+  useUrlSync(controller, { hash, onHash, sharing });
+  useEffect(() => startAnimationLoop(state), [isRunning]);
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => onPageKey(event, state, () => sheet.current?.showModal());
     window.addEventListener("keydown", onKey);
     return () => window.removeEventListener("keydown", onKey);
   }, []);
 
-  if (shown === undefined) return <p class="note">{words.loading}</p>;
+  if (shown === undefined) return <p class="note">{labels.loading}</p>;
   const { view } = shown;
   return (
-    <main class="cluster" data-tab={looks.tab.value}>
-      <section class="cluster-stage" aria-label={words.stage}>
+    <main class="cluster" data-tab={viewState.tab.value}>
+      <section class="cluster-stage" aria-label={labels.stage}>
         <RingLegend view={view} />
         <Stage state={state} />
         <FrameLegend />
@@ -67,16 +67,16 @@ export function ClusterPage({ hash, onHash, sharing }: ClusterPageProps): JSX.El
         </p>
         {view.violation !== undefined && (
           <p class="violation" role="alert">
-            <b>{words.violation(view.violation.invariant, view.violation.rule)}</b> {view.violation.detail}
+            <b>{labels.violation(view.violation.invariant, view.violation.rule)}</b> {view.violation.detail}
           </p>
         )}
       </section>
       <TabBar state={state} />
       <div class="cluster-left">
-        <AskPanel state={state} />
+        <ClientPanel state={state} />
         <MembersPanel state={state} />
-        <WallsPanel state={state} />
-        <Fresh state={state} onKeys={() => sheet.current?.showModal()} />
+        <PartitionsPanel state={state} />
+        <NewClusterPanel state={state} onKeys={() => sheet.current?.showModal()} />
       </div>
       <div class="cluster-right">
         <NodePanel state={state} />
@@ -86,22 +86,22 @@ export function ClusterPage({ hash, onHash, sharing }: ClusterPageProps): JSX.El
       <div class="cluster-foot">
         <DiagramPanel state={state} />
       </div>
-      <KeySheet sheet={sheet} />
+      <ShortcutsDialog sheet={sheet} />
     </main>
   );
 }
 
 /** Loads the run from the URL, and writes changes back to the URL after a debounce delay. */
-function useLink(controller: Controller, { hash, onHash, sharing }: ClusterPageProps): void {
-  const own = useRef<string | undefined>(undefined);
+function useUrlSync(controller: Controller, { hash, onHash, sharing }: ClusterPageProps): void {
+  const lastLink = useRef<string | undefined>(undefined);
   const shown = controller.shown.value;
   const isRunning = controller.isRunning.value;
   useEffect(() => {
-    if (hash !== own.current) void controller.open(hash);
-    own.current = hash;
+    if (hash !== lastLink.current) void controller.open(hash);
+    lastLink.current = hash;
   }, [hash]);
   useEffect(() => {
-    const link = async () => (own.current = await controller.link());
+    const link = async () => (lastLink.current = await controller.link());
     sharing.current = link;
     return () => {
       if (sharing.current === link) sharing.current = undefined;
@@ -109,76 +109,76 @@ function useLink(controller: Controller, { hash, onHash, sharing }: ClusterPageP
   }, []);
   useEffect(() => {
     if (shown === undefined || isRunning) return;
-    const share = async () => {
+    const updateUrl = async () => {
       const link = await controller.link();
-      if (link === own.current) return;
-      own.current = link;
+      if (link === lastLink.current) return;
+      lastLink.current = link;
       onHash(link);
     };
-    const timer = setTimeout(() => void share(), linkAfterMs);
+    const timer = setTimeout(() => void updateUrl(), linkDebounceMs);
     return () => clearTimeout(timer);
   }, [shown, isRunning]);
 }
 
-function KeySheet({ sheet }: { readonly sheet: RefObject<HTMLDialogElement | null> }): JSX.Element {
+function ShortcutsDialog({ sheet }: { readonly sheet: RefObject<HTMLDialogElement | null> }): JSX.Element {
   return (
-    <dialog ref={sheet} class="key-sheet" aria-label={words.keySheet}>
-      <h2>{words.keySheet}</h2>
+    <dialog ref={sheet} class="key-sheet" aria-label={labels.keySheet}>
+      <h2>{labels.keySheet}</h2>
       <table>
         <tbody>
-          {clusterKeys.map(({ command, shown: key, does }) => (
+          {clusterKeys.map(({ command, label: key, description }) => (
             <tr key={command}>
               <th scope="row">
                 <kbd>{key}</kbd>
               </th>
-              <td>{does}</td>
+              <td>{description}</td>
             </tr>
           ))}
         </tbody>
       </table>
-      <Button label={words.close} onPress={() => sheet.current?.close()} />
+      <Button label={labels.close} onPress={() => sheet.current?.close()} />
     </dialog>
   );
 }
 
 /** Advances virtual time on each animation frame until playback stops. */
-function whileRunning({ controller }: PageState): (() => void) | undefined {
+function startAnimationLoop({ controller }: PageState): (() => void) | undefined {
   if (!controller.isRunning.value) return undefined;
-  let isOver = false;
+  let isStopped = false;
   let lastMs = performance.now();
-  const frame = async (nowMs: number) => {
+  const onAnimationFrame = async (nowMs: number) => {
     await controller.tick(nowMs - lastMs);
     lastMs = nowMs;
-    if (!isOver) requestAnimationFrame((next) => void frame(next));
+    if (!isStopped) requestAnimationFrame((next) => void onAnimationFrame(next));
   };
-  requestAnimationFrame((next) => void frame(next));
+  requestAnimationFrame((next) => void onAnimationFrame(next));
   return () => {
-    isOver = true;
+    isStopped = true;
   };
 }
 
-const tabWords: Readonly<Record<Tab, string>> = {
-  node: words.node,
-  ask: words.ask,
-  messages: words.messages,
-  members: words.members,
-  walls: words.walls,
-  events: words.events,
-  diagram: words.diagram,
-  fresh: words.fresh,
+const tabLabels: Readonly<Record<Tab, string>> = {
+  node: labels.node,
+  ask: labels.ask,
+  messages: labels.messages,
+  members: labels.members,
+  walls: labels.walls,
+  events: labels.events,
+  diagram: labels.diagram,
+  fresh: labels.fresh,
 };
 
 /** Selects the panel on narrow screens, where the panels do not fit side by side. */
-function TabBar({ state: { looks } }: { readonly state: PageState }): JSX.Element {
+function TabBar({ state: { viewState } }: { readonly state: PageState }): JSX.Element {
   return (
-    <div class="cluster-tabs" role="group" aria-label={words.title}>
+    <div class="cluster-tabs" role="group" aria-label={labels.title}>
       {tabs.map((tab) => (
         <Button
           key={tab}
           kind="quiet"
-          label={tabWords[tab]}
-          isPressed={looks.tab.value === tab}
-          onPress={() => (looks.tab.value = tab)}
+          label={tabLabels[tab]}
+          isPressed={viewState.tab.value === tab}
+          onPress={() => (viewState.tab.value = tab)}
         />
       ))}
     </div>
@@ -186,23 +186,23 @@ function TabBar({ state: { looks } }: { readonly state: PageState }): JSX.Elemen
 }
 
 /** The controls that create a new cluster and show the keyboard shortcuts. */
-function Fresh({
+function NewClusterPanel({
   state: { controller },
   onKeys,
 }: {
   readonly state: PageState;
   readonly onKeys: () => void;
 }): JSX.Element {
-  const [options, setOptions] = useState<StageOptions>(firstOptions);
+  const [options, setOptions] = useState<StageOptions>(defaultOptions);
   const onSubmit = (event: Event) => {
     event.preventDefault();
     void controller.begin(options);
   };
   return (
-    <Panel label={words.fresh} tab="fresh" head={<Button kind="quiet" label={words.keys} onPress={onKeys} />}>
+    <Panel label={labels.fresh} tab="fresh" head={<Button kind="quiet" label={labels.keys} onPress={onKeys} />}>
       <form class="panel-body ask" onSubmit={onSubmit}>
         <label class="field">
-          {words.nodes}
+          {labels.nodes}
           <input
             type="number"
             min={1}
@@ -212,7 +212,7 @@ function Fresh({
           />
         </label>
         <label class="field">
-          {words.seed}
+          {labels.seed}
           <input
             type="number"
             min={0}
@@ -222,22 +222,22 @@ function Fresh({
           />
         </label>
         <label class="field">
-          {words.birth}
+          {labels.birth}
           <select
             value={options.birth}
             onChange={({ currentTarget }) =>
               setOptions({ ...options, birth: currentTarget.value as StageOptions["birth"] })
             }
           >
-            {(Object.keys(words.births) as StageOptions["birth"][]).map((birth) => (
+            {(Object.keys(labels.births) as StageOptions["birth"][]).map((birth) => (
               <option key={birth} value={birth}>
-                {words.births[birth]}
+                {labels.births[birth]}
               </option>
             ))}
           </select>
         </label>
         <button type="submit" class="button button-primary">
-          {words.begin}
+          {labels.begin}
         </button>
       </form>
     </Panel>

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Controller, speeds } from "./controller.ts";
 import { put } from "./view.test-support.ts";
 
-async function opened(): Promise<Controller> {
+async function openController(): Promise<Controller> {
   const controller = new Controller();
   await controller.open("");
   return controller;
@@ -10,9 +10,9 @@ async function opened(): Promise<Controller> {
 
 describe("cluster page Controller", () => {
   it("stops playback when the pending operation has finished", async () => {
-    const controller = await opened();
+    const controller = await openController();
     const startMs = controller.view.value?.nowMs ?? 0;
-    await controller.act(put);
+    await controller.execute(put);
     controller.toggle();
     let ticks = 0;
     while (controller.isRunning.value && ticks++ < 1000) await controller.tick(16);
@@ -24,7 +24,7 @@ describe("cluster page Controller", () => {
   });
 
   it("advances the displayed time steadily while idle, never lagging behind the simulation", async () => {
-    const controller = await opened();
+    const controller = await openController();
     const startMs = controller.view.value?.nowMs ?? 0;
     controller.toggle();
     let last = controller.drawnMs.value;
@@ -38,16 +38,16 @@ describe("cluster page Controller", () => {
   });
 
   it("shows a message for a rejected command and clears it after the next valid one", async () => {
-    const controller = await opened();
-    expect(await controller.act({ kind: "resume", node: "n1" })).toBe(false);
+    const controller = await openController();
+    expect(await controller.execute({ kind: "resume", node: "n1" })).toBe(false);
     expect(controller.message.value).toContain("n1 is not paused");
-    expect(await controller.act({ kind: "pause", node: "n1" })).toBe(true);
+    expect(await controller.execute({ kind: "pause", node: "n1" })).toBe(true);
     expect(controller.message.value).toBe("");
   });
 
   it("creates a link that includes queued commands, even during playback", async () => {
-    const controller = await opened();
-    void controller.act(put);
+    const controller = await openController();
+    void controller.execute(put);
     const link = await controller.link();
     const other = new Controller();
     await other.open(link);
@@ -62,8 +62,8 @@ describe("cluster page Controller", () => {
   });
 
   it("restores the view from its own link, and starts a new cluster if the link is invalid", async () => {
-    const controller = await opened();
-    await controller.act(put);
+    const controller = await openController();
+    await controller.execute(put);
     await controller.advance({ kind: "quiet" });
     await controller.advance({ kind: "event" });
     const view = controller.view.value;

@@ -8,8 +8,8 @@ import {
   type StageOptions,
   type StageView,
 } from "@quorate/simulator/stage";
-import { type Shared, packed, unpacked } from "./link.ts";
-import { words } from "./words.ts";
+import { type SharedRun, encodeLink, decodeLink } from "./link.ts";
+import { labels } from "./words.ts";
 
 /** Virtual milliseconds per real second. */
 export const speeds = { slow: 12, normal: 40, fast: 250 } as const;
@@ -17,13 +17,20 @@ export const speeds = { slow: 12, normal: 40, fast: 250 } as const;
 export type Speed = keyof typeof speeds;
 
 /** The default cluster. */
-export const firstOptions: StageOptions = { seed: 1, nodes: 3, birth: "form", mode: "flow" };
+export const defaultOptions: StageOptions = { seed: 1, nodes: 3, birth: "form", mode: "flow" };
 
 /** Commands that are shown together with their immediate effects, such as a sent frame or a written batch. */
-const bringsAbout: ReadonlySet<Command["kind"]> = new Set(["deliver", "operate", "change", "abort", "start", "resume"]);
+const commandsWithEffects: ReadonlySet<Command["kind"]> = new Set([
+  "deliver",
+  "operate",
+  "change",
+  "abort",
+  "start",
+  "resume",
+]);
 
 /** The displayed state of the run. */
-export interface Shown {
+export interface DisplayState {
   readonly view: StageView;
   readonly run: Run;
   readonly last: number;
@@ -32,7 +39,7 @@ export interface Shown {
 
 /** Holds the displayed state of a run and provides the operations on it. */
 export class Controller {
-  readonly shown: Signal<Shown | undefined> = signal(undefined);
+  readonly shown: Signal<DisplayState | undefined> = signal(undefined);
   readonly isRunning: Signal<boolean> = signal(false);
   readonly speed: Signal<Speed> = signal<Speed>("normal");
   /** The message about the last action; empty if it succeeded. */
@@ -44,7 +51,7 @@ export class Controller {
   /** Resolves when all queued actions have been displayed. */
   #settled: Promise<unknown> = Promise.resolve();
   #wasBusy = false;
-  #credit = 0;
+  #pendingMs = 0;
 
   /** The playback, which provides the run's history; undefined until the cluster has been created. */
   get playback(): Playback | undefined {
@@ -53,15 +60,15 @@ export class Controller {
 
   /** Opens the run encoded in a link, or a new run if `text` is empty. */
   open(text: string): Promise<void> {
-    return this.#doing(async () => {
-      let shared: Shared = { run: { options: firstOptions, commands: [] }, at: 0 };
+    return this.#track(async () => {
+      let shared: SharedRun = { run: { options: defaultOptions, commands: [] }, at: 0 };
       let problem = "";
       try {
-        if (text !== "") shared = await unpacked(text);
+        if (text !== "") shared = await decodeLink(text);
         await this.#take(shared);
       } catch (error) {
-        problem = words.badLink(error instanceof Error ? error.message : String(error));
-        await this.#take({ run: { options: firstOptions, commands: [] }, at: 0 });
+        problem = labels.badLink(error instanceof Error ? error.message : String(error));
+        await this.#take({ run: { options: defaultOptions, commands: [] }, at: 0 });
       }
       this.message.value = problem;
     });
@@ -70,40 +77,40 @@ export class Controller {
   /** Starts a new run. */
   begin(options: StageOptions): Promise<void> {
     this.isRunning.value = false;
-    return this.#doing(() => this.#take({ run: { options, commands: [] }, at: 0 }));
+    return this.#track(() => this.#take({ run: { options, commands: [] }, at: 0 }));
   }
 
   /** Waits for queued actions, then encodes the current view as a link. */
   async link(): Promise<string> {
     await this.#settled;
     const { shown } = this;
-    return shown.value === undefined ? "" : packed({ run: shown.value.run, at: shown.value.view.step });
+    return shown.value === undefined ? "" : encodeLink({ run: shown.value.run, at: shown.value.view.step });
   }
 
   /** Executes a command at the cursor. Shows a message and resolves with false if the command is rejected. */
-  act(command: Command): Promise<boolean> {
-    return this.#doing(async () => {
-      const refusal = await this.#playback?.do(command);
-      this.message.value = refusal === undefined ? "" : words.cannot(refusal);
-      if (refusal === undefined && bringsAbout.has(command.kind))
+  execute(command: Command): Promise<boolean> {
+    return this.#track(async () => {
+      const rejection = await this.#playback?.do(command);
+      this.message.value = rejection === undefined ? "" : labels.cannot(rejection);
+      if (rejection === undefined && commandsWithEffects.has(command.kind))
         await this.#playback?.advance({ kind: "consequences" });
       this.show();
-      return refusal === undefined;
+      return rejection === undefined;
     });
   }
 
   /** Advances the run, and shows a message if it has reached its maximum length. */
   advance(how: Advance): Promise<void> {
-    return this.#doing(async () => {
-      const isMoved = await this.#playback?.advance(how);
-      if (isMoved === false && how.kind === "event") this.message.value = words.full;
+    return this.#track(async () => {
+      const hasAdvanced = await this.#playback?.advance(how);
+      if (hasAdvanced === false && how.kind === "event") this.message.value = labels.full;
       this.show();
     });
   }
 
   goTo(step: number): Promise<void> {
     this.isRunning.value = false;
-    return this.#doing(async () => {
+    return this.#track(async () => {
       await this.#playback?.goTo(step);
       this.show();
     });
@@ -111,7 +118,7 @@ export class Controller {
 
   take(branch: Branch): Promise<void> {
     this.isRunning.value = false;
-    return this.#doing(async () => {
+    return this.#track(async () => {
       await this.#playback?.take(branch);
       this.show();
     });
@@ -120,7 +127,7 @@ export class Controller {
   /** Starts or stops playback. Playback stops automatically when the pending work has finished. */
   toggle(): void {
     this.isRunning.value = !this.isRunning.value;
-    this.#credit = 0;
+    this.#pendingMs = 0;
     this.#wasBusy = false;
   }
 
@@ -128,30 +135,30 @@ export class Controller {
   async tick(elapsedMs: number): Promise<void> {
     const view = this.view.value;
     if (!this.isRunning.value || view === undefined) return;
-    this.#credit += (Math.min(elapsedMs, 200) / 1000) * speeds[this.speed.value];
-    const wholeMs = Math.floor(this.#credit);
+    this.#pendingMs += (Math.min(elapsedMs, 200) / 1000) * speeds[this.speed.value];
+    const wholeMs = Math.floor(this.#pendingMs);
     if (wholeMs > 0) {
       const before = view.nowMs;
-      const isMoved = await this.#playback?.advance({ kind: "time", ms: wholeMs });
+      const hasAdvanced = await this.#playback?.advance({ kind: "time", ms: wholeMs });
       const after = this.#playback?.view.nowMs ?? before;
       // Time does not advance while no event is due. The remainder carries over to the next event.
-      if (isMoved === true) this.#credit -= Math.max(0, after - before);
-      this.#credit = Math.max(0, this.#credit);
-      if (isMoved === true) this.show();
+      if (hasAdvanced === true) this.#pendingMs -= Math.max(0, after - before);
+      this.#pendingMs = Math.max(0, this.#pendingMs);
+      if (hasAdvanced === true) this.show();
     }
     const { isQuiet } = this.view.value ?? { isQuiet: true };
     if (isQuiet && this.#wasBusy) this.isRunning.value = false;
     this.#wasBusy = !isQuiet;
-    this.drawnMs.value = (this.view.value?.nowMs ?? 0) + (this.isRunning.value ? this.#credit : 0);
+    this.drawnMs.value = (this.view.value?.nowMs ?? 0) + (this.isRunning.value ? this.#pendingMs : 0);
   }
 
-  #doing<Result>(act: () => Promise<Result>): Promise<Result> {
-    const work = act();
+  #track<Result>(execute: () => Promise<Result>): Promise<Result> {
+    const work = execute();
     this.#settled = Promise.allSettled([this.#settled, work]);
     return work;
   }
 
-  async #take({ run, at }: Shared): Promise<void> {
+  async #take({ run, at }: SharedRun): Promise<void> {
     this.#playback = await Playback.open(run, at);
     this.show();
   }
@@ -162,7 +169,7 @@ export class Controller {
     if (playback === undefined) return;
     const { view, run, last, branches } = playback;
     this.shown.value = { view, run, last, branches };
-    this.drawnMs.value = view.nowMs + (this.isRunning.value ? this.#credit : 0);
+    this.drawnMs.value = view.nowMs + (this.isRunning.value ? this.#pendingMs : 0);
     if (view.violation !== undefined) this.isRunning.value = false;
   }
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { rowsOf } from "../ui/space-time/model.ts";
+import { rowCountOf } from "../ui/space-time/model.ts";
 import { diagramOf, rowOfStep } from "./diagram.ts";
-import { played, put } from "./view.test-support.ts";
+import { runCommands, put } from "./view.test-support.ts";
 
 describe("space-time diagram of a cluster run", () => {
   it("has a row for each step with a visible event and an arrow for each frame", async () => {
-    const playback = await played([put]);
+    const playback = await runCommands([put]);
     const { diagram, steps } = diagramOf(playback.chronicle, playback.view.nodes);
     expect(steps.length).toBeLessThanOrEqual(playback.at);
     expect(steps).toEqual([...new Set(steps)].toSorted((a, b) => a - b));
-    expect(rowsOf(diagram)).toBe(steps.length);
+    expect(rowCountOf(diagram)).toBe(steps.length);
     expect(diagram.arrows.length).toBe(playback.chronicle.paths.length);
     expect(diagram.arrows.every(({ fromAt, toAt }) => toAt === undefined || toAt > fromAt)).toBe(true);
     expect(diagram.arrows[0]?.label).toMatch(/^prepare colour 3\.\d+ n1$/);
@@ -18,7 +18,7 @@ describe("space-time diagram of a cluster run", () => {
   });
 
   it("distinguishes frames that are still in flight from lost frames", async () => {
-    const playback = await played([], { mode: "held" });
+    const playback = await runCommands([], { mode: "held" });
     await playback.do(put);
     await playback.advance({ kind: "consequences" });
     const [first] = playback.view.frames;

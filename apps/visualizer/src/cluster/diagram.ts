@@ -1,6 +1,6 @@
 import type { Chronicle, FramePath, StageView } from "@quorate/simulator/stage";
 import type { Arrow, Diagram, Mark } from "../ui/space-time/model.ts";
-import { feedText, frameText, lookOf } from "./words.ts";
+import { feedText, frameText, frameStyleOf } from "./words.ts";
 
 /** Node colours, reused cyclically if there are more nodes. */
 const colours = ["--general-0", "--general-1", "--general-2", "--accent", "--warn", "--good"];
@@ -11,7 +11,7 @@ export function colourOf(index: number): string {
 }
 
 /** The entry kinds that are drawn as marks. The other kinds are redundant. */
-const marked = new Set([
+const markedKinds = new Set([
   "durable",
   "adopted",
   "retired",
@@ -36,7 +36,7 @@ export interface RunDiagram {
 /** Builds the space-time diagram of a run. */
 export function diagramOf({ entries, paths }: Chronicle, nodes: StageView["nodes"]): RunDiagram {
   const names = new Set(nodes.map(({ name }) => name));
-  const seen = entries.filter(({ kind, where }) => marked.has(kind) && names.has(where));
+  const seen = entries.filter(({ kind, where }) => markedKinds.has(kind) && names.has(where));
   const steps = [
     ...new Set([
       ...seen.map(({ step }) => step),
@@ -73,7 +73,7 @@ function arrowOf(path: FramePath, rowOf: (step: number) => number): Arrow {
     to,
     toAt: isArrived ? rowOf(endedAt) : undefined,
     label: frameText(path),
-    kind: lookOf(path),
+    kind: frameStyleOf(path),
     state: isArrived ? (isCopy ? "duplicate" : "delivered") : state === "flying" ? "waiting" : "lost",
   };
 }

@@ -1,5 +1,5 @@
 import type { FrameView, Wall } from "@quorate/simulator/stage";
-import { type Point, onCircle } from "../ui/rings.ts";
+import { type Point, pointsOnCircle } from "../ui/rings.ts";
 
 /** The size of the drawing, in view box units. */
 export const stageSize = { width: 600, height: 500 } as const;
@@ -16,15 +16,15 @@ export interface Line {
 }
 
 /** The node positions: clockwise on a circle, in the given order. */
-export function placesOf(names: readonly string[]): ReadonlyMap<string, Point> {
-  const places = onCircle(names.length, centre, names.length === 1 ? 0 : circleRadius);
-  return new Map(names.map((name, index) => [name, places[index] as Point]));
+export function nodePositions(names: readonly string[]): ReadonlyMap<string, Point> {
+  const positions = pointsOnCircle(names.length, centre, names.length === 1 ? 0 : circleRadius);
+  return new Map(names.map((name, index) => [name, positions[index] as Point]));
 }
 
 /** A frame with its position, source and destination in the drawing. */
-export interface PlacedFrame {
+export interface PositionedFrame {
   readonly frame: FrameView;
-  readonly place: Point;
+  readonly position: Point;
   /** Its direction, in degrees clockwise from the right. */
   readonly angle: number;
   readonly line: Line;
@@ -33,32 +33,32 @@ export interface PlacedFrame {
 /** The distance from a node's centre at which frame paths start and end, so that frames do not overlap the node. */
 const marginOfNode = nodeRadius + 12;
 /** Each direction of a link has its own lane, at this offset from the centre line. */
-const lane = 10;
+const laneOffset = 10;
 /** The spacing of held frames, which queue in their lane with the oldest in front. */
 const queueGap = 0.13;
 
 /** Positions in-flight frames by their progress, and held frames in a queue. */
-export function placedFrames(
+export function positionFrames(
   frames: readonly FrameView[],
-  places: ReadonlyMap<string, Point>,
+  positions: ReadonlyMap<string, Point>,
   now: { readonly ms: number; readonly isHeld: boolean },
-): readonly PlacedFrame[] {
+): readonly PositionedFrame[] {
   const queues = new Map<string, number>();
   return frames.flatMap((frame) => {
-    const [a, b] = [places.get(frame.from), places.get(frame.to)];
+    const [a, b] = [positions.get(frame.from), positions.get(frame.to)];
     if (a === undefined || b === undefined) return [];
     const line = laneOf(a, b);
-    const way = `${frame.from} ${frame.to}`;
-    const before = queues.get(way) ?? 0;
-    queues.set(way, before + 1);
-    const share = frame.isArriving
+    const direction = `${frame.from} ${frame.to}`;
+    const before = queues.get(direction) ?? 0;
+    queues.set(direction, before + 1);
+    const fraction = frame.isArriving
       ? 1
       : now.isHeld
         ? Math.max(0.08, 0.62 - queueGap * before)
         : progressOf(frame, now.ms);
-    const place = between(line, share);
+    const position = interpolate(line, fraction);
     const angle = (Math.atan2(line.to.y - line.from.y, line.to.x - line.from.x) * 180) / Math.PI;
-    return [{ frame, place, angle, line }];
+    return [{ frame, position, angle, line }];
   });
 }
 
@@ -69,12 +69,12 @@ function progressOf({ sentAtMs, dueAtMs }: FrameView, nowMs: number): number {
 }
 
 /** The groups of nodes that a drawn line separates; undefined if all nodes are on one side. */
-export function partedBy(
+export function groupsSeparatedBy(
   { from, to }: Line,
-  places: ReadonlyMap<string, Point>,
+  positions: ReadonlyMap<string, Point>,
 ): { readonly from: readonly string[]; readonly to: readonly string[] } | undefined {
   const [left, right]: [string[], string[]] = [[], []];
-  for (const [name, { x, y }] of places) {
+  for (const [name, { x, y }] of positions) {
     const side = (to.x - from.x) * (y - from.y) - (to.y - from.y) * (x - from.x);
     (side < 0 ? left : right).push(name);
   }
@@ -85,24 +85,27 @@ export function partedBy(
  * The lines of a partition: one line through the circle if each group is contiguous on it, otherwise a short bar across
  * each blocked link.
  */
-export function wallLines(wall: Pick<Wall, "from" | "to">, places: ReadonlyMap<string, Point>): readonly Line[] {
-  const sides = [...places].flatMap(([name, place]) => {
+export function partitionLines(
+  wall: Pick<Wall, "from" | "to">,
+  positions: ReadonlyMap<string, Point>,
+): readonly Line[] {
+  const sides = [...positions].flatMap(([name, position]) => {
     const side = wall.from.includes(name) ? "from" : wall.to.includes(name) ? "to" : undefined;
-    return side === undefined ? [] : [{ side, place }];
+    return side === undefined ? [] : [{ side, place: position }];
   });
-  const gaps = sides.flatMap(({ side, place }, index) => {
+  const gaps = sides.flatMap(({ side, place: position }, index) => {
     const next = sides[(index + 1) % sides.length];
-    return next === undefined || next.side === side ? [] : [middle(place, next.place)];
+    return next === undefined || next.side === side ? [] : [midpoint(position, next.place)];
   });
   const [first, second] = gaps;
   if (gaps.length === 2 && first !== undefined && second !== undefined && sides.length > 2) {
-    return [longer({ from: first, to: second })];
+    return [extendLine({ from: first, to: second })];
   }
-  return wall.from.flatMap((a) => wall.to.flatMap((b) => barBetween(places.get(a), places.get(b))));
+  return wall.from.flatMap((a) => wall.to.flatMap((b) => barBetween(positions.get(a), positions.get(b))));
 }
 
 /** Converts a pointer position to drawing coordinates. */
-export function placeOfPointer(
+export function pointerPosition(
   pointer: { readonly clientX: number; readonly clientY: number },
   box: { readonly left: number; readonly top: number; readonly width: number; readonly height: number },
 ): Point {
@@ -116,29 +119,32 @@ export function placeOfPointer(
 function laneOf(a: Point, b: Point): Line {
   const length = Math.hypot(b.x - a.x, b.y - a.y);
   const [x, y] = [(b.x - a.x) / length, (b.y - a.y) / length];
-  const at = (along: number): Point => ({ x: a.x + x * along - y * lane, y: a.y + y * along + x * lane });
-  return { from: at(marginOfNode), to: at(length - marginOfNode) };
+  const pointAt = (along: number): Point => ({
+    x: a.x + x * along - y * laneOffset,
+    y: a.y + y * along + x * laneOffset,
+  });
+  return { from: pointAt(marginOfNode), to: pointAt(length - marginOfNode) };
 }
 
-function between({ from, to }: Line, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+function interpolate({ from, to }: Line, fraction: number): Point {
+  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
-function middle(a: Point, b: Point): Point {
+function midpoint(a: Point, b: Point): Point {
   return { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
 }
 
 /** Extends a line at both ends. */
-function longer({ from, to }: Line): Line {
+function extendLine({ from, to }: Line): Line {
   const length = Math.hypot(to.x - from.x, to.y - from.y);
-  const more = 45;
-  const [x, y] = [((to.x - from.x) / length) * more, ((to.y - from.y) / length) * more];
+  const extension = 45;
+  const [x, y] = [((to.x - from.x) / length) * extension, ((to.y - from.y) / length) * extension];
   return { from: { x: from.x - x, y: from.y - y }, to: { x: to.x + x, y: to.y + y } };
 }
 
 function barBetween(a: Point | undefined, b: Point | undefined): readonly Line[] {
   if (a === undefined || b === undefined) return [];
-  const { x, y } = middle(a, b);
+  const { x, y } = midpoint(a, b);
   const length = Math.hypot(b.x - a.x, b.y - a.y);
   const half = 26;
   const [dx, dy] = [((b.y - a.y) / length) * half, (-(b.x - a.x) / length) * half];

@@ -1,27 +1,27 @@
 import { type Run, readRun } from "@quorate/simulator/stage";
-import { packed as packedText, unpacked as unpackedText } from "../ui/packing.ts";
+import { pack as packedText, unpack as unpackedText } from "../ui/packing.ts";
 
 /** A run and the cursor position at which to open it. */
-export interface Shared {
+export interface SharedRun {
   readonly run: Run;
   readonly at: number;
 }
 
 /** Encodes a run as a URL-safe string. */
-export function packed({ run, at }: Shared): Promise<string> {
+export function encodeLink({ run, at }: SharedRun): Promise<string> {
   return packedText(JSON.stringify({ ...run, at }));
 }
 
 /** Decodes a run from a link. Rejects with a descriptive Error if the link is invalid. */
-export async function unpacked(text: string): Promise<Shared> {
-  const { at, ...rest } = objectIn(await unpackedText(text));
+export async function decodeLink(text: string): Promise<SharedRun> {
+  const { at, ...rest } = parseObject(await unpackedText(text));
   const run = readRun(rest);
   if (!Number.isSafeInteger(at) || (at as number) < 0)
     throw new TypeError(`"at" must be a step number, got ${String(at)}`);
   return { run, at: at as number };
 }
 
-function objectIn(json: string): Record<string, unknown> {
+function parseObject(json: string): Record<string, unknown> {
   try {
     return Object(JSON.parse(json)) as Record<string, unknown>;
   } catch (cause) {

@@ -4,7 +4,7 @@ import type { ConfigurationView, FrameView, StageView } from "@quorate/simulator
 export type Role = "voter" | "witness" | "suspended" | "returning";
 
 /** The members of a set that vote on data. */
-export function votersIn(names: readonly string[], roles: ConfigurationView["roles"]): readonly string[] {
+export function filterVoters(names: readonly string[], roles: ConfigurationView["roles"]): readonly string[] {
   return names.filter((name) => roles?.[name] === undefined);
 }
 

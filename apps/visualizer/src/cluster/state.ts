@@ -7,7 +7,7 @@ export const tabs = ["node", "ask", "messages", "members", "walls", "events", "d
 export type Tab = (typeof tabs)[number];
 
 /** View state that is not part of the run. */
-export interface Looks {
+export interface ViewState {
   readonly node: Signal<string>;
   /** The frame that is selected; 0 for none. */
   readonly frame: Signal<number>;
@@ -19,13 +19,13 @@ export interface Looks {
 /** The state shared by the page's components. */
 export interface PageState {
   readonly controller: Controller;
-  readonly looks: Looks;
+  readonly viewState: ViewState;
 }
 
 /** Creates the initial page state. */
 export function newPageState(): PageState {
   return {
     controller: new Controller(),
-    looks: { node: signal("n1"), frame: signal(0), tab: signal<Tab>("node"), isDrawing: signal(false) },
+    viewState: { node: signal("n1"), frame: signal(0), tab: signal<Tab>("node"), isDrawing: signal(false) },
   };
 }

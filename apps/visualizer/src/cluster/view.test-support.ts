@@ -1,12 +1,15 @@
 import { type Command, Playback, type StageOptions } from "@quorate/simulator/stage";
 
 /** A three-node run that has executed these commands, each until no work was pending. */
-export async function played(commands: readonly Command[], differing: Partial<StageOptions> = {}): Promise<Playback> {
-  const options: StageOptions = { seed: 2, nodes: 3, birth: "form", mode: "flow", ...differing };
+export async function runCommands(
+  commands: readonly Command[],
+  overrides: Partial<StageOptions> = {},
+): Promise<Playback> {
+  const options: StageOptions = { seed: 2, nodes: 3, birth: "form", mode: "flow", ...overrides };
   const playback = await Playback.open({ options, commands: [] });
   for (const command of commands) {
-    const refusal = await playback.do(command);
-    if (refusal !== undefined) throw new Error(`${command.kind} was refused: ${refusal}`);
+    const rejection = await playback.do(command);
+    if (rejection !== undefined) throw new Error(`${command.kind} was refused: ${rejection}`);
     await playback.advance({ kind: "quiet" });
   }
   return playback;

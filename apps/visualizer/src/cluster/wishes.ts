@@ -1,7 +1,7 @@
 import { type Command, type NodeView, type StageView, stageLimits } from "@quorate/simulator/stage";
 
 /** An available command, or the reason why it is unavailable. */
-export type Wish =
+export type ProposedCommand =
   | { readonly kind: "command"; readonly command: Command }
   | { readonly kind: "refused"; readonly why: string };
 
@@ -13,62 +13,62 @@ export function membersOf({ chain }: StageView): readonly string[] {
 /**
  * The node that receives membership changes: the preferred one if it is able to, otherwise the first running member.
  */
-export function askedNode(view: StageView, preferred: string | undefined): string | undefined {
-  const able = view.nodes.filter(({ stage, isPaused }) => stage === "member" && !isPaused).map(({ name }) => name);
-  return able.find((name) => name === preferred) ?? able[0];
+export function selectCoordinator(view: StageView, preferred: string | undefined): string | undefined {
+  const eligible = view.nodes.filter(({ stage, isPaused }) => stage === "member" && !isPaused).map(({ name }) => name);
+  return eligible.find((name) => name === preferred) ?? eligible[0];
 }
 
 /**
  * The node that receives client requests: the preferred one unless it is down, otherwise the first running node, if
  * any.
  */
-export function throughNode({ nodes }: StageView, preferred: string): string {
+export function selectRequestNode({ nodes }: StageView, preferred: string): string {
   const up = nodes.filter(({ stage }) => stage !== "down").map(({ name }) => name);
   return up.includes(preferred) ? preferred : (up[0] ?? preferred);
 }
 
 /** The command that adds a member: a running non-member if there is one, otherwise a new node. */
-export function adding(view: StageView, by: string | undefined): Wish {
+export function proposeAdd(view: StageView, coordinator: string | undefined): ProposedCommand {
   const members = membersOf(view);
-  const free = view.nodes.find((node) => isFree(node) && !members.includes(node.name))?.name ?? nextName(view);
-  if (free === undefined) return refused(`The simulation supports at most ${stageLimits.nodes} nodes.`);
-  return change(view, by, [...members, free], []);
+  const free = view.nodes.find((node) => isFree(node) && !members.includes(node.name))?.name ?? nextNodeName(view);
+  if (free === undefined) return unavailable(`The simulation supports at most ${stageLimits.nodes} nodes.`);
+  return proposeChange(view, coordinator, [...members, free], []);
 }
 
 /** The command that removes a member. */
-export function removing(view: StageView, by: string | undefined, name: string): Wish {
+export function proposeRemove(view: StageView, coordinator: string | undefined, name: string): ProposedCommand {
   const members = membersOf(view);
-  if (!members.includes(name)) return refused(`${name} is not a member.`);
-  if (members.length === 1) return refused(`${name} is the last member.`);
-  return change(
+  if (!members.includes(name)) return unavailable(`${name} is not a member.`);
+  if (members.length === 1) return unavailable(`${name} is the last member.`);
+  return proposeChange(
     view,
-    by,
+    coordinator,
     members.filter((member) => member !== name),
     [],
   );
 }
 
 /** The command that replaces a member with another node or, if the member lost its disk, with its new store. */
-export function replacing(view: StageView, by: string | undefined, name: string): Wish {
+export function proposeReplace(view: StageView, coordinator: string | undefined, name: string): ProposedCommand {
   const members = membersOf(view);
-  if (!members.includes(name)) return refused(`${name} is not a member.`);
+  if (!members.includes(name)) return unavailable(`${name} is not a member.`);
   const node = view.nodes.find((each) => each.name === name);
-  if (node?.isStranger === true && node.stage === "blank") return change(view, by, members, [name]);
-  const other = view.nodes.find((each) => isFree(each) && !members.includes(each.name))?.name ?? nextName(view);
-  if (other === undefined) return refused(`The simulation supports at most ${stageLimits.nodes} nodes.`);
-  return change(
+  if (node?.isStranger === true && node.stage === "blank") return proposeChange(view, coordinator, members, [name]);
+  const other = view.nodes.find((each) => isFree(each) && !members.includes(each.name))?.name ?? nextNodeName(view);
+  if (other === undefined) return unavailable(`The simulation supports at most ${stageLimits.nodes} nodes.`);
+  return proposeChange(
     view,
-    by,
+    coordinator,
     members.map((member) => (member === name ? other : member)),
     [],
   );
 }
 
 /** The command that aborts the change in progress. */
-export function aborting(view: StageView, by: string | undefined): Wish {
-  if (by === undefined) return refused("No member is up.");
-  if (!isChanging(view)) return refused("No membership change is in progress.");
-  return { kind: "command", command: { kind: "abort", node: by } };
+export function proposeAbort(view: StageView, coordinator: string | undefined): ProposedCommand {
+  if (coordinator === undefined) return unavailable("No member is up.");
+  if (!isChanging(view)) return unavailable("No membership change is in progress.");
+  return { kind: "command", command: { kind: "abort", node: coordinator } };
 }
 
 /** Whether the view shows any sign of a membership change in progress. */
@@ -76,15 +76,20 @@ export function isChanging({ chain, progress, changes }: StageView): boolean {
   return chain.at(-1)?.kind === "joint" || progress !== undefined || changes.some(({ state }) => state === "waiting");
 }
 
-function change(view: StageView, by: string | undefined, target: readonly string[], replace: readonly string[]): Wish {
-  if (by === undefined) return refused("No member is up.");
-  if (isChanging(view)) return refused("A membership change is already in progress.");
+function proposeChange(
+  view: StageView,
+  coordinator: string | undefined,
+  target: readonly string[],
+  replace: readonly string[],
+): ProposedCommand {
+  if (coordinator === undefined) return unavailable("No member is up.");
+  if (isChanging(view)) return unavailable("A membership change is already in progress.");
   if (target.length > stageLimits.members)
-    return refused(`The simulation supports at most ${stageLimits.members} members.`);
-  return { kind: "command", command: { kind: "change", node: by, target, replace } };
+    return unavailable(`The simulation supports at most ${stageLimits.members} members.`);
+  return { kind: "command", command: { kind: "change", node: coordinator, target, replace } };
 }
 
-function refused(why: string): Wish {
+function unavailable(why: string): ProposedCommand {
   return { kind: "refused", why };
 }
 
@@ -92,6 +97,6 @@ function isFree({ stage, isPaused }: NodeView): boolean {
   return (stage === "blank" || stage === "retired") && !isPaused;
 }
 
-function nextName({ nodes }: StageView): string | undefined {
+function nextNodeName({ nodes }: StageView): string | undefined {
   return nodes.length < stageLimits.nodes ? `n${nodes.length + 1}` : undefined;
 }

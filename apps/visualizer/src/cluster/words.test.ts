@@ -1,39 +1,43 @@
 import { describe, expect, it } from "vitest";
 import { clusterKeyOf, clusterKeys } from "./keys.ts";
 import { rules } from "./rules.ts";
-import { played, put } from "./view.test-support.ts";
+import { runCommands, put } from "./view.test-support.ts";
 import {
   configurationText,
   feedText,
   frameText,
-  lookOf,
+  frameStyleOf,
   nodeText,
   outcomeText,
   phaseText,
-  textProblem,
+  validateText,
 } from "./words.ts";
 
 describe("cluster page labels", () => {
   it("describe a complete membership change without exposing internal step names", async () => {
-    const playback = await played([put, { kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] }]);
+    const playback = await runCommands([put, { kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] }]);
     const feed = playback.chronicle.entries.map(feedText);
     expect(feed.join("\n")).not.toMatch(/reconfig-|link\/|undefined/);
     expect(feed).toContain("n1 copies the keys to the new set (R6, R7)");
     expect(feed.some((line) => /^n4 adopted epoch 5 \(R3, R4\)$/.test(line))).toBe(true);
     expect(configurationText(playback.view.chain.at(-2) as never)).toBe("epoch 4, joint: n1 n2 n3 and n1 n2 n4");
     expect(playback.view.nodes.map(nodeText)).toContain("n3: retired, epoch 5");
-    for (const path of playback.chronicle.paths) expect(`${lookOf(path)} ${frameText(path)}`).not.toMatch(/undefined/);
+    for (const path of playback.chronicle.paths)
+      expect(`${frameStyleOf(path)} ${frameText(path)}`).not.toMatch(/undefined/);
   });
 
   it("classify the confirm message of a read as a read, not as a membership change", async () => {
-    const playback = await played([put, { kind: "operate", node: "n1", operation: "get", key: "colour", value: "" }]);
-    const looks = playback.chronicle.paths.map((path) => `${lookOf(path)} ${frameText(path)}`);
-    expect(looks.some((look) => look.startsWith("read confirm"))).toBe(true);
-    expect(looks.some((look) => look.startsWith("change confirm"))).toBe(false);
+    const playback = await runCommands([
+      put,
+      { kind: "operate", node: "n1", operation: "get", key: "colour", value: "" },
+    ]);
+    const descriptions = playback.chronicle.paths.map((path) => `${frameStyleOf(path)} ${frameText(path)}`);
+    expect(descriptions.some((description) => description.startsWith("read confirm"))).toBe(true);
+    expect(descriptions.some((description) => description.startsWith("change confirm"))).toBe(false);
   });
 
   it("include an explanation of every cited rule and every membership change phase", async () => {
-    const playback = await played([put]);
+    const playback = await runCommands([put]);
     await playback.do({ kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] });
     const phases = new Set<string>();
     for (let count = 0; count < 400; count++) {
@@ -48,9 +52,9 @@ describe("cluster page labels", () => {
   });
 
   it("name the first non-ASCII character in an invalid key or value", () => {
-    expect(textProblem("Key", "colour ~ 1")).toBeUndefined();
-    expect(textProblem("Key", "città")).toMatch(/^Key: .*“à”/);
-    expect(textProblem("Value", "blu ✓")).toMatch(/^Value: .*“✓”/);
+    expect(validateText("Key", "colour ~ 1")).toBeUndefined();
+    expect(validateText("Key", "città")).toMatch(/^Key: .*“à”/);
+    expect(validateText("Value", "blu ✓")).toMatch(/^Value: .*“✓”/);
   });
 
   it("distinguish an unknown outcome from an operation that was not applied", () => {

@@ -9,7 +9,7 @@ import type {
 } from "@quorate/simulator/stage";
 
 /** The UI strings of the cluster page. */
-export const words = {
+export const labels = {
   title: "Cluster",
   intro:
     "The production replica on a simulated network and disks. Send requests, partition the network, kill nodes and resize the cluster.",
@@ -49,7 +49,7 @@ export const words = {
   nothing: "none",
   pending: "Pending",
   pendingText: (batches: number, operations: number): string =>
-    `${count(batches, "batch", "batches")} waiting for disk sync, ${count(operations, "operation", "operations")}`,
+    `${pluralize(batches, "batch", "batches")} waiting for disk sync, ${pluralize(operations, "operation", "operations")}`,
   registers: "Registers on disk",
   noRegisters: "No registers on disk.",
   key: "Key",
@@ -126,15 +126,15 @@ export const words = {
   },
 } as const;
 
-function count(amount: number, one: string, many: string): string {
+function pluralize(amount: number, one: string, many: string): string {
   return `${amount} ${amount === 1 ? one : many}`;
 }
 
 /** The validation message for a key or value; undefined if it is valid. */
-export function textProblem(field: string, text: string): string | undefined {
-  const strange = /[^ -~]/u.exec(text)?.[0];
-  if (strange === undefined) return undefined;
-  return `${field}: only printable ASCII characters are allowed, got “${strange}”.`;
+export function validateText(field: string, text: string): string | undefined {
+  const invalidCharacter = /[^ -~]/u.exec(text)?.[0];
+  if (invalidCharacter === undefined) return undefined;
+  return `${field}: only printable ASCII characters are allowed, got “${invalidCharacter}”.`;
 }
 
 /** The heading for a phase of a membership change. */
@@ -157,7 +157,7 @@ export function ballotText({ epoch, counter, by }: BallotView): string {
 
 /** Formats a key for display. */
 export function keyText(key: string): string {
-  return key.startsWith("\u0000") ? words.configurationKey : key;
+  return key.startsWith("\u0000") ? labels.configurationKey : key;
 }
 
 /** Formats a configuration as one line of the legend. */
@@ -172,13 +172,13 @@ function setText(names: readonly string[], roles: ConfigurationView["roles"]): s
 
 /** Describes a node's status, for its label and for screen readers. */
 export function nodeText({ name, stage, isPaused, isStranger, adopted }: NodeView): string {
-  const state = isPaused ? "paused" : stageWords[stage];
+  const state = isPaused ? "paused" : stageLabels[stage];
   const epoch = adopted === undefined ? "" : `, epoch ${adopted.epoch}`;
   return `${name}: ${state}${epoch}${isStranger ? ", lost its data and must be replaced" : ""}`;
 }
 
 /** The display names of node stages. */
-export const stageWords: Readonly<Record<NodeView["stage"], string>> = {
+export const stageLabels: Readonly<Record<NodeView["stage"], string>> = {
   opening: "starting",
   blank: "blank",
   forming: "forming",
@@ -202,10 +202,10 @@ export function frameText({ messages, isCopy }: Pick<FrameView, "messages" | "is
 }
 
 /** The category of a frame, which determines its colour and letter. */
-export type FrameLook = "prepare" | "accept" | "read" | "answer" | "refusal" | "change";
+export type FrameStyle = "prepare" | "accept" | "read" | "answer" | "refusal" | "change";
 
 /** The style of a frame, determined by its first message. */
-export function lookOf({ messages: [first] }: Pick<FrameView, "messages">): FrameLook {
+export function frameStyleOf({ messages: [first] }: Pick<FrameView, "messages">): FrameStyle {
   if (first === undefined) return "change";
   const { what, isAnswer } = first;
   if (isAnswer) return what === "refused" || what === "conflict" || what === "kept" ? "refusal" : "answer";
@@ -214,7 +214,7 @@ export function lookOf({ messages: [first] }: Pick<FrameView, "messages">): Fram
 }
 
 /** The letter drawn on a frame of each style. */
-export const letters: Readonly<Record<FrameLook, string>> = {
+export const letters: Readonly<Record<FrameStyle, string>> = {
   prepare: "P",
   accept: "A",
   read: "R",
@@ -224,7 +224,7 @@ export const letters: Readonly<Record<FrameLook, string>> = {
 };
 
 /** The legend of the frame letters. */
-export const lookWords: Readonly<Record<FrameLook, string>> = {
+export const frameStyleLabels: Readonly<Record<FrameStyle, string>> = {
   prepare: "prepare",
   accept: "accept",
   read: "read",

@@ -6,7 +6,7 @@ import { Lazy } from "../ui/Lazy.tsx";
 import type { Route } from "../ui/routes.ts";
 import { Cards } from "./panels/Cards.tsx";
 import { Feed, SpaceTimePanel } from "./panels/Happened.tsx";
-import { Judgement, Operations } from "./panels/Judgement.tsx";
+import { VerdictPanel, Operations } from "./panels/Judgement.tsx";
 import { onKey } from "./key-commands.ts";
 import { Network } from "./panels/Network.tsx";
 import { type Page, tabs } from "./page.ts";
@@ -14,7 +14,7 @@ import { StageView } from "./panels/StageView.tsx";
 import { Acceptors, Proposers, Watch } from "./panels/State.tsx";
 import { Setup, Texts } from "./panels/Texts.tsx";
 import { PhoneBar, Timeline } from "./panels/Timeline.tsx";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 import "./code.css";
 import "./panels.css";
 import "./stage.css";
@@ -27,7 +27,7 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
     if (route.kind === "run") void page.openLink(route.text);
     if (route.kind === "lesson") page.beginLesson(route.id);
     if (route.kind === "code") page.leaveLesson();
-    if (route.kind !== "run") page.takeUpDraft();
+    if (route.kind !== "run") page.restoreDraft();
   }, [page, route]);
   useLayoutEffect(() => {
     const listen = (event: KeyboardEvent) => onKey(page, event);
@@ -37,20 +37,20 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
       page.player.stop();
     };
   }, [page]);
-  useSignalEffect(() => page.rememberSoon(page.session.run.value));
-  useSignalEffect(() => page.keepDraft());
-  const lesson = page.course.lesson.value;
+  useSignalEffect(() => page.scheduleUrlUpdate(page.session.run.value));
+  useSignalEffect(() => page.saveDraft());
+  const lesson = page.lessonProgress.lesson.value;
   if (lesson !== undefined) return <Lazy load={loadLessonView} props={{ page, lesson }} />;
   // The effect above is about to start the lesson: avoid a flash of the Code view.
   if (route.kind === "lesson" && lessonOf(route.id) !== undefined) return <main />;
   return (
     <main class="code-page" data-shown={page.tab.value}>
-      <h1 class="visually-hidden">{words.title}</h1>
+      <h1 class="visually-hidden">{labels.title}</h1>
       <Texts page={page} />
       <div class="world-column">
         <Setup page={page} />
         <Cards page={page} />
-        <Judgement page={page} />
+        <VerdictPanel page={page} />
         <Tabs page={page} />
         <div class="pair">
           <StageView page={page} />
@@ -85,7 +85,7 @@ function Tabs({ page }: { readonly page: Page }): JSX.Element {
     show(tabs.indexOf(page.tab.peek()) + by);
   };
   return (
-    <div class="tabs" role="tablist" aria-label={words.tabList} onKeyDown={onKeyDown}>
+    <div class="tabs" role="tablist" aria-label={labels.tabList} onKeyDown={onKeyDown}>
       {tabs.map((tab, index) => (
         <button
           key={tab}
@@ -95,7 +95,7 @@ function Tabs({ page }: { readonly page: Page }): JSX.Element {
           tabIndex={page.tab.value === tab ? 0 : -1}
           onClick={() => show(index)}
         >
-          {words.tabs[tab]}
+          {labels.tabs[tab]}
         </button>
       ))}
     </div>

@@ -1,138 +1,138 @@
 import type { Instruction } from "../lessons/index.ts";
-import { type Action, titleOf } from "../world/index.ts";
-import { stepOver, toAnswer, toNextMessage } from "./drive.ts";
+import { type Action, messageTitle } from "../world/index.ts";
+import { stepOver, actionsUntilOperationReturns, actionsUntilNextMessage } from "./drive.ts";
 import type { Player } from "./player.ts";
 import type { Session } from "./session.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** Translates button and key commands into actions of a run. */
 export class Commands {
   readonly #session: Session;
   readonly #player: Player;
   /** Reports each command as a lesson instruction. */
-  readonly #onPress: (pressed: Instruction) => void;
+  readonly #onPress: (recordGeneralPress: Instruction) => void;
 
-  constructor(session: Session, player: Player, onPress: (pressed: Instruction) => void) {
+  constructor(session: Session, player: Player, onPress: (recordGeneralPress: Instruction) => void) {
     this.#session = session;
     this.#player = player;
     this.#onPress = onPress;
   }
 
   start(general: number): void {
-    this.#pressed(general, words.start);
-    this.#do({ kind: "start", general });
+    this.#recordGeneralPress(general, labels.start);
+    this.#perform({ kind: "start", general });
   }
 
   step(general: number): void {
-    this.#pressed(general, words.step);
-    this.#do({ kind: "step", general });
+    this.#recordGeneralPress(general, labels.step);
+    this.#perform({ kind: "step", general });
   }
 
   stepOver(general: number): void {
-    this.#pressed(general, words.stepOver);
+    this.#recordGeneralPress(general, labels.stepOver);
     this.#player.stop();
-    const { stage, world } = this.#session;
-    const actions = stepOver(stage.peek(), world.peek(), general);
-    if (actions.length === 0) this.#session.act({ kind: "step", general });
-    else this.#session.actAll(actions);
+    const { compiled, world } = this.#session;
+    const actions = stepOver(compiled.peek(), world.peek(), general);
+    if (actions.length === 0) this.#session.perform({ kind: "step", general });
+    else this.#session.performAll(actions);
   }
 
   toNextMessage(general: number): void {
-    this.#pressed(general, words.toNextMessage);
+    this.#recordGeneralPress(general, labels.toNextMessage);
     this.#player.stop();
-    const { stage, world } = this.#session;
-    const actions = toNextMessage(stage.peek(), world.peek(), general);
-    if (actions.length === 0) this.#session.act({ kind: "step", general });
-    else this.#session.actAll(actions);
+    const { compiled, world } = this.#session;
+    const actions = actionsUntilNextMessage(compiled.peek(), world.peek(), general);
+    if (actions.length === 0) this.#session.perform({ kind: "step", general });
+    else this.#session.performAll(actions);
   }
 
   /**
    * Runs the next operation of a general (a client with its own proposer) to completion, including all of its messages.
    */
   finishCall(general: number): void {
-    this.#pressed(general, words.finishCall);
+    this.#recordGeneralPress(general, labels.finishCall);
     this.#player.stop();
-    const { stage, world } = this.#session;
-    this.#session.actAll(toAnswer(stage.peek(), world.peek(), general));
+    const { compiled, world } = this.#session;
+    this.#session.performAll(actionsUntilOperationReturns(compiled.peek(), world.peek(), general));
   }
 
   /** Starts or stops running one general while the others are paused. */
   run(general: number): void {
-    this.#pressed(general, words.run);
+    this.#recordGeneralPress(general, labels.run);
     this.#player.toggle({ kind: "general", general });
   }
 
   giveUp(general: number): void {
-    this.#pressed(general, words.giveUp);
-    this.#do({ kind: "give-up", general });
+    this.#recordGeneralPress(general, labels.giveUp);
+    this.#perform({ kind: "give-up", general });
   }
 
   crash(general: number): void {
-    this.#pressed(general, words.crash);
-    this.#do({ kind: "crash-general", general });
+    this.#recordGeneralPress(general, labels.crash);
+    this.#perform({ kind: "crash-general", general });
   }
 
   restart(general: number): void {
-    this.#pressed(general, words.restart);
-    this.#do({ kind: "restart-general", general });
+    this.#recordGeneralPress(general, labels.restart);
+    this.#perform({ kind: "restart-general", general });
   }
 
   crashAcceptor(acceptor: number): void {
-    this.#pressedAcceptor(acceptor, words.crash);
-    this.#do({ kind: "crash-acceptor", acceptor });
+    this.#recordAcceptorPress(acceptor, labels.crash);
+    this.#perform({ kind: "crash-acceptor", acceptor });
   }
 
   restartAcceptor(acceptor: number, disk: "kept" | "wiped"): void {
-    this.#pressedAcceptor(acceptor, disk === "kept" ? words.restartKept : words.restartWiped);
-    this.#do({ kind: "restart-acceptor", acceptor, disk });
+    this.#recordAcceptorPress(acceptor, disk === "kept" ? labels.restartKept : labels.restartWiped);
+    this.#perform({ kind: "restart-acceptor", acceptor, disk });
   }
 
   /** Delivers, drops or duplicates a message. The selection keeps its list position. */
-  message(kind: "deliver" | "lose" | "duplicate", message: number): void {
+  applyToMessage(kind: "deliver" | "lose" | "duplicate", applyToMessage: number): void {
     const { world, messageId } = this.#session;
-    const place = world.peek().network.findIndex(({ id }) => id === message);
+    const place = world.peek().network.findIndex(({ id }) => id === applyToMessage);
     const chosen = world.peek().network[place];
-    if (chosen !== undefined) this.#onPress({ kind: "message", title: titleOf(chosen), press: words[kind] });
-    this.#do({ kind, message });
+    if (chosen !== undefined) this.#onPress({ kind: "message", title: messageTitle(chosen), press: labels[kind] });
+    this.#perform({ kind, message: applyToMessage });
     const { network } = world.peek();
     if (kind !== "duplicate") messageId.value = (network[place] ?? network.at(-1))?.id;
   }
 
   /** Delivers or drops every message that is currently in flight, in list order. */
-  all(kind: "deliver" | "lose"): void {
+  applyToAllMessages(kind: "deliver" | "lose"): void {
     const { network } = this.#session.world.peek();
     this.#player.stop();
-    this.#session.actAll(network.map(({ id }): Action => ({ kind, message: id })));
+    this.#session.performAll(network.map(({ id }): Action => ({ kind, message: id })));
   }
 
   /** Moves a message to a zero-based list position. */
-  moveTo(message: number, place: number): void {
+  moveTo(applyToMessage: number, position: number): void {
     const { network } = this.#session.world.peek();
-    const from = network.findIndex(({ id }) => id === message);
-    if (from < 0 || from === place || place < 0 || place >= network.length) return;
-    const rest = network.filter(({ id }) => id !== message);
-    this.#session.messageId.value = message;
-    this.#do({ kind: "move", message, before: rest[place]?.id });
+    const from = network.findIndex(({ id }) => id === applyToMessage);
+    if (from < 0 || from === position || position < 0 || position >= network.length) return;
+    const rest = network.filter(({ id }) => id !== applyToMessage);
+    this.#session.messageId.value = applyToMessage;
+    this.#perform({ kind: "move", message: applyToMessage, before: rest[position]?.id });
   }
 
   /** Moves a message by `offset` positions in the list. */
-  moveBy(message: number, by: number): void {
+  moveBy(applyToMessage: number, offset: number): void {
     const { network } = this.#session.world.peek();
-    this.moveTo(message, network.findIndex(({ id }) => id === message) + by);
+    this.moveTo(applyToMessage, network.findIndex(({ id }) => id === applyToMessage) + offset);
   }
 
   /** Moves the selection by `offset` positions in the list. */
-  selectMessage(by: number): void {
-    const { world, message, messageId } = this.#session;
+  selectMessage(offset: number): void {
+    const { world, message: applyToMessage, messageId } = this.#session;
     const { network } = world.peek();
-    const place = network.findIndex(({ id }) => id === message.peek()?.id);
-    messageId.value = network[Math.min(network.length - 1, Math.max(0, place + by))]?.id;
+    const place = network.findIndex(({ id }) => id === applyToMessage.peek()?.id);
+    messageId.value = network[Math.min(network.length - 1, Math.max(0, place + offset))]?.id;
   }
 
   /** Moves the cursor by `offset` steps along the current branch of the run. */
-  go(by: number): void {
+  moveCursor(offset: number): void {
     this.#player.stop();
-    this.#session.move(by);
+    this.#session.move(offset);
   }
 
   jump(id: number): void {
@@ -141,22 +141,22 @@ export class Commands {
   }
 
   /** Moves the cursor to the given index of the current branch. */
-  showMoment(place: number): void {
-    this.jump(this.#session.branch.peek()[place] ?? 0);
+  showMoment(index: number): void {
+    this.jump(this.#session.branch.peek()[index] ?? 0);
   }
 
-  #pressed(index: number, press: string): void {
+  #recordGeneralPress(index: number, press: string): void {
     const general = this.#session.world.peek().generals[index]?.name ?? "";
     this.#onPress({ kind: "general", general, press });
   }
 
-  #pressedAcceptor(index: number, press: string): void {
+  #recordAcceptorPress(index: number, press: string): void {
     const acceptor = this.#session.world.peek().acceptors[index]?.name ?? "";
     this.#onPress({ kind: "acceptor", acceptor, press });
   }
 
-  #do(action: Action): void {
+  #perform(action: Action): void {
     this.#player.stop();
-    this.#session.act(action);
+    this.#session.perform(action);
   }
 }

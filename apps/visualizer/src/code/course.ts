@@ -1,15 +1,15 @@
 import { type ReadonlySignal, type Signal, batch, computed, effect, signal } from "@preact/signals";
-import { type Instruction, type Lesson, type LessonView, lessons, sentenceOf } from "../lessons/index.ts";
+import { type Instruction, type Lesson, type LessonView, lessons, instructionLabel } from "../lessons/index.ts";
 import { announce } from "../ui/announce.ts";
 import type { Verdict } from "../search/index.ts";
 import { presetOf } from "../texts/presets.ts";
 import type { Scenario } from "../world/index.ts";
-import type { Hunt } from "./hunt.ts";
+import type { ViolationSearch } from "./hunt.ts";
 import type { Session } from "./session.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** The initial scenario of a lesson. */
-export function startOfLesson({ preset: id, generals }: Lesson): Scenario {
+export function initialScenarioOf({ preset: id, generals }: Lesson): Scenario {
   const preset = presetOf(id);
   if (preset === undefined) throw new RangeError(`unknown example ${id}`);
   const { engine, machine, acceptors } = preset;
@@ -17,7 +17,7 @@ export function startOfLesson({ preset: id, generals }: Lesson): Scenario {
 }
 
 /** The active lesson and the user's progress in it. */
-export class Course {
+export class LessonProgress {
   readonly lesson: Signal<Lesson | undefined> = signal(undefined);
   /** The number of completed steps. Stepping back does not reduce it. */
   readonly done: Signal<number> = signal(0);
@@ -38,20 +38,20 @@ export class Course {
     return value && lessons[lessons.indexOf(value) + 1];
   });
 
-  constructor(session: Session, hunt: Hunt, verdict: ReadonlySignal<Verdict>) {
+  constructor(session: Session, violationSearch: ViolationSearch, verdict: ReadonlySignal<Verdict>) {
     effect(() => {
       const lesson = this.lesson.value;
       if (lesson === undefined) return;
       const { run } = session.loaded.value;
       // Instructions refer to the processes of the lesson's initial scenario.
-      const { generals } = startOfLesson(lesson);
+      const { generals } = initialScenarioOf(lesson);
       if (run.scenario.generals !== generals) return;
-      const hunting = hunt.state.value;
-      this.#look(lesson, {
+      const searchState = violationSearch.state.value;
+      this.#checkProgress(lesson, {
         world: session.world.value,
-        happenings: session.history.value,
+        events: session.history.value,
         verdict: verdict.value,
-        isFound: hunting.kind === "ended" && hunting.isViolation,
+        isFound: searchState.kind === "ended" && searchState.isViolation,
       });
     });
   }
@@ -67,16 +67,16 @@ export class Course {
   }
 
   /** Records a command, and advances if it matches the next instruction. */
-  press(pressed: Instruction): void {
+  recordPress(pressed: Instruction): void {
     const hint = this.hint.peek();
-    if (hint !== undefined && sentenceOf(hint) === sentenceOf(pressed)) this.followed.value += 1;
+    if (hint !== undefined && instructionLabel(hint) === instructionLabel(pressed)) this.followed.value += 1;
   }
 
   leave(): void {
     this.lesson.value = undefined;
   }
 
-  #look({ steps, goal }: Lesson, view: LessonView): void {
+  #checkProgress({ steps, goal }: Lesson, view: LessonView): void {
     let done = this.done.peek();
     while (steps[done]?.isDone(view) === true) done++;
     if (done > this.done.peek()) {
@@ -84,11 +84,11 @@ export class Course {
         this.done.value = done;
         this.followed.value = 0;
       });
-      announce(steps[done]?.words ?? words.lessonDone);
+      announce(steps[done]?.words ?? labels.lessonDone);
     }
     if (done >= steps.length && !this.isReached.peek() && goal.isReached(view)) {
       this.isReached.value = true;
-      announce(`${words.goalReached} ${goal.words}`);
+      announce(`${labels.goalReached} ${goal.words}`);
     }
   }
 }

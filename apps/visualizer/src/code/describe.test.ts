@@ -1,45 +1,49 @@
 import { describe, expect, it } from "vitest";
-import { Play, stageWith } from "../world/stage.test-support.ts";
-import { ballotWords, phaseWords } from "./describe.ts";
+import { TestRun, compileWith } from "../world/stage.test-support.ts";
+import { describeBallot, describePhase } from "./describe.ts";
 import { messageSentence } from "./sentences.ts";
 
 /** The displayed descriptions of the in-flight messages. */
-function said({ world }: Play): readonly string[] {
+function messageDescriptions({ world }: TestRun): readonly string[] {
   return world.network.map(messageSentence);
 }
 
 describe("messageSentence", () => {
   it("describes prepare, promise, accept and rejection messages in the terms of the CASPaxos paper", () => {
-    const play = new Play(stageWith({}, 2, "plain")).start(0).start(1);
+    const play = new TestRun(compileWith({}, 2, "plain")).start(0).start(1);
     play.deliver("prepare 100 · Lee → A0");
-    expect(said(play).at(-1)).toBe("A0 promises 100, has accepted nothing");
+    expect(messageDescriptions(play).at(-1)).toBe("A0 promises 100, has accepted nothing");
     play.deliver("promise 100 · A0 → Lee").exchange("prepare 100", "Lee", "A1").run(0);
-    expect(said(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }');
+    expect(messageDescriptions(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }');
     play.deliver("accept 100 · Lee → A0");
-    expect(said(play).at(-1)).toBe("A0 has accepted 100");
+    expect(messageDescriptions(play).at(-1)).toBe("A0 has accepted 100");
     play.deliver("prepare 101 · Ross → A0");
-    expect(said(play).at(-1)).toBe('A0 promises 101, has accepted { signed: ["Lee"], launched: false } at 100');
+    expect(messageDescriptions(play).at(-1)).toBe(
+      'A0 promises 101, has accepted { signed: ["Lee"], launched: false } at 100',
+    );
     play.deliver("prepare 101 · Ross → A1", "accept 100 · Lee → A1");
-    expect(said(play).at(-1)).toBe("A1 refuses: it has promised 101");
+    expect(messageDescriptions(play).at(-1)).toBe("A1 refuses: it has promised 101");
   });
 
   it("mentions the next ballot when an accept carries a piggybacked prepare", () => {
-    const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
-    expect(said(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }, and requests a promise for 200');
+    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
+    expect(messageDescriptions(play).at(-1)).toBe(
+      '{ signed: ["Lee"], launched: false }, and requests a promise for 200',
+    );
     play.deliver("accept 100 · Lee → A0");
-    expect(said(play).at(-1)).toBe("A0 has accepted 100, and promises 200");
+    expect(messageDescriptions(play).at(-1)).toBe("A0 has accepted 100, and promises 200");
   });
 });
 
 describe("proposer status text", () => {
-  const phaseOf = ({ stage, world, happenings }: Play, index: number): string => {
+  const phaseOf = ({ compiled, world, events }: TestRun, index: number): string => {
     const general = world.generals[index] ?? expect.unreachable();
-    const last = happenings.findLast((each) => each.kind === "decided" && each.general === index);
-    return phaseWords(stage, world, general, last);
+    const last = events.findLast((each) => each.kind === "decided" && each.general === index);
+    return describePhase(compiled, world, general, last);
   };
 
   it("describes the prepare quorum, the wait for accepts and the accept quorum", () => {
-    const play = new Play(stageWith({}, 2, "plain")).start(0).exchange("prepare 100", "Lee", "A0", "A1");
+    const play = new TestRun(compileWith({}, 2, "plain")).start(0).exchange("prepare 100", "Lee", "A0", "A1");
     expect(phaseOf(play, 0)).toBe("A0 and A1 promised: Lee may propose");
     expect(phaseOf(play.run(0), 0)).toBe("waiting for 2 more to accept");
     expect(phaseOf(play.exchange("accept 100", "Lee", "A0", "A1"), 0)).toBe(
@@ -48,8 +52,8 @@ describe("proposer status text", () => {
   });
 
   it("reports that no message in flight can complete the quorum", () => {
-    const play = new Play(stageWith()).start(0).act({ kind: "crash-acceptor", acceptor: 2 });
-    play.act({ kind: "lose", message: play.message("prepare 100 · Lee → A1") });
+    const play = new TestRun(compileWith()).start(0).perform({ kind: "crash-acceptor", acceptor: 2 });
+    play.perform({ kind: "lose", message: play.message("prepare 100 · Lee → A1") });
     play.exchange("prepare 100", "Lee", "A0");
     expect(phaseOf(play, 0)).toBe(
       "waiting for 1 more promise. No message in flight can complete the quorum: restart a crashed acceptor, or press Time out",
@@ -59,10 +63,10 @@ describe("proposer status text", () => {
 
 describe("ballot description", () => {
   it("names the attempt, the proposer and, if there is one, the epoch", () => {
-    const { world } = new Play(stageWith());
-    expect(ballotWords(301, [0, 1], world)).toBe("attempt 3 of proposer 1 (Ross); the higher ballot wins");
-    const { world: changing } = new Play(stageWith({}, 2, "joint"));
-    expect(ballotWords(30_101, [0, 1], changing)).toBe(
+    const { world } = new TestRun(compileWith());
+    expect(describeBallot(301, [0, 1], world)).toBe("attempt 3 of proposer 1 (Ross); the higher ballot wins");
+    const { world: changing } = new TestRun(compileWith({}, 2, "joint"));
+    expect(describeBallot(30_101, [0, 1], changing)).toBe(
       "epoch 3, attempt 1 of proposer 1 (Ross); the higher ballot wins",
     );
   });

@@ -1,37 +1,37 @@
 import { type FunctionValue, callFunction, describeValue, fieldsOf } from "../language/index.ts";
 import {
   type General,
-  type Happening,
+  type WorldEvent,
   type Message,
   type Operation,
-  type Question,
-  type Stage,
+  type PendingRequest,
+  type CompiledScenario,
   type World,
-  agreed,
-  questionOf,
-  slotInWords,
-  titleOf,
+  agreementVerb,
+  requestNameOf,
+  describeSlot,
+  messageTitle,
 } from "../world/index.ts";
-import { nextOfGeneral } from "./drive.ts";
-import { words } from "./words.ts";
+import { nextActionOf } from "./drive.ts";
+import { labels } from "./words.ts";
 
 /** Whether a message is a response that rejects its request. */
-export function isRefusal({ kind, body }: Pick<Message, "kind" | "body">): boolean {
+export function isRejection({ kind, body }: Pick<Message, "kind" | "body">): boolean {
   return kind === "answer" && typeof fieldsOf(body)["refused"] === "number";
 }
 
 /** A name for a message that is unique among those in flight. */
 export function messageName(message: Message, network: readonly Message[]): string {
-  const title = titleOf(message);
-  const copy = message.copyOf === undefined ? "" : ` (${words.copyOf(message.copyOf)})`;
-  const isTwin = network.some(
-    (other) => other !== message && other.copyOf === message.copyOf && titleOf(other) === title,
+  const title = messageTitle(message);
+  const copy = message.copyOf === undefined ? "" : ` (${labels.copyOf(message.copyOf)})`;
+  const hasSameTitle = network.some(
+    (other) => other !== message && other.copyOf === message.copyOf && messageTitle(other) === title,
   );
-  return `${title}${copy}${isTwin ? ` #${message.id}` : ""}`;
+  return `${title}${copy}${hasSameTitle ? ` #${message.id}` : ""}`;
 }
 
 /** The index of the general whose proposer owns a ballot; undefined if there is none. */
-export function ownerOf(ballot: number, owners: readonly number[]): number | undefined {
+export function ballotOwner(ballot: number, owners: readonly number[]): number | undefined {
   return owners[ballot % 100];
 }
 
@@ -39,63 +39,81 @@ export function ownerOf(ballot: number, owners: readonly number[]): number | und
  * Maps each proposer id of a run to its general. The initial ids follow the order of the generals, and each restart
  * takes the next id.
  */
-export function ownersOf(generals: number, restarts: readonly number[]): readonly number[] {
+export function proposerOwners(generals: number, restarts: readonly number[]): readonly number[] {
   return [...Array.from({ length: generals }, (_, index) => index), ...restarts];
 }
 
 /** The number of further positive responses needed for a quorum; undefined if no quorum is possible. */
-function answersMissing(stage: Stage, general: General, question: Question): number | undefined {
+function missingResponseCount(
+  compiled: CompiledScenario,
+  general: General,
+  question: PendingRequest,
+): number | undefined {
   const agreed = question.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
-  const silent = question.asked.filter((name) => !question.answers.some(({ from }) => from === name));
-  for (let more = 1; more <= silent.length; more++) {
-    const names = [...agreed, ...silent.slice(0, more)];
-    const globals = { self: general.memory, acceptors: stage.acceptors };
-    const ended = callFunction(stage.program, question.isQuorum as FunctionValue, [names], globals);
+  const unanswered = question.recipients.filter((name) => !question.answers.some(({ from }) => from === name));
+  for (let more = 1; more <= unanswered.length; more++) {
+    const names = [...agreed, ...unanswered.slice(0, more)];
+    const globals = { self: general.memory, acceptors: compiled.acceptors };
+    const ended = callFunction(compiled.program, question.isQuorum as FunctionValue, [names], globals);
     if (ended.kind === "returned" && Boolean(ended.value)) return more;
   }
   return undefined;
 }
 
 /** Describes the status of a general (a client with its own proposer). `last` is its latest call or quorum decision. */
-export function phaseWords(stage: Stage, world: World, general: General, last: Happening | undefined): string {
+export function describePhase(
+  compiled: CompiledScenario,
+  world: World,
+  general: General,
+  last: WorldEvent | undefined,
+): string {
   switch (general.phase) {
     case "idle":
-      return words.phases.idle;
+      return labels.phases.idle;
     case "ready":
-      return last?.kind === "decided" ? meaningOf(general, last) : words.phases.ready;
+      return last?.kind === "decided" ? describeDecision(general, last) : labels.phases.ready;
     case "waiting": {
-      if (general.question === undefined) return words.phases.waiting;
-      const missing = answersMissing(stage, general, general.question);
-      const waits = missing === undefined ? words.phases.waiting : waitingFor(missing, general.question.handler);
-      const canGoOn = nextOfGeneral(world, world.generals.indexOf(general)) !== undefined;
-      return canGoOn ? waits : `${waits}. ${words.phases.stuck}`;
+      if (general.pendingRequest === undefined) return labels.phases.waiting;
+      const missing = missingResponseCount(compiled, general, general.pendingRequest);
+      const waits =
+        missing === undefined ? labels.phases.waiting : describeWait(missing, general.pendingRequest.handler);
+      const canProgress = nextActionOf(world, world.generals.indexOf(general)) !== undefined;
+      return canProgress ? waits : `${waits}. ${labels.phases.stuck}`;
     }
     case "ended":
-      return words.phases.ended(describeValue(general.result));
+      return labels.phases.ended(describeValue(general.result));
     case "failed":
-      return words.phases.failed(general.failure?.message ?? "");
+      return labels.phases.failed(general.failure?.message ?? "");
     case "crashed":
-      return words.phases.crashed;
+      return labels.phases.crashed;
   }
 }
 
 /** Like `describePhase`, but short enough for a caption in the lesson diagram. */
-export function briefPhaseWords(stage: Stage, world: World, general: General, last: Happening | undefined): string {
-  if (general.phase === "crashed") return words.isDown;
-  if (general.phase === "ready" && last?.kind === "decided") return words.brief[last.as];
-  const missing = general.question && answersMissing(stage, general, general.question);
-  return missing === undefined ? phaseWords(stage, world, general, last) : words.brief.waiting(missing);
+export function describePhaseBriefly(
+  compiled: CompiledScenario,
+  world: World,
+  general: General,
+  last: WorldEvent | undefined,
+): string {
+  if (general.phase === "crashed") return labels.isDown;
+  if (general.phase === "ready" && last?.kind === "decided") return labels.brief[last.as];
+  const missing = general.pendingRequest && missingResponseCount(compiled, general, general.pendingRequest);
+  return missing === undefined ? describePhase(compiled, world, general, last) : labels.brief.waiting(missing);
 }
 
-function waitingFor(count: number, handler: string): string {
-  const { waitingFor: sentences } = words.phases;
-  return (sentences[handler as keyof typeof sentences] ?? sentences.other)(count, questionOf(handler));
+function describeWait(count: number, handler: string): string {
+  const { waitingFor: sentences } = labels.phases;
+  return (sentences[handler as keyof typeof sentences] ?? sentences.other)(count, requestNameOf(handler));
 }
 
 /** Describes the outcome of a request (quorum, rejection or timeout) from the proposer's point of view. */
-function meaningOf({ name }: General, { handler, names, as }: Happening & { readonly kind: "decided" }): string {
-  const who = words.list(names);
-  const { meanings } = words;
+function describeDecision(
+  { name }: General,
+  { handler, names, as }: WorldEvent & { readonly kind: "decided" },
+): string {
+  const who = labels.list(names);
+  const { meanings } = labels;
   if (as === "gave-up") return meanings.gaveUp(name);
   if (as === "refused") return meanings.refused(who, name);
   if (handler === "promise") return meanings.promised(who, name);
@@ -103,58 +121,60 @@ function meaningOf({ name }: General, { handler, names, as }: Happening & { read
 }
 
 /** Describes a ballot. `owners` maps proposer ids to generals. */
-export function ballotWords(ballot: number, owners: readonly number[], { generals }: World): string {
+export function describeBallot(ballot: number, owners: readonly number[], { generals }: World): string {
   const hasEpochs = generals.some(({ memory }) => fieldsOf(memory)["members"] !== undefined);
   const epoch = hasEpochs ? Math.floor(ballot / 10_000) : 0;
   const [counter, proposer] = [Math.floor((ballot - 10_000 * epoch) / 100), ballot % 100];
-  const owner = ownerOf(ballot, owners);
+  const owner = ballotOwner(ballot, owners);
   const name = (owner === undefined ? undefined : generals[owner])?.name;
-  return words.ballot(counter, proposer, name, epoch);
+  return labels.ballot(counter, proposer, name, epoch);
 }
 
 /** The title of an operation: its caller and request. */
 export function operationTitle(operation: Operation, generals: World["generals"]): string {
   const name = generals[operation.general]?.name ?? "?";
-  return words.operation(name, operation.action, describeValue(operation.message), operation.key);
+  return labels.operation(name, operation.action, describeValue(operation.message), operation.key);
 }
 
 /** Describes an event in one sentence; undefined for an event that only accompanies another. */
-export function happeningWords(happening: Happening, world: World): string | undefined {
+export function describeEvent(event: WorldEvent, world: World): string | undefined {
   const nameOf = (general: number) => world.generals[general]?.name ?? "?";
-  const said = words.happened;
-  switch (happening.kind) {
+  const templates = labels.happened;
+  switch (event.kind) {
     case "sent":
-      return said.sent(titleOf(happening.message));
+      return templates.sent(messageTitle(event.message));
     case "delivered":
-      return (happening.counted ? said.delivered : said.ignored)(titleOf(happening.message));
+      return (event.counted ? templates.delivered : templates.ignored)(messageTitle(event.message));
     case "lost":
-      return (happening.why === "down" ? said.lostAtDead : said.lost)(titleOf(happening.message));
+      return (event.why === "down" ? templates.lostAtDead : templates.lost)(messageTitle(event.message));
     case "duplicated":
-      return said.duplicated(titleOf(happening.message), happening.copy.id);
+      return templates.duplicated(messageTitle(event.message), event.copy.id);
     case "called":
     case "returned": {
-      const operation = world.operations[happening.operation];
+      const operation = world.operations[event.operation];
       if (operation === undefined) return undefined;
       const title = operationTitle(operation, world.generals);
-      return happening.kind === "called" ? said.called(title) : said.returned(title, describeValue(operation.result));
+      return event.kind === "called"
+        ? templates.called(title)
+        : templates.returned(title, describeValue(operation.result));
     }
     case "decided":
-      return said.decided[happening.as](
-        nameOf(happening.general),
-        happening.as === "quorum" ? agreed(happening.handler) : questionOf(happening.handler),
-        words.list(happening.names),
+      return templates.decided[event.as](
+        nameOf(event.general),
+        event.as === "quorum" ? agreementVerb(event.handler) : requestNameOf(event.handler),
+        labels.list(event.names),
       );
     case "wrote":
-      return said.wrote(happening.process, happening.key, slotInWords(happening.slot, 400));
+      return templates.wrote(event.process, event.key, describeSlot(event.slot, 400));
     case "crashed":
-      return said.crashed(happening.process);
+      return templates.crashed(event.process);
     case "restarted":
-      return said.restarted(happening.process, happening.disk);
+      return templates.restarted(event.process, event.disk);
     case "started":
-      return said.started(nameOf(happening.general));
+      return templates.started(nameOf(event.general));
     case "ended":
-      return said.ended(nameOf(happening.general), describeValue(world.generals[happening.general]?.result));
+      return templates.ended(nameOf(event.general), describeValue(world.generals[event.general]?.result));
     case "failed":
-      return said.failed(happening.process, happening.message);
+      return templates.failed(event.process, event.message);
   }
 }

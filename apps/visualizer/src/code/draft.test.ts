@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type DraftStore, keepDraft, keptDraft } from "./draft.ts";
+import { type DraftStore, saveDraft, loadDraft } from "./draft.ts";
 
 const base = { engine: "const a = 1;", machine: "const b = 2;" };
 
-function storeOf(kept: Map<string, string> = new Map()): DraftStore {
+function fakeStorage(kept: Map<string, string> = new Map()): DraftStore {
   return {
     getItem: (name) => kept.get(name) ?? null,
     setItem: (name, text) => void kept.set(name, text),
@@ -13,29 +13,29 @@ function storeOf(kept: Map<string, string> = new Map()): DraftStore {
 
 describe("editor draft storage", () => {
   it("saves a draft that differs from the running source, and removes it once they are equal", () => {
-    const store = storeOf();
+    const store = fakeStorage();
     const texts = { ...base, engine: "const const" };
-    keepDraft({ base, texts }, store);
-    expect(keptDraft(store)).toEqual({ base, texts });
-    keepDraft({ base: texts, texts }, store);
-    expect(keptDraft(store)).toBeUndefined();
+    saveDraft({ base, texts }, store);
+    expect(loadDraft(store)).toEqual({ base, texts });
+    saveDraft({ base: texts, texts }, store);
+    expect(loadDraft(store)).toBeUndefined();
   });
 
   it("removes the previous draft when the new one is too long to save", () => {
-    const store = storeOf();
-    keepDraft({ base, texts: { ...base, engine: "const const" } }, store);
-    keepDraft({ base, texts: { ...base, engine: "x".repeat(100_001) } }, store);
-    expect(keptDraft(store)).toBeUndefined();
+    const store = fakeStorage();
+    saveDraft({ base, texts: { ...base, engine: "const const" } }, store);
+    saveDraft({ base, texts: { ...base, engine: "x".repeat(100_001) } }, store);
+    expect(loadDraft(store)).toBeUndefined();
   });
 
   it("loads no draft if the stored value is malformed or storage access throws", () => {
-    expect(keptDraft(storeOf(new Map([["quorate-draft", "[1"]])))).toBeUndefined();
-    expect(keptDraft(storeOf(new Map([["quorate-draft", '{"base":{},"texts":3}']])))).toBeUndefined();
+    expect(loadDraft(fakeStorage(new Map([["quorate-draft", "[1"]])))).toBeUndefined();
+    expect(loadDraft(fakeStorage(new Map([["quorate-draft", '{"base":{},"texts":3}']])))).toBeUndefined();
     const forbidden = (): never => {
       throw new Error("forbidden");
     };
     const store = { getItem: forbidden, setItem: forbidden, removeItem: forbidden };
-    keepDraft({ base, texts: { ...base, engine: "" } }, store);
-    expect(keptDraft(store)).toBeUndefined();
+    saveDraft({ base, texts: { ...base, engine: "" } }, store);
+    expect(loadDraft(store)).toBeUndefined();
   });
 });

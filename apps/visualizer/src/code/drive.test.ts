@@ -1,11 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { depthOf } from "../language/index.ts";
 import { presets } from "../texts/presets.ts";
-import { mixed, nextOfGeneral, randomChoice, seedOf, stepOver, toAnswer, toNextMessage } from "./drive.ts";
+import {
+  hashPair,
+  nextActionOf,
+  randomChoice,
+  parseSeed,
+  stepOver,
+  actionsUntilOperationReturns,
+  actionsUntilNextMessage,
+} from "./drive.ts";
 import { scenarioOf } from "./page.ts";
 import { Session } from "./session.ts";
 
-function launched(): Session {
+function newSession(): Session {
   const [preset] = presets;
   if (preset === undefined) throw new Error("no preset");
   return new Session(scenarioOf(preset));
@@ -13,11 +21,11 @@ function launched(): Session {
 
 describe("multi-step debugger commands", () => {
   it("step over stops inside a call that waits for messages", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
     const lines: number[] = [];
     for (let count = 0; count < 4; count++) {
-      session.actAll(stepOver(session.stage.value, session.world.value, 0));
+      session.performAll(stepOver(session.compiled.value, session.world.value, 0));
       const { thread } = session.world.value.generals[0] ?? {};
       if (thread !== undefined) lines.push(depthOf(thread));
       if (session.world.value.generals[0]?.phase === "waiting") break;
@@ -28,29 +36,29 @@ describe("multi-step debugger commands", () => {
   });
 
   it("run to next message stops once the requests are sent, and does nothing while waiting", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
-    const actions = toNextMessage(session.stage.value, session.world.value, 0);
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
+    const actions = actionsUntilNextMessage(session.compiled.value, session.world.value, 0);
     expect(actions.length).toBeGreaterThan(3);
-    session.actAll(actions);
+    session.performAll(actions);
     expect(session.world.value.network).toHaveLength(3);
-    expect(toNextMessage(session.stage.value, session.world.value, 0)).toEqual([]);
+    expect(actionsUntilNextMessage(session.compiled.value, session.world.value, 0)).toEqual([]);
   });
 });
 
 describe("running an operation to completion", () => {
   it("delivers all of the operation's messages and leaves the client ready for its next statement", () => {
-    const session = launched();
-    session.actAll(toAnswer(session.stage.value, session.world.value, 0));
+    const session = newSession();
+    session.performAll(actionsUntilOperationReturns(session.compiled.value, session.world.value, 0));
     expect(session.world.value.operations).toMatchObject([{ general: 0, result: { signed: ["Lee"] } }]);
     expect(session.world.value.network).toEqual([]);
     expect(session.world.value.generals[0]?.phase).toBe("ready");
   });
 
   it("leaves the operation pending when a majority of acceptors is down", () => {
-    const session = launched();
-    session.actAll([0, 1].map((acceptor) => ({ kind: "crash-acceptor", acceptor })));
-    session.actAll(toAnswer(session.stage.value, session.world.value, 0));
+    const session = newSession();
+    session.performAll([0, 1].map((acceptor) => ({ kind: "crash-acceptor", acceptor })));
+    session.performAll(actionsUntilOperationReturns(session.compiled.value, session.world.value, 0));
     expect(session.world.value.generals[0]?.phase).toBe("waiting");
     expect(session.world.value.operations[0]?.returned).toBeUndefined();
   });
@@ -58,24 +66,24 @@ describe("running an operation to completion", () => {
 
 describe("running a single client", () => {
   it("runs the client to its end while the other stays idle", () => {
-    const session = launched();
-    session.actWhile(1000, (world) => nextOfGeneral(world, 1));
+    const session = newSession();
+    session.performWhile(1000, (world) => nextActionOf(world, 1));
     expect(session.world.value.generals.map(({ phase }) => phase)).toEqual(["idle", "ended"]);
     expect(session.world.value.generals[1]?.result).toBe("signed off");
   });
 
   it("stops in the waiting state when a majority of acceptors is down", () => {
-    const session = launched();
-    session.actAll([0, 1].map((acceptor) => ({ kind: "crash-acceptor", acceptor })));
-    session.actWhile(1000, (world) => nextOfGeneral(world, 0));
+    const session = newSession();
+    session.performAll([0, 1].map((acceptor) => ({ kind: "crash-acceptor", acceptor })));
+    session.performWhile(1000, (world) => nextActionOf(world, 0));
     expect(session.world.value.generals[0]?.phase).toBe("waiting");
   });
 });
 
 describe("random run", () => {
   const play = (seed: number, hasFaults: boolean): Session => {
-    const session = launched();
-    session.actWhile(3000, (world) => randomChoice(world, seed, hasFaults));
+    const session = newSession();
+    session.performWhile(3000, (world) => randomChoice(world, seed, hasFaults));
     return session;
   };
 
@@ -100,14 +108,14 @@ describe("random run", () => {
   });
 
   it("accepts only integers from 0 to 999999 as seeds", () => {
-    expect(["0", "7", "999999", "1e3"].map(seedOf)).toEqual([0, 7, 999_999, 1000]);
-    for (const text of ["", "-3", "1e9", "1.5", "seven"]) expect(seedOf(text)).toBeUndefined();
+    expect(["0", "7", "999999", "1e3"].map(parseSeed)).toEqual([0, 7, 999_999, 1000]);
+    for (const text of ["", "-3", "1e9", "1.5", "seven"]) expect(parseSeed(text)).toBeUndefined();
   });
 
   it("draws uniformly distributed random numbers", () => {
     const tenths = Array.from({ length: 10 }, () => 0);
     for (let count = 0; count < 10_000; count++) {
-      const tenth = Math.floor((mixed(42, count) / 2 ** 32) * 10);
+      const tenth = Math.floor((hashPair(42, count) / 2 ** 32) * 10);
       tenths[tenth] = (tenths[tenth] ?? 0) + 1;
     }
     for (const found of tenths) expect(Math.abs(found - 1000)).toBeLessThan(150);

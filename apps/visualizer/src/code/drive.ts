@@ -1,59 +1,70 @@
 import { depthOf } from "../language/index.ts";
-import { type Action, type Stage, type World, apply, choices } from "../world/index.ts";
+import { type Action, type CompiledScenario, type World, apply, possibleActions } from "../world/index.ts";
 
 /** The maximum length of an action sequence. */
 const actionsMax = 2000;
 
 /** The actions of a step over: they run the general until it returns to its initial call depth, waits or ends. */
-export function stepOver(stage: Stage, world: World, general: number): readonly Action[] {
-  const depth = depthIn(world, general);
-  return stepsUntil(stage, world, general, (after) => depthIn(after, general) <= depth);
+export function stepOver(compiled: CompiledScenario, world: World, general: number): readonly Action[] {
+  const depth = callDepthOf(world, general);
+  return stepsUntil(compiled, world, general, (after) => callDepthOf(after, general) <= depth);
 }
 
 /** The actions that run a general until it waits for messages or ends. */
-export function toNextMessage(stage: Stage, world: World, general: number): readonly Action[] {
-  return stepsUntil(stage, world, general, () => false);
+export function actionsUntilNextMessage(compiled: CompiledScenario, world: World, general: number): readonly Action[] {
+  return stepsUntil(compiled, world, general, () => false);
 }
 
 /** The actions that complete a general's next `execute` call, including all of its messages. */
-export function toAnswer(stage: Stage, world: World, general: number): readonly Action[] {
+export function actionsUntilOperationReturns(
+  compiled: CompiledScenario,
+  world: World,
+  general: number,
+): readonly Action[] {
   const actions: Action[] = [];
-  let now = world;
+  let current = world;
   let isAnswered = false;
   while (actions.length < actionsMax) {
-    const action: Action | undefined = isAnswered ? lateOf(now, general) : nextOfGeneral(now, general);
+    const action: Action | undefined = isAnswered
+      ? lateDeliveryAction(current, general)
+      : nextActionOf(current, general);
     if (action === undefined) break;
-    const applied = apply(stage, now, action);
+    const applied = apply(compiled, current, action);
     if (applied.kind === "impossible") break;
     actions.push(action);
-    now = applied.world;
-    isAnswered ||= applied.happenings.some(({ kind }) => kind === "returned" || kind === "ended" || kind === "failed");
+    current = applied.world;
+    isAnswered ||= applied.events.some(({ kind }) => kind === "returned" || kind === "ended" || kind === "failed");
   }
   return actions;
 }
 
 /** The action that delivers a remaining message to or from a general whose operation has returned. */
-function lateOf({ generals, network }: World, index: number): Action | undefined {
+function lateDeliveryAction({ generals, network }: World, index: number): Action | undefined {
   const name = generals[index]?.name;
   const message = network.find(({ from, to }) => from === name || to === name);
   return message && { kind: "deliver", message: message.id };
 }
 
-function depthIn({ generals }: World, general: number): number {
+function callDepthOf({ generals }: World, general: number): number {
   const thread = generals[general]?.thread;
   return thread === undefined ? 0 : depthOf(thread);
 }
 
-function stepsUntil(stage: Stage, world: World, general: number, isDone: (world: World) => boolean): readonly Action[] {
+function stepsUntil(
+  compiled: CompiledScenario,
+  world: World,
+  general: number,
+  isDone: (world: World) => boolean,
+): readonly Action[] {
   const actions: Action[] = [];
-  let now = world;
-  while (actions.length < actionsMax && now.generals[general]?.phase === "ready") {
+  let current = world;
+  while (actions.length < actionsMax && current.generals[general]?.phase === "ready") {
     const action: Action = { kind: "step", general };
-    const applied = apply(stage, now, action);
+    const applied = apply(compiled, current, action);
     if (applied.kind === "impossible") break;
     actions.push(action);
-    now = applied.world;
-    if (isDone(now)) break;
+    current = applied.world;
+    if (isDone(current)) break;
   }
   return actions;
 }
@@ -62,13 +73,13 @@ function stepsUntil(stage: Stage, world: World, general: number, isDone: (world:
  * The next action of a general that runs alone: a step, or the delivery of the first message that lets it progress.
  * Undefined if the general has ended or can only give up.
  */
-export function nextOfGeneral({ generals, acceptors, network }: World, index: number): Action | undefined {
+export function nextActionOf({ generals, acceptors, network }: World, index: number): Action | undefined {
   const general = generals[index];
   if (general === undefined) return undefined;
   if (general.phase === "idle") return { kind: "start", general: index };
   if (general.phase === "ready") return { kind: "step", general: index };
-  if (general.phase !== "waiting" || general.question === undefined) return undefined;
-  const { attempt } = general.question;
+  if (general.phase !== "waiting" || general.pendingRequest === undefined) return undefined;
+  const { attempt } = general.pendingRequest;
   const isUp = (name: string) => acceptors.some((each) => each.name === name && each.isUp);
   const message = network.find(
     ({ from, to, kind, attempt: of }) =>
@@ -78,7 +89,7 @@ export function nextOfGeneral({ generals, acceptors, network }: World, index: nu
 }
 
 /** Deterministically hashes two numbers to a number below 2^32. */
-export function mixed(seed: number, count: number): number {
+export function hashPair(seed: number, count: number): number {
   let value = (Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) + Math.imul(count + 1, 0xc2b2ae35)) >>> 0;
   value = Math.imul(value ^ (value >>> 16), 0x7feb352d) >>> 0;
   value = Math.imul(value ^ (value >>> 15), 0x846ca68b) >>> 0;
@@ -89,7 +100,7 @@ export function mixed(seed: number, count: number): number {
 export const seedMax = 999_999;
 
 /** Parses a seed. Returns undefined unless the text is an integer from 0 to `seedMax`. */
-export function seedOf(text: string): number | undefined {
+export function parseSeed(text: string): number | undefined {
   const seed = text.trim() === "" ? Number.NaN : Number(text);
   return Number.isInteger(seed) && seed >= 0 && seed <= seedMax ? seed : undefined;
 }
@@ -111,23 +122,23 @@ const faultWeights: Readonly<Record<string, number>> = {
  * With `hasFaults`, messages are dropped and duplicated, and processes crash without losing their disks.
  */
 export function randomChoice(world: World, seed: number, hasFaults: boolean): Action | undefined {
-  const drawn = choices(world).flatMap((action) => {
+  const candidates = possibleActions(world).flatMap((action) => {
     const weight =
       weights[action.kind] ?? (hasFaults || mustGiveUp(world, action) ? faultWeights[action.kind] : 0) ?? 0;
-    if (isPointless(world, action)) return [];
+    if (isExcludedFromRandomRun(world, action)) return [];
     return weight === 0 ? [] : [{ action, weight }];
   });
-  const total = drawn.reduce((sum, { weight }) => sum + weight, 0);
-  let left = (mixed(seed, world.moment) / 2 ** 32) * total;
-  for (const { action, weight } of drawn) {
+  const total = candidates.reduce((sum, { weight }) => sum + weight, 0);
+  let left = (hashPair(seed, world.moment) / 2 ** 32) * total;
+  for (const { action, weight } of candidates) {
     left -= weight;
     if (left < 0) return action;
   }
-  return drawn.at(-1)?.action;
+  return candidates.at(-1)?.action;
 }
 
 /** Whether random runs skip an action: disk wipes, and actions that would keep the run from terminating. */
-function isPointless({ generals }: World, action: Action): boolean {
+function isExcludedFromRandomRun({ generals }: World, action: Action): boolean {
   if (action.kind === "start") return generals[action.general]?.phase !== "idle";
   if (action.kind === "restart-acceptor") return action.disk === "wiped";
   if (action.kind === "crash-general") return generals[action.general]?.phase === "ended";

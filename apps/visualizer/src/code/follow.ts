@@ -1,26 +1,26 @@
 import type { Instruction } from "../lessons/index.ts";
-import { type World, titleOf } from "../world/index.ts";
+import { type World, messageTitle } from "../world/index.ts";
 import type { Commands } from "./commands.ts";
-import type { Course } from "./course.ts";
-import type { Hunt } from "./hunt.ts";
+import type { LessonProgress } from "./course.ts";
+import type { ViolationSearch } from "./hunt.ts";
 import type { Session } from "./session.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** Whether an instruction's target still exists. A message may be gone, or an acceptor may have restarted. */
-export function isThere({ generals, acceptors, network }: World, instruction: Instruction): boolean {
+export function hasTarget({ generals, acceptors, network }: World, instruction: Instruction): boolean {
   switch (instruction.kind) {
     case "message":
-      return network.some((message) => titleOf(message) === instruction.title);
+      return network.some((message) => messageTitle(message) === instruction.title);
     case "acceptor": {
       const found = acceptors.find(({ name }) => name === instruction.acceptor);
-      return found !== undefined && found.isUp === (instruction.press === words.crash);
+      return found !== undefined && found.isUp === (instruction.press === labels.crash);
     }
     case "general": {
       const phase = generals.find(({ name }) => name === instruction.general)?.phase;
-      if (instruction.press === words.restart) return phase === "crashed";
-      if (instruction.press === words.giveUp) return phase === "waiting";
-      if (instruction.press === words.toNextMessage) return phase === "ready";
-      if (instruction.press === words.start) return phase === "idle" || phase === "ended";
+      if (instruction.press === labels.restart) return phase === "crashed";
+      if (instruction.press === labels.giveUp) return phase === "waiting";
+      if (instruction.press === labels.toNextMessage) return phase === "ready";
+      if (instruction.press === labels.start) return phase === "idle" || phase === "ended";
       return phase !== "crashed";
     }
     case "page":
@@ -29,54 +29,57 @@ export function isThere({ generals, acceptors, network }: World, instruction: In
 }
 
 /** The objects that the page's buttons act on. */
-export interface Desk {
+export interface PageControls {
   readonly commands: Commands;
-  readonly course: Course;
-  readonly hunt: Hunt;
+  readonly lessonProgress: LessonProgress;
+  readonly violationSearch: ViolationSearch;
   readonly session: Session;
 }
 
 /** Performs an instruction as its button would. Returns false if the target does not exist. */
-export function follow({ commands, course, hunt, session }: Desk, instruction: Instruction): boolean {
+export function performInstruction(
+  { commands, lessonProgress, violationSearch, session }: PageControls,
+  instruction: Instruction,
+): boolean {
   const world = session.world.peek();
-  if (!isThere(world, instruction)) return false;
+  if (!hasTarget(world, instruction)) return false;
   const { press } = instruction;
   switch (instruction.kind) {
     case "message": {
-      const message = world.network.find((each) => titleOf(each) === instruction.title);
-      const kind = (["deliver", "lose", "duplicate"] as const).find((each) => words[each] === press);
-      if (message !== undefined && kind !== undefined) commands.message(kind, message.id);
+      const message = world.network.find((each) => messageTitle(each) === instruction.title);
+      const kind = (["deliver", "lose", "duplicate"] as const).find((each) => labels[each] === press);
+      if (message !== undefined && kind !== undefined) commands.applyToMessage(kind, message.id);
       return kind !== undefined;
     }
     case "acceptor": {
       const acceptor = world.acceptors.findIndex(({ name }) => name === instruction.acceptor);
-      if (press === words.crash) commands.crashAcceptor(acceptor);
-      else commands.restartAcceptor(acceptor, press === words.restartKept ? "kept" : "wiped");
+      if (press === labels.crash) commands.crashAcceptor(acceptor);
+      else commands.restartAcceptor(acceptor, press === labels.restartKept ? "kept" : "wiped");
       return true;
     }
     case "general":
-      return pressed(
+      return pressGeneralButton(
         commands,
         world.generals.findIndex(({ name }) => name === instruction.general),
         press,
       );
     case "page":
-      course.press(instruction);
-      if (press === words.findViolation && hunt.state.peek().kind !== "running") hunt.toggle();
-      if (press === words.toEnd) commands.go(Infinity);
+      lessonProgress.recordPress(instruction);
+      if (press === labels.findViolation && violationSearch.state.peek().kind !== "running") violationSearch.toggle();
+      if (press === labels.toEnd) commands.moveCursor(Infinity);
       return true;
   }
 }
 
-function pressed(commands: Commands, general: number, press: string): boolean {
+function pressGeneralButton(commands: Commands, general: number, press: string): boolean {
   const buttons: Readonly<Record<string, () => void>> = {
-    [words.start]: () => commands.start(general),
-    [words.step]: () => commands.step(general),
-    [words.toNextMessage]: () => commands.toNextMessage(general),
-    [words.finishCall]: () => commands.finishCall(general),
-    [words.giveUp]: () => commands.giveUp(general),
-    [words.crash]: () => commands.crash(general),
-    [words.restart]: () => commands.restart(general),
+    [labels.start]: () => commands.start(general),
+    [labels.step]: () => commands.step(general),
+    [labels.toNextMessage]: () => commands.toNextMessage(general),
+    [labels.finishCall]: () => commands.finishCall(general),
+    [labels.giveUp]: () => commands.giveUp(general),
+    [labels.crash]: () => commands.crash(general),
+    [labels.restart]: () => commands.restart(general),
   };
   buttons[press]?.();
   return press in buttons;

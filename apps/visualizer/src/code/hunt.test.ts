@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { scenarioFor } from "../run/runs.test-support.ts";
-import { Hunt } from "./hunt.ts";
+import { ViolationSearch } from "./hunt.ts";
 import { Player } from "./player.ts";
 import { Session } from "./session.ts";
 
@@ -37,25 +37,25 @@ const none = {
   progress,
 };
 
-interface Begun {
+interface Fixture {
   readonly session: Session;
   readonly player: Player;
-  readonly hunt: Hunt;
+  readonly violationSearch: ViolationSearch;
   readonly worker: FakeWorker;
 }
 
-function begun(): Begun {
+function startViolationSearch(): Fixture {
   const session = new Session(scenarioFor("launch"));
   const player = new Player(session);
-  const hunt = new Hunt(session, player);
-  hunt.toggle();
-  return { session, player, hunt, worker: FakeWorker.all.at(-1) as FakeWorker };
+  const violationSearch = new ViolationSearch(session, player);
+  violationSearch.toggle();
+  return { session, player, violationSearch, worker: FakeWorker.all.at(-1) as FakeWorker };
 }
 
-function edit(session: Session): void {
+function editSource(session: Session): void {
   const { machine } = session.drafts.value;
   session.drafts.value = { ...session.drafts.value, machine: machine.replace(">= 2", ">= 1") };
-  session.takeDrafts();
+  session.applyDrafts();
 }
 
 describe("ViolationSearch", () => {
@@ -67,31 +67,31 @@ describe("ViolationSearch", () => {
   afterEach(() => vi.unstubAllGlobals());
 
   it("terminates the worker when the source is edited during a search", () => {
-    const { session, hunt, worker } = begun();
-    expect(hunt.state.value.kind).toBe("running");
-    edit(session);
+    const { session, violationSearch, worker } = startViolationSearch();
+    expect(violationSearch.state.value.kind).toBe("running");
+    editSource(session);
     expect(worker.isTerminated).toBe(true);
-    expect(hunt.state.value).toEqual({ kind: "idle" });
+    expect(violationSearch.state.value).toEqual({ kind: "idle" });
   });
 
   it("discards a finished result when the source is edited, but not when the run advances", async () => {
-    const { session, hunt, worker } = begun();
+    const { session, violationSearch, worker } = startViolationSearch();
     worker.report({ kind: "result", result: none });
-    await vi.waitFor(() => expect(hunt.state.value.kind).toBe("ended"));
-    session.act({ kind: "start", general: 0 });
-    expect(hunt.state.value.kind).toBe("ended");
-    edit(session);
-    expect(hunt.state.value).toEqual({ kind: "idle" });
+    await vi.waitFor(() => expect(violationSearch.state.value.kind).toBe("ended"));
+    session.perform({ kind: "start", general: 0 });
+    expect(violationSearch.state.value.kind).toBe("ended");
+    editSource(session);
+    expect(violationSearch.state.value).toEqual({ kind: "idle" });
   });
 
   it("replaces the current run with the counter-example, stops playback and keeps the run for Undo", async () => {
-    const { session, hunt, player, worker } = begun();
+    const { session, violationSearch, player, worker } = startViolationSearch();
     player.toggle({ kind: "all" });
-    session.act({ kind: "start", general: 1 });
+    session.perform({ kind: "start", general: 1 });
     const earlier = session.run.value;
     const actions = [{ kind: "start", general: 0 }];
     worker.report({ kind: "result", result: { kind: "violation", actions, words: "Lee's sign is lost.", progress } });
-    await vi.waitFor(() => expect(hunt.state.value).toMatchObject({ isViolation: true }));
+    await vi.waitFor(() => expect(violationSearch.state.value).toMatchObject({ isViolation: true }));
     expect(session.run.value.moments).toHaveLength(2);
     // Otherwise the active playback would continue in the new run.
     expect(player.isPlaying.value).toBe(false);
@@ -100,10 +100,10 @@ describe("ViolationSearch", () => {
   });
 
   it("reports that some histories could not be checked when no violation was found", async () => {
-    const { hunt, worker } = begun();
+    const { violationSearch, worker } = startViolationSearch();
     worker.report({ kind: "result", result: { ...none, undecided: "No verdict: sign failed." } });
-    await vi.waitFor(() => expect(hunt.state.value.kind).toBe("ended"));
-    expect(hunt.state.value).toMatchObject({
+    await vi.waitFor(() => expect(violationSearch.state.value.kind).toBe("ended"));
+    expect(violationSearch.state.value).toMatchObject({
       words: expect.stringContaining("could not be checked. No verdict: sign"),
     });
   });

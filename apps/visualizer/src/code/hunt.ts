@@ -1,14 +1,14 @@
 import { type Signal, batch, computed, effect, signal, untracked } from "@preact/signals";
-import { extendedByAll, moved, newRun } from "../run/index.ts";
-import { type Progress, SearchError, type SearchResult, find, firstDifference } from "../search/index.ts";
+import { appendActions, withCursorAt, newRun } from "../run/index.ts";
+import { type Progress, SearchError, type SearchResult, startSearch, firstDifference } from "../search/index.ts";
 import { announce } from "../ui/announce.ts";
-import { type Action, type Scenario, stageOf } from "../world/index.ts";
+import { type Action, type Scenario, compileScenario } from "../world/index.ts";
 import type { Player } from "./player.ts";
 import type { Session } from "./session.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** The state of the current or most recent search for a violation. */
-export type Hunting =
+export type SearchState =
   | { readonly kind: "idle" }
   | { readonly kind: "running"; readonly progress: Progress | undefined }
   | {
@@ -22,27 +22,27 @@ export type Hunting =
     };
 
 /** Searches the scenario of a session for a violation, and loads the counter-example. */
-export class Hunt {
-  readonly state: Signal<Hunting> = signal<Hunting>({ kind: "idle" });
+export class ViolationSearch {
+  readonly state: Signal<SearchState> = signal<SearchState>({ kind: "idle" });
   readonly #session: Session;
   readonly #player: Player;
-  readonly #rightEngine: () => string;
+  readonly #correctEngine: () => string;
   #cancel: (() => void) | undefined;
 
   /** `correctEngine` returns the correct source that a broken engine is compared with. */
   constructor(
     session: Session,
     player: Player,
-    rightEngine: () => string = () => session.run.peek().scenario.texts.engine,
+    correctEngine: () => string = () => session.run.peek().scenario.texts.engine,
   ) {
     this.#session = session;
     this.#player = player;
-    this.#rightEngine = rightEngine;
+    this.#correctEngine = correctEngine;
     // A result is valid only for the source that was searched.
     const scenario = computed(() => session.run.value.scenario);
     effect(() => {
       void scenario.value;
-      untracked(() => this.forget());
+      untracked(() => this.reset());
     });
   }
 
@@ -58,11 +58,11 @@ export class Hunt {
     if (cancel === undefined) return;
     this.#cancel = undefined;
     cancel();
-    this.#end(words.cancelled, false);
+    this.#end(labels.cancelled, false);
   }
 
   /** Discards the last result, for example when the scenario changes. */
-  forget(): void {
+  reset(): void {
     if (this.#cancel !== undefined) this.cancel();
     this.state.value = { kind: "idle" };
   }
@@ -71,8 +71,8 @@ export class Hunt {
     this.#player.stop();
     const { scenario } = this.#session.run.peek();
     this.state.value = { kind: "running", progress: undefined };
-    announce(words.searchStarts);
-    const search = find(scenario, {}, (progress) => {
+    announce(labels.searchStarts);
+    const search = startSearch(scenario, {}, (progress) => {
       if (this.#cancel === cancel) this.state.value = { kind: "running", progress };
     });
     const cancel = () => search.cancel();
@@ -81,49 +81,50 @@ export class Hunt {
       const found = await search.result;
       if (this.#cancel !== cancel) return;
       this.#cancel = undefined;
-      this.#show(found);
+      this.#showResult(found);
     } catch (error) {
       if (this.#cancel !== cancel) return;
       this.#cancel = undefined;
       if (!(error instanceof SearchError)) throw error;
-      this.#end(words.searchFailed(error.message), false);
+      this.#end(labels.searchFailed(error.message), false);
     }
   }
 
-  #show(found: SearchResult): void {
+  #showResult(found: SearchResult): void {
     const { states, depth } = found.progress;
     if (found.kind === "none") {
-      const judged = found.undecided === undefined ? "" : words.notJudged(found.undecided);
-      return this.#end(words.nothingFound(found.ended, found.scope, states, depth) + judged, false);
+      const judged = found.undecided === undefined ? "" : labels.notJudged(found.undecided);
+      return this.#end(labels.nothingFound(found.ended, found.scope, states, depth) + judged, false);
     }
     const { scenario } = this.#session.run.peek();
-    const run = extendedByAll(newRun(scenario), found.actions);
+    const run = appendActions(newRun(scenario), found.actions);
     const length = found.actions.length;
-    const wrongAt = this.#wrongAt(scenario, found.actions);
-    const isPlayed = found.kind === "violation" && isMotionWelcome();
+    const findDivergence = this.#findDivergence(scenario, found.actions);
+    const isPlayed = found.kind === "violation" && isAnimationAllowed();
     this.#player.stop();
     batch(() => {
-      this.#session.replace(moved(run, 0));
-      if (found.kind === "violation") this.#end(words.found(length, states, isPlayed), true, found.words, wrongAt);
-      else this.#end(words.foundFailure(found.message), false);
+      this.#session.replace(withCursorAt(run, 0));
+      if (found.kind === "violation")
+        this.#end(labels.found(length, states, isPlayed), true, found.words, findDivergence);
+      else this.#end(labels.foundFailure(found.message), false);
     });
     if (isPlayed) this.#player.toggle({ kind: "branch" });
   }
 
-  #wrongAt(scenario: Scenario, actions: readonly Action[]): number | undefined {
-    const right = stageOf({ ...scenario, texts: { ...scenario.texts, engine: this.#rightEngine() } });
+  #findDivergence(scenario: Scenario, actions: readonly Action[]): number | undefined {
+    const right = compileScenario({ ...scenario, texts: { ...scenario.texts, engine: this.#correctEngine() } });
     if (right.kind === "problems") return undefined;
-    const place = firstDifference(this.#session.stage.peek(), right.stage, actions);
+    const place = firstDifference(this.#session.compiled.peek(), right.compiled, actions);
     return place === undefined ? undefined : place + 1;
   }
 
-  #end(text: string, isViolation: boolean, detail?: string, wrongAt?: number): void {
-    this.state.value = { kind: "ended", words: text, detail, isViolation, wrongAt };
+  #end(text: string, isViolation: boolean, detail?: string, findDivergence?: number): void {
+    this.state.value = { kind: "ended", words: text, detail, isViolation, wrongAt: findDivergence };
     announce(text);
   }
 }
 
 /** Whether animations may start without a user action. */
-function isMotionWelcome(): boolean {
+function isAnimationAllowed(): boolean {
   return "matchMedia" in globalThis && !matchMedia("(prefers-reduced-motion: reduce)").matches;
 }

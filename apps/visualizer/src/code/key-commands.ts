@@ -1,15 +1,15 @@
-import { type KeyCommand, commandOf, isTaken } from "../ui/keys.ts";
+import { type KeyCommand, commandOf, isHandledByTarget } from "../ui/keys.ts";
 import type { Page } from "./page.ts";
 
 /** Handles a keyboard shortcut on the code page, unless a text input has the focus. */
 export function onKey(page: Page, event: KeyboardEvent): void {
   const command = commandOf(event);
-  if (command === undefined || event.defaultPrevented || isTaken(event.target, event.key)) return;
+  if (command === undefined || event.defaultPrevented || isHandledByTarget(event.target, event.key)) return;
   event.preventDefault();
-  doCommand(page, command);
+  executeCommand(page, command);
 }
 
-function doCommand(page: Page, command: KeyCommand): void {
+function executeCommand(page: Page, command: KeyCommand): void {
   const { session, commands, player } = page;
   const general = session.selected.peek();
   const message = session.message.peek()?.id;
@@ -45,23 +45,23 @@ function doCommand(page: Page, command: KeyCommand): void {
     case "deliver":
     case "lose":
     case "duplicate":
-      return message === undefined ? undefined : commands.message(command, message);
+      return message === undefined ? undefined : commands.applyToMessage(command, message);
     case "moveUp":
       return message === undefined ? undefined : commands.moveBy(message, -1);
     case "moveDown":
       return message === undefined ? undefined : commands.moveBy(message, 1);
     case "back":
-      return commands.go(-1);
+      return commands.moveCursor(-1);
     case "forward":
-      return commands.go(1);
+      return commands.moveCursor(1);
     case "toStart":
-      return commands.go(-Infinity);
+      return commands.moveCursor(-Infinity);
     case "toEnd":
-      return commands.go(Infinity);
+      return commands.moveCursor(Infinity);
     case "autoRun":
       return player.toggle({ kind: "all" });
     case "findViolation":
-      return page.hunt.toggle();
+      return page.violationSearch.toggle();
     case "help":
       return page.showHelp();
   }

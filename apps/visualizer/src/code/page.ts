@@ -1,38 +1,38 @@
 import { type ReadonlySignal, type Signal, computed, effect, signal } from "@preact/signals";
-import { type Verdict, verdictOf } from "../search/index.ts";
+import { type Verdict, checkLinearizability } from "../search/index.ts";
 import { lessonOf } from "../lessons/index.ts";
 import { type Run, RunLinkError, decodeRun, encodeRun } from "../run/index.ts";
 import { type Preset, presetOf, presets } from "../texts/presets.ts";
-import { announce, tell } from "../ui/announce.ts";
-import { type Route, hashOf, showHash } from "../ui/routes.ts";
-import { type Chosen, type Scenario, type Texts, chosenIn } from "../world/index.ts";
+import { announce, showToast } from "../ui/announce.ts";
+import { type Route, hashOf, replaceHash } from "../ui/routes.ts";
+import { type Chosen, type Scenario, type Texts, findChosenValues } from "../world/index.ts";
 import { Commands } from "./commands.ts";
-import { Course, startOfLesson } from "./course.ts";
-import { follow } from "./follow.ts";
-import { Hunt } from "./hunt.ts";
+import { LessonProgress, initialScenarioOf } from "./course.ts";
+import { performInstruction } from "./follow.ts";
+import { ViolationSearch } from "./hunt.ts";
 import { Player } from "./player.ts";
-import { type Draft, keepDraft, keptDraft } from "./draft.ts";
-import { type Earlier, Session, areSame } from "./session.ts";
-import { words } from "./words.ts";
+import { type Draft, saveDraft, loadDraft } from "./draft.ts";
+import { type SessionSnapshot, Session, areSourcesEqual } from "./session.ts";
+import { labels } from "./words.ts";
 
 /** The tabs of the phone layout. */
 export const tabs = ["code", "network", "state", "time"] as const;
 export type Tab = (typeof tabs)[number];
 
 /** The debounce delay and the maximum hash length for automatic URL updates. */
-const rememberMs = 1000;
-const rememberedMax = 8000;
+const urlDebounceMs = 1000;
+const hashLengthMax = 8000;
 
 /** The state shared by the components of code mode. */
 export class Page {
   readonly session: Session;
   readonly player: Player;
   readonly commands: Commands;
-  readonly hunt: Hunt;
+  readonly violationSearch: ViolationSearch;
   readonly tab: Signal<Tab> = signal<Tab>("code");
   /** The linearizability verdict for the history up to the cursor. */
   readonly verdict: ReadonlySignal<Verdict>;
-  readonly course: Course;
+  readonly lessonProgress: LessonProgress;
   /** The values chosen up to the cursor, whether or not any process knows it. */
   readonly chosen: ReadonlySignal<readonly Chosen[]>;
   /** The preset that the source equals or was derived from. */
@@ -40,42 +40,45 @@ export class Page {
   readonly showHelp: () => void;
   readonly #chosen: Signal<Preset>;
   /** The default run, which needs no URL hash. */
-  readonly #first: Run;
+  readonly #defaultRun: Run;
   /** The run that a lesson replaced; undefined if that was the unmodified default run. */
-  #beforeLesson: Earlier | undefined;
-  #draft: Draft | undefined = keptDraft();
+  #beforeLesson: SessionSnapshot | undefined;
+  #draft: Draft | undefined = loadDraft();
 
   constructor(showHelp: () => void) {
     const [preset] = presets;
     if (preset === undefined) throw new RangeError("no examples are defined");
     this.#chosen = signal(preset);
     this.session = new Session(scenarioOf(preset));
-    this.#first = this.session.run.peek();
+    this.#defaultRun = this.session.run.peek();
     this.player = new Player(this.session);
-    this.commands = new Commands(this.session, this.player, (pressed) => this.course.press(pressed));
+    this.commands = new Commands(this.session, this.player, (pressed) => this.lessonProgress.recordPress(pressed));
     this.showHelp = showHelp;
     const { session } = this;
     this.preset = computed(() => presetOfTexts(session.run.value.scenario.texts) ?? this.#chosen.value);
-    this.hunt = new Hunt(session, this.player, () => this.preset.peek().rightEngine);
-    this.chosen = computed(() => chosenIn(session.stage.value, session.history.value));
+    this.violationSearch = new ViolationSearch(session, this.player, () => this.preset.peek().rightEngine);
+    this.chosen = computed(() => findChosenValues(session.compiled.value, session.history.value));
     const operations = computed(() => session.world.value.operations);
     this.verdict = computed(() => {
       // Most steps change no operation, so the verdict can be reused.
       const judged = operations.value;
-      return verdictOf(session.stage.peek(), { operations: judged, generals: session.world.peek().generals });
+      return checkLinearizability(session.compiled.peek(), {
+        operations: judged,
+        generals: session.world.peek().generals,
+      });
     });
-    this.course = new Course(session, this.hunt, this.verdict);
+    this.lessonProgress = new LessonProgress(session, this.violationSearch, this.verdict);
     // Keyboard shortcuts act on the selected general, so the selection follows the lesson.
     effect(() => {
-      const hint = this.course.hint.value;
-      if (hint?.kind === "general") this.select(session.world.peek().generals.findIndex(isCalled(hint.general)));
+      const hint = this.lessonProgress.hint.value;
+      if (hint?.kind === "general") this.select(session.world.peek().generals.findIndex(hasName(hint.general)));
     });
   }
 
   /** Starts a new run and discards the previous search result. */
   begin(scenario: Scenario): void {
     this.player.stop();
-    this.hunt.forget();
+    this.violationSearch.reset();
     const problems = this.session.begin(scenario);
     if (problems.length > 0) this.session.problems.value = problems;
   }
@@ -92,68 +95,72 @@ export class Page {
   /** Restores the previous run. */
   undo(): void {
     this.player.stop();
-    this.hunt.forget();
+    this.violationSearch.reset();
     this.session.undoEdit();
   }
 
   /** Starts a lesson from the beginning and updates the URL. */
   beginLesson(id: string): void {
     const lesson = lessonOf(id);
-    if (lesson === undefined) return tell(words.noLesson(id));
-    if (this.course.lesson.peek() === undefined) this.#beforeLesson = this.#worthKeeping();
-    this.course.leave();
+    if (lesson === undefined) return showToast(labels.noLesson(id));
+    if (this.lessonProgress.lesson.peek() === undefined) this.#beforeLesson = this.#snapshotIfModified();
+    this.lessonProgress.leave();
     this.#chosen.value = presetOf(lesson.preset) ?? this.#chosen.peek();
-    this.begin(startOfLesson(lesson));
+    this.begin(initialScenarioOf(lesson));
     this.session.selected.value = 0;
-    this.course.begin(lesson);
-    showHash(hashOf({ kind: "lesson", id }));
+    this.lessonProgress.begin(lesson);
+    replaceHash(hashOf({ kind: "lesson", id }));
   }
 
   /** Performs the next action of the lesson. */
-  doAction(): void {
-    const hint = this.course.hint.peek();
-    if (hint !== undefined && !follow(this, hint)) tell(words.stepLeft);
+  performNextAction(): void {
+    const hint = this.lessonProgress.hint.peek();
+    if (hint !== undefined && !performInstruction(this, hint)) showToast(labels.stepLeft);
   }
 
   /** Restarts the lesson and replays its first `position` actions, which also discards any deviation from them. */
   rewindLesson(position: number): void {
-    const { lesson, hint } = this.course;
+    const { lesson, hint } = this.lessonProgress;
     const id = lesson.peek()?.id;
     if (id === undefined) return;
     this.beginLesson(id);
-    for (let next = hint.peek(); next !== undefined && this.course.position.peek() < position; next = hint.peek()) {
-      if (!follow(this, next)) return;
+    for (
+      let next = hint.peek();
+      next !== undefined && this.lessonProgress.position.peek() < position;
+      next = hint.peek()
+    ) {
+      if (!performInstruction(this, next)) return;
     }
   }
 
   /** Performs the remaining actions of the lesson's current step. */
-  doStep(): void {
-    const { lesson, done, followed } = this.course;
+  performStep(): void {
+    const { lesson, done, followed } = this.lessonProgress;
     const before = done.peek();
     const left = lesson.peek()?.steps[before]?.instructions.slice(followed.peek()) ?? [];
-    const isDone = left.every((instruction) => follow(this, instruction));
+    const isDone = left.every((instruction) => performInstruction(this, instruction));
     if (done.peek() > before) followed.value = 0;
-    else if (!isDone) tell(words.stepLeft);
+    else if (!isDone) showToast(labels.stepLeft);
   }
 
   /** Ends the active lesson, if any, and restores the run that it replaced. */
   leaveLesson(): void {
-    if (this.course.lesson.peek() === undefined) return;
+    if (this.lessonProgress.lesson.peek() === undefined) return;
     this.player.stop();
-    this.course.leave();
+    this.lessonProgress.leave();
     const before = this.#beforeLesson;
     this.#beforeLesson = undefined;
-    if (before !== undefined) this.session.bringBack(before);
+    if (before !== undefined) this.session.restore(before);
   }
 
-  #worthKeeping(): Earlier | undefined {
-    const present = this.session.present();
-    const isUntouched = present.run === this.#first && areSame(present.drafts, present.run.scenario.texts);
+  #snapshotIfModified(): SessionSnapshot | undefined {
+    const present = this.session.snapshot();
+    const isUntouched = present.run === this.#defaultRun && areSourcesEqual(present.drafts, present.run.scenario.texts);
     return isUntouched ? undefined : present;
   }
 
   /** Navigates to a route. */
-  go(route: Route): void {
+  navigate(route: Route): void {
     location.hash = hashOf(route);
   }
 
@@ -162,52 +169,52 @@ export class Page {
     try {
       const run = await decodeRun(text);
       this.leaveLesson();
-      this.hunt.forget();
+      this.violationSearch.reset();
       // If the run is already shown, as after the browser's Back button, keep its state.
       if (text === (await encodeRun(this.session.run.peek()))) return;
       const problems = this.session.replace(run);
-      if (problems.length > 0) tell(words.brokenLink(problems[0]?.message ?? ""));
-      this.takeUpDraft();
+      if (problems.length > 0) showToast(labels.brokenLink(problems[0]?.message ?? ""));
+      this.restoreDraft();
     } catch (error) {
       if (!(error instanceof RunLinkError)) throw error;
-      tell(words.brokenLink(error.message));
+      showToast(labels.brokenLink(error.message));
     }
   }
 
   /** Saves the editor contents across reloads while they differ from the running source. */
-  keepDraft(): void {
-    keepDraft({ base: this.session.run.value.scenario.texts, texts: this.session.drafts.value });
+  saveDraft(): void {
+    saveDraft({ base: this.session.run.value.scenario.texts, texts: this.session.drafts.value });
   }
 
   /** Restores the saved draft to the editors if it was based on the run's source. */
-  takeUpDraft(): void {
+  restoreDraft(): void {
     const draft = this.#draft;
     this.#draft = undefined;
-    if (draft === undefined || !areSame(draft.base, this.session.run.peek().scenario.texts)) return;
+    if (draft === undefined || !areSourcesEqual(draft.base, this.session.run.peek().scenario.texts)) return;
     this.session.drafts.value = draft.texts;
-    this.session.takeDrafts();
+    this.session.applyDrafts();
   }
 
   /**
    * Writes the run to the URL after a debounce delay, so that a reload restores it. Does nothing during a lesson.
    * Returns a function that cancels the write.
    */
-  rememberSoon(run: Run): () => void {
-    if (run === this.#first) return () => {};
-    const timer = setTimeout(() => void this.#remember(run), rememberMs);
+  scheduleUrlUpdate(run: Run): () => void {
+    if (run === this.#defaultRun) return () => {};
+    const timer = setTimeout(() => void this.#updateUrl(run), urlDebounceMs);
     return () => clearTimeout(timer);
   }
 
-  async #remember(run: Run): Promise<void> {
+  async #updateUrl(run: Run): Promise<void> {
     const text = await encodeRun(run);
-    if (run !== this.session.run.peek() || this.course.lesson.peek() !== undefined) return;
+    if (run !== this.session.run.peek() || this.lessonProgress.lesson.peek() !== undefined) return;
     // A stale URL would restore an older run after a reload.
-    showHash(hashOf(text.length <= rememberedMax ? { kind: "run", text } : { kind: "code" }));
+    replaceHash(hashOf(text.length <= hashLengthMax ? { kind: "run", text } : { kind: "code" }));
   }
 
   /** Applies pending edits, then returns a link that encodes the whole run. */
   async link(): Promise<string> {
-    this.session.takeDrafts();
+    this.session.applyDrafts();
     return hashOf({ kind: "run", text: await encodeRun(this.session.run.peek()) });
   }
 
@@ -217,7 +224,7 @@ export class Page {
   }
 }
 
-function isCalled(wanted: string): (general: { readonly name: string }) => boolean {
+function hasName(wanted: string): (general: { readonly name: string }) => boolean {
   return ({ name }) => name === wanted;
 }
 

@@ -27,7 +27,7 @@ function sessionOf(change: (engine: string) => string = (engine) => engine): Ses
 }
 
 /** Runs animation frames until no more are requested, and returns their number. */
-function draw(): number {
+function runAnimationFrames(): number {
   let count = 0;
   for (let frame = frames.pop(); frame !== undefined; frame = frames.pop()) {
     expect(count).toBeLessThan(5000);
@@ -41,8 +41,8 @@ describe("Player: run to the end", () => {
   it("continues across animation frames until no action is left", () => {
     const session = sessionOf();
     const player = new Player(session);
-    player.toTheEnd();
-    expect(draw()).toBeGreaterThan(5);
+    player.runToEnd();
+    expect(runAnimationFrames()).toBeGreaterThan(5);
     expect(session.world.value.generals.map(({ phase }) => phase)).toEqual(["ended", "ended"]);
     expect(player.isPlaying.value).toBe(false);
     expect(toast.value).toBe("The run has finished.");
@@ -51,12 +51,12 @@ describe("Player: run to the end", () => {
   it("stops between two animation frames when the button is pressed again", () => {
     const session = sessionOf();
     const player = new Player(session);
-    player.toTheEnd();
+    player.runToEnd();
     frames.pop()?.(nowMs);
     const { length } = session.run.value.moments;
     expect(length).toBeGreaterThan(1);
-    player.toTheEnd();
-    expect(draw()).toBe(0);
+    player.runToEnd();
+    expect(runAnimationFrames()).toBe(0);
     expect(player.isPlaying.value).toBe(false);
     expect(session.run.value.moments).toHaveLength(length);
   });
@@ -64,21 +64,21 @@ describe("Player: run to the end", () => {
   it("stops and reports the first runtime error, and resumes when the button is pressed again", () => {
     const session = sessionOf((engine) => engine.replace("): Slot | Refusal {", "$& while (true) {}"));
     const player = new Player(session);
-    player.toTheEnd();
-    draw();
-    expect(session.happenings.value.map(({ kind }) => kind)).toContain("failed");
+    player.runToEnd();
+    runAnimationFrames();
+    expect(session.events.value.map(({ kind }) => kind)).toContain("failed");
     expect(toast.value).toMatch(/^Stopped at a runtime error.* A\d fails: /);
     const { length } = session.run.value.moments;
-    player.toTheEnd();
-    draw();
+    player.runToEnd();
+    runAnimationFrames();
     expect(session.run.value.moments.length).toBeGreaterThan(length);
   });
 
   it("stops at the step limit and reports it if the run does not terminate", () => {
     const session = sessionOf((engine) => engine.replace("): Slot | Refusal {", "$& return { refused: 0 };"));
     const player = new Player(session);
-    player.toTheEnd();
-    draw();
+    player.runToEnd();
+    runAnimationFrames();
     expect(session.run.value.moments).toHaveLength(3001);
     expect(toast.value).toContain("Stopped after 3,000 events");
   });

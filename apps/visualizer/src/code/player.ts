@@ -1,13 +1,13 @@
 import { type ReadonlySignal, type Signal, computed, signal } from "@preact/signals";
-import { tell } from "../ui/announce.ts";
+import { showToast } from "../ui/announce.ts";
 import type { Action } from "../world/index.ts";
-import { happeningWords } from "./describe.ts";
-import { nextOfGeneral, randomChoice } from "./drive.ts";
+import { describeEvent } from "./describe.ts";
+import { nextActionOf, randomChoice } from "./drive.ts";
 import type { Session } from "./session.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** The playback mode: stopped, random, random at full speed, a single general, or a replay of the branch. */
-export type Playing =
+export type PlaybackMode =
   | { readonly kind: "nothing" | "all" | "end" | "branch" }
   | { readonly kind: "general"; readonly general: number };
 
@@ -22,7 +22,7 @@ const catchUpMs = 250;
 
 /** Plays a session automatically, driven by animation frames. */
 export class Player {
-  readonly playing: Signal<Playing> = signal<Playing>({ kind: "nothing" });
+  readonly playing: Signal<PlaybackMode> = signal<PlaybackMode>({ kind: "nothing" });
   readonly seed: Signal<number> = signal(1);
   readonly speed: Signal<number> = signal(5);
   readonly hasFaults: Signal<boolean> = signal(false);
@@ -31,23 +31,23 @@ export class Player {
   readonly #session: Session;
   #frame: number | undefined;
   #lastMs: number | undefined;
-  #owed = 0;
+  #stepsDue = 0;
   /** The number of steps that "run to the end" has executed. */
-  #made = 0;
+  #stepCount = 0;
 
   constructor(session: Session) {
     this.#session = session;
   }
 
   /** Starts playback and executes the first step immediately, or stops playback if this mode is already active. */
-  toggle(playing: Playing): void {
+  toggle(playing: PlaybackMode): void {
     const now = this.playing.peek();
     const isSame = JSON.stringify(now) === JSON.stringify(playing);
     this.stop();
     if (isSame || playing.kind === "nothing") return;
     this.playing.value = playing;
-    this.#owed = 1;
-    this.#made = 0;
+    this.#stepsDue = 1;
+    this.#stepCount = 0;
     this.#frame = requestAnimationFrame((nowMs) => this.#tick(nowMs));
   }
 
@@ -60,42 +60,42 @@ export class Player {
   }
 
   /** Takes random actions until none is left, the program fails, or a second call stops it. */
-  toTheEnd(): void {
+  runToEnd(): void {
     this.toggle({ kind: "end" });
   }
 
   /** Runs one time slice of "run to the end". Returns false when finished. */
-  #slice(): boolean {
+  #runSlice(): boolean {
     const untilMs = performance.now() + sliceMs;
     let isPause = false;
-    let said: string | undefined;
-    this.#session.actWhile(momentsMax, (world, happenings) => {
-      const failed = this.#made === 0 ? undefined : happenings.find(({ kind }) => kind === "failed");
-      if (failed !== undefined) said = words.stoppedAtFailure(happeningWords(failed, world) ?? "");
-      else if (this.#made >= momentsMax) said = words.stoppedAfter(momentsMax);
+    let message: string | undefined;
+    this.#session.performWhile(momentsMax, (world, events) => {
+      const failed = this.#stepCount === 0 ? undefined : events.find(({ kind }) => kind === "failed");
+      if (failed !== undefined) message = labels.stoppedAtFailure(describeEvent(failed, world) ?? "");
+      else if (this.#stepCount >= momentsMax) message = labels.stoppedAfter(momentsMax);
       else isPause = performance.now() >= untilMs;
-      if (said !== undefined || isPause) return undefined;
+      if (message !== undefined || isPause) return undefined;
       const action = randomChoice(world, this.seed.peek(), this.hasFaults.peek());
-      if (action === undefined) said = words.autoEnded;
-      this.#made += 1;
+      if (action === undefined) message = labels.autoEnded;
+      this.#stepCount += 1;
       return action;
     });
-    if (said !== undefined) tell(said);
+    if (message !== undefined) showToast(message);
     return isPause;
   }
 
   #tick(nowMs: number): void {
     if (this.playing.peek().kind === "end") {
-      if (!this.#slice()) return this.stop();
+      if (!this.#runSlice()) return this.stop();
       this.#frame = requestAnimationFrame((laterMs) => this.#tick(laterMs));
       return;
     }
-    const passedMs = Math.min(catchUpMs, nowMs - (this.#lastMs ?? nowMs));
+    const elapsedMs = Math.min(catchUpMs, nowMs - (this.#lastMs ?? nowMs));
     this.#lastMs = nowMs;
     // Tolerate slightly early frames, so that a speed of 60 yields 60 steps per second.
-    this.#owed += (passedMs * this.speed.peek()) / 1000;
-    while (this.#owed >= 0.95) {
-      this.#owed -= 1;
+    this.#stepsDue += (elapsedMs * this.speed.peek()) / 1000;
+    while (this.#stepsDue >= 0.95) {
+      this.#stepsDue -= 1;
       if (!this.#advance()) {
         this.stop();
         return;
@@ -112,11 +112,11 @@ export class Player {
     const world = session.world.peek();
     const action: Action | undefined =
       playing.kind === "general"
-        ? nextOfGeneral(world, playing.general)
+        ? nextActionOf(world, playing.general)
         : randomChoice(world, this.seed.peek(), this.hasFaults.peek());
-    if (action !== undefined) return session.act(action);
-    if (playing.kind !== "general") tell(words.autoEnded);
-    else if (world.generals[playing.general]?.phase === "waiting") tell(words.reasons.nothingToDo);
+    if (action !== undefined) return session.perform(action);
+    if (playing.kind !== "general") showToast(labels.autoEnded);
+    else if (world.generals[playing.general]?.phase === "waiting") showToast(labels.reasons.nothingToDo);
     return false;
   }
 }

@@ -1,8 +1,8 @@
 import type { General } from "../world/index.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** The reason why each of a general's buttons is disabled; undefined if it is enabled. */
-export interface Reasons {
+export interface DisabledReasons {
   readonly start: string | undefined;
   /** Applies to Step, Step over and To next message. */
   readonly step: string | undefined;
@@ -11,8 +11,8 @@ export interface Reasons {
 }
 
 /** The reasons why a general's actions are currently unavailable. */
-export function reasonsOf(general: General | undefined): Reasons {
-  const { reasons } = words;
+export function disabledReasonsOf(general: General | undefined): DisabledReasons {
+  const { reasons } = labels;
   switch (general?.phase) {
     case undefined:
     case "idle":

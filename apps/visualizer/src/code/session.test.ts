@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { extended, newRun } from "../run/index.ts";
+import { appendAction, newRun } from "../run/index.ts";
 import { presets } from "../texts/presets.ts";
 import { scenarioOf } from "./page.ts";
 import { Session } from "./session.ts";
 
-function launched(): Session {
+function newSession(): Session {
   const [preset] = presets;
   if (preset === undefined) throw new Error("no preset");
   return new Session(scenarioOf(preset));
@@ -12,11 +12,11 @@ function launched(): Session {
 
 describe("code page Session", () => {
   it("keeps the old branch when the user steps back and takes a different action", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
-    session.act({ kind: "step", general: 0 });
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
+    session.perform({ kind: "step", general: 0 });
     session.move(-1);
-    session.act({ kind: "start", general: 1 });
+    session.perform({ kind: "start", general: 1 });
     expect(session.run.value.moments).toHaveLength(4);
     expect(session.branch.value).toEqual([0, 1, 3]);
     session.jump(2);
@@ -25,31 +25,31 @@ describe("code page Session", () => {
   });
 
   it("returns false and leaves the run unchanged if an action is not possible", () => {
-    const session = launched();
-    expect(session.act({ kind: "step", general: 0 })).toBe(false);
+    const session = newSession();
+    expect(session.perform({ kind: "step", general: 0 })).toBe(false);
     expect(session.run.value.moments).toHaveLength(1);
   });
 
   it("keeps running the previous source while the edited source has errors", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
     session.drafts.value = { ...session.drafts.value, engine: "function (" };
-    session.takeDrafts();
+    session.applyDrafts();
     expect(session.problems.value.map(({ position }) => position.source)).toEqual(["engine"]);
-    expect(session.act({ kind: "step", general: 0 })).toBe(true);
+    expect(session.perform({ kind: "step", general: 0 })).toBe(true);
     session.drafts.value = session.run.value.scenario.texts;
-    session.takeDrafts();
+    session.applyDrafts();
     expect(session.problems.value).toEqual([]);
     expect(session.run.value.moments).toHaveLength(3);
   });
 
   it("restarts the run when a valid edit is applied, and restores the previous run on Undo", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
     const earlier = session.run.value;
     const edited = session.drafts.value.machine.replace(">= 2", ">= 1");
     session.drafts.value = { ...session.drafts.value, machine: edited };
-    session.takeDrafts();
+    session.applyDrafts();
     expect(session.run.value.scenario.texts.machine).toBe(edited);
     expect(session.run.value.moments).toHaveLength(1);
     session.undoEdit();
@@ -58,11 +58,11 @@ describe("code page Session", () => {
   });
 
   it("preserves invalid edits across a restart, and restores them on Undo after switching presets", () => {
-    const session = launched();
+    const session = newSession();
     const { scenario } = session.run.value;
     const typed = { ...scenario.texts, engine: "function (" };
     session.drafts.value = typed;
-    session.takeDrafts();
+    session.applyDrafts();
     session.begin({ ...scenario, acceptors: 5 });
     expect(session.run.value.scenario.acceptors).toBe(5);
     expect(session.drafts.value).toEqual(typed);
@@ -79,10 +79,10 @@ describe("code page Session", () => {
   });
 
   it("keeps the current run for Undo when a run from a link replaces it", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
     const earlier = session.run.value;
-    const linked = extended(newRun(session.run.value.scenario), { kind: "start", general: 1 });
+    const linked = appendAction(newRun(session.run.value.scenario), { kind: "start", general: 1 });
     session.replace(linked);
     expect(session.run.value).toEqual(linked);
     session.undoEdit();
@@ -90,9 +90,9 @@ describe("code page Session", () => {
   });
 
   it("opens a run that contains an impossible action at the step before that action", () => {
-    const session = launched();
+    const session = newSession();
     const start = newRun(session.run.value.scenario);
-    const broken = extended(extended(start, { kind: "start", general: 0 }), { kind: "deliver", message: 99 });
+    const broken = appendAction(appendAction(start, { kind: "start", general: 0 }), { kind: "deliver", message: 99 });
     expect(session.open(broken)).toEqual([]);
     expect(session.run.value.cursor).toBe(1);
     expect(session.world.value.generals[0]?.phase).toBe("ready");
@@ -100,9 +100,9 @@ describe("code page Session", () => {
   });
 
   it("maps the new proposer id of a restarted client to that client", () => {
-    const session = launched();
-    session.act({ kind: "crash-general", general: 1 });
-    session.act({ kind: "restart-general", general: 1 });
+    const session = newSession();
+    session.perform({ kind: "crash-general", general: 1 });
+    session.perform({ kind: "restart-general", general: 1 });
     expect(session.world.value.generals[1]?.proposer).toBe(2);
     expect(session.owners.value).toEqual([0, 1, 1]);
   });

@@ -1,31 +1,40 @@
 import { type ReadonlySignal, type Signal, batch, computed, signal } from "@preact/signals";
 import type { Problem } from "../language/index.ts";
-import { Film, ImpossibleMomentError, RunTooLongError, branch, extended, moved, newRun, pathTo } from "../run/index.ts";
+import {
+  ReplayCache,
+  ImpossibleMomentError,
+  RunTooLongError,
+  currentBranch,
+  appendAction,
+  withCursorAt,
+  newRun,
+  pathTo,
+} from "../run/index.ts";
 import type { Run } from "../run/index.ts";
-import { announce, tell } from "../ui/announce.ts";
+import { announce, showToast } from "../ui/announce.ts";
 import {
   type Action,
-  type Happening,
+  type WorldEvent,
   type Message,
   type Scenario,
-  type Stage,
+  type CompiledScenario,
   type Texts,
   type World,
   apply,
-  stageOf,
+  compileScenario,
 } from "../world/index.ts";
-import { happeningWords, ownersOf } from "./describe.ts";
-import { words } from "./words.ts";
+import { describeEvent, proposerOwners } from "./describe.ts";
+import { labels } from "./words.ts";
 
 /** A run and the objects needed to display it. */
-export interface Loaded {
+export interface LoadedRun {
   readonly run: Run;
-  readonly stage: Stage;
-  readonly film: Film;
+  readonly compiled: CompiledScenario;
+  readonly replayCache: ReplayCache;
 }
 
 /** A replaced run and the editor contents at that time. */
-export interface Earlier extends Loaded {
+export interface SessionSnapshot extends LoadedRun {
   readonly drafts: Texts;
 }
 
@@ -34,9 +43,9 @@ const earlierMax = 10;
 
 /** The state of the code page, as signals. It holds one run at a time. */
 export class Session {
-  readonly loaded: Signal<Loaded>;
+  readonly loaded: Signal<LoadedRun>;
   /** The replaced runs, oldest first. */
-  readonly earlier: Signal<readonly Earlier[]> = signal([]);
+  readonly earlier: Signal<readonly SessionSnapshot[]> = signal([]);
   /** The editor contents. While they have errors, the run continues with its own source. */
   readonly drafts: Signal<Texts>;
   readonly problems: Signal<readonly Problem[]> = signal([]);
@@ -45,34 +54,34 @@ export class Session {
   readonly messageId: Signal<number | undefined> = signal(undefined);
 
   readonly run: ReadonlySignal<Run> = computed(() => this.loaded.value.run);
-  readonly stage: ReadonlySignal<Stage> = computed(() => this.loaded.value.stage);
+  readonly compiled: ReadonlySignal<CompiledScenario> = computed(() => this.loaded.value.compiled);
   readonly world: ReadonlySignal<World> = computed(() => {
-    const { run, film } = this.loaded.value;
-    return film.worldAt(run, run.cursor);
+    const { run, replayCache } = this.loaded.value;
+    return replayCache.worldAt(run, run.cursor);
   });
   /** The simulation state one step earlier, used to detect changes. */
   readonly before: ReadonlySignal<World> = computed(() => {
-    const { run, film } = this.loaded.value;
-    return film.worldAt(run, run.moments[run.cursor]?.parent ?? run.cursor);
+    const { run, replayCache } = this.loaded.value;
+    return replayCache.worldAt(run, run.moments[run.cursor]?.parent ?? run.cursor);
   });
-  readonly happenings: ReadonlySignal<readonly Happening[]> = computed(() => {
-    const { run, film } = this.loaded.value;
-    return film.happeningsAt(run, run.cursor);
+  readonly events: ReadonlySignal<readonly WorldEvent[]> = computed(() => {
+    const { run, replayCache } = this.loaded.value;
+    return replayCache.eventsAt(run, run.cursor);
   });
   /** The ids of the run tree's nodes from the start to the cursor. */
   readonly path: ReadonlySignal<readonly number[]> = computed(() => pathTo(this.run.value, this.run.value.cursor));
   /** All events from the start to the cursor, in order. */
-  readonly history: ReadonlySignal<readonly Happening[]> = computed(() => {
-    const { run, film } = this.loaded.value;
-    return this.path.value.flatMap((id) => film.happeningsAt(run, id));
+  readonly history: ReadonlySignal<readonly WorldEvent[]> = computed(() => {
+    const { run, replayCache } = this.loaded.value;
+    return this.path.value.flatMap((id) => replayCache.eventsAt(run, id));
   });
   /** The ids of the run tree's nodes from the start, through the cursor, to the end of its branch. */
-  readonly branch: ReadonlySignal<readonly number[]> = computed(() => branch(this.run.value));
+  readonly branch: ReadonlySignal<readonly number[]> = computed(() => currentBranch(this.run.value));
   /** The general of each proposer id. */
   readonly owners: ReadonlySignal<readonly number[]> = computed(() => {
     const { moments, scenario } = this.run.value;
     const actions = this.path.value.map((id) => moments[id]?.action);
-    return ownersOf(
+    return proposerOwners(
       scenario.generals,
       actions.flatMap((action) => (action?.kind === "restart-general" ? [action.general] : [])),
     );
@@ -84,80 +93,81 @@ export class Session {
 
   /** Throws a RangeError if the source has errors: the initial scenario must compile. */
   constructor(scenario: Scenario) {
-    const staged = stageOf(scenario);
-    if (staged.kind === "problems") throw new RangeError(staged.problems.map(({ message }) => message).join("; "));
-    const { stage } = staged;
-    this.loaded = signal({ run: newRun(scenario), stage, film: new Film(stage) });
+    const compileResult = compileScenario(scenario);
+    if (compileResult.kind === "problems")
+      throw new RangeError(compileResult.problems.map(({ message }) => message).join("; "));
+    const { compiled } = compileResult;
+    this.loaded = signal({ run: newRun(scenario), stage: compiled, film: new ReplayCache(compiled) });
     this.drafts = signal(scenario.texts);
   }
 
   /** Applies an action. If it is not currently possible, reports the reason and returns false. */
-  act(action: Action): boolean {
-    return this.actAll([action]);
+  perform(action: Action): boolean {
+    return this.performAll([action]);
   }
 
   /** Applies actions in order until one is not possible. */
-  actAll(actions: readonly Action[]): boolean {
-    const { stage, film } = this.loaded.peek();
+  performAll(actions: readonly Action[]): boolean {
+    const { compiled, replayCache } = this.loaded.peek();
     let { run } = this.loaded.peek();
-    const said: string[] = [];
-    let refusal: string | undefined;
+    const descriptions: string[] = [];
+    let rejection: string | undefined;
     for (const action of actions) {
-      const applied = apply(stage, film.worldAt(run, run.cursor), action);
+      const applied = apply(compiled, replayCache.worldAt(run, run.cursor), action);
       if (applied.kind === "impossible") {
-        refusal = applied.why;
+        rejection = applied.why;
         break;
       }
       const next = tryExtend(run, action);
       if (typeof next === "string") {
-        refusal = next;
+        rejection = next;
         break;
       }
       run = next;
-      said.push(...applied.happenings.flatMap((happening) => happeningWords(happening, applied.world) ?? []));
+      descriptions.push(...applied.events.flatMap((event) => describeEvent(event, applied.world) ?? []));
     }
-    this.loaded.value = { stage, film, run };
-    if (said.length > 0) announce(said.slice(-4).join(". "));
-    if (refusal !== undefined) tell(refusal);
-    return refusal === undefined;
+    this.loaded.value = { compiled, replayCache, run };
+    if (descriptions.length > 0) announce(descriptions.slice(-4).join(". "));
+    if (rejection !== undefined) showToast(rejection);
+    return rejection === undefined;
   }
 
   /**
    * Applies the actions that `choose` returns, at most `maxCount` times, until it returns none. `choose` also receives
    * the events of the previous step.
    */
-  actWhile(most: number, choose: (world: World, happenings: readonly Happening[]) => Action | undefined): void {
-    const { stage, film } = this.loaded.peek();
+  performWhile(maxCount: number, choose: (world: World, events: readonly WorldEvent[]) => Action | undefined): void {
+    const { compiled, replayCache } = this.loaded.peek();
     let { run } = this.loaded.peek();
-    for (let count = 0; count < most; count++) {
-      const action = choose(film.worldAt(run, run.cursor), film.happeningsAt(run, run.cursor));
+    for (let count = 0; count < maxCount; count++) {
+      const action = choose(replayCache.worldAt(run, run.cursor), replayCache.eventsAt(run, run.cursor));
       const next = action === undefined ? undefined : tryExtend(run, action);
-      if (typeof next === "string") tell(next);
+      if (typeof next === "string") showToast(next);
       if (next === undefined || typeof next === "string") break;
       run = next;
     }
-    this.loaded.value = { stage, film, run };
+    this.loaded.value = { compiled, replayCache, run };
   }
 
   jump(id: number): void {
-    const { run, film, stage } = this.loaded.peek();
-    const next = moved(run, id);
+    const { run, replayCache, compiled } = this.loaded.peek();
+    const next = withCursorAt(run, id);
     try {
-      film.worldAt(next, id);
+      replayCache.worldAt(next, id);
     } catch (error) {
       if (!(error instanceof ImpossibleMomentError)) throw error;
-      tell(words.brokenMoment(error.why));
+      showToast(labels.brokenMoment(error.why));
       return;
     }
-    this.loaded.value = { run: next, film, stage };
-    announce(words.momentOf(this.path.peek().length - 1, this.branch.peek().length - 1));
+    this.loaded.value = { run: next, replayCache, compiled };
+    announce(labels.momentOf(this.path.peek().length - 1, this.branch.peek().length - 1));
   }
 
   /** Moves the cursor `by` steps along the branch. Returns false if it cannot move. */
   move(by: number): boolean {
-    const way = this.branch.peek();
+    const branchIds = this.branch.peek();
     const at = this.path.peek().length - 1;
-    const id = way[Math.min(way.length - 1, Math.max(0, at + by))];
+    const id = branchIds[Math.min(branchIds.length - 1, Math.max(0, at + by))];
     if (id === undefined || id === this.run.peek().cursor) return false;
     this.jump(id);
     return this.run.peek().cursor === id;
@@ -173,17 +183,17 @@ export class Session {
    * unchanged. Returns the errors in the source.
    */
   open(run: Run): readonly Problem[] {
-    const staged = stageOf(run.scenario);
-    if (staged.kind === "problems") return staged.problems;
-    const { stage } = staged;
-    const film = new Film(stage);
-    const possible = possiblePart(run, film);
-    const isTyping = areSame(run.scenario.texts, this.run.peek().scenario.texts);
-    if (typeof possible.why === "string") tell(words.brokenMoment(possible.why));
+    const compileResult = compileScenario(run.scenario);
+    if (compileResult.kind === "problems") return compileResult.problems;
+    const { compiled } = compileResult;
+    const replayCache = new ReplayCache(compiled);
+    const possible = truncateToValid(run, replayCache);
+    const isSameSource = areSourcesEqual(run.scenario.texts, this.run.peek().scenario.texts);
+    if (typeof possible.why === "string") showToast(labels.brokenMoment(possible.why));
     batch(() => {
-      this.loaded.value = { run: possible.run, stage, film };
-      if (!isTyping) this.drafts.value = run.scenario.texts;
-      if (!isTyping) this.problems.value = [];
+      this.loaded.value = { run: possible.run, compiled, replayCache };
+      if (!isSameSource) this.drafts.value = run.scenario.texts;
+      if (!isSameSource) this.problems.value = [];
       this.selected.value = Math.min(this.selected.value, run.scenario.generals - 1);
     });
     return [];
@@ -196,31 +206,31 @@ export class Session {
 
   /** Opens a run. The current one is kept for Undo if it has any actions, or edits that would be lost. */
   replace(run: Run): readonly Problem[] {
-    const present = this.present();
+    const snapshot = this.snapshot();
     const problems = this.open(run);
-    const isLost = present.run.moments.length > 1 || !areSame(present.drafts, this.drafts.peek());
-    if (problems.length === 0 && isLost) this.#keep(present);
+    const isLost = snapshot.run.moments.length > 1 || !areSourcesEqual(snapshot.drafts, this.drafts.peek());
+    if (problems.length === 0 && isLost) this.#pushUndo(snapshot);
     return problems;
   }
 
   /** A snapshot of the current run and the editor contents. */
-  present(): Earlier {
+  snapshot(): SessionSnapshot {
     return { ...this.loaded.peek(), drafts: this.drafts.peek() };
   }
 
-  #keep(earlier: Earlier): void {
+  #pushUndo(earlier: SessionSnapshot): void {
     this.earlier.value = [...this.earlier.peek(), earlier].slice(-earlierMax);
   }
 
   /** Applies the edits: restarts the run if the edited source compiles and differs from the running source. */
-  takeDrafts(): void {
-    const present = this.loaded.peek();
-    const { scenario, moments } = present.run;
+  applyDrafts(): void {
+    const snapshot = this.loaded.peek();
+    const { scenario, moments } = snapshot.run;
     const texts = this.drafts.peek();
-    this.problems.value = areSame(texts, scenario.texts) ? [] : this.open(newRun({ ...scenario, texts }));
-    if (this.loaded.peek() === present || moments.length === 1) return;
-    this.#keep({ ...present, drafts: scenario.texts });
-    tell(words.restarted);
+    this.problems.value = areSourcesEqual(texts, scenario.texts) ? [] : this.open(newRun({ ...scenario, texts }));
+    if (this.loaded.peek() === snapshot || moments.length === 1) return;
+    this.#pushUndo({ ...snapshot, drafts: scenario.texts });
+    showToast(labels.restarted);
   }
 
   /** Restores the previous run and its editor contents. */
@@ -232,32 +242,32 @@ export class Session {
   }
 
   /** Restores a replaced run. The current one is kept for Undo if it has any actions. */
-  bringBack(earlier: Earlier): void {
-    const present = this.present();
+  restore(earlier: SessionSnapshot): void {
+    const snapshot = this.snapshot();
     this.earlier.value = this.earlier.peek().filter(({ run }) => run !== earlier.run);
-    if (present.run.moments.length > 1) this.#keep(present);
+    if (snapshot.run.moments.length > 1) this.#pushUndo(snapshot);
     this.#show(earlier);
   }
 
-  #show({ run, stage, film, drafts }: Earlier): void {
+  #show({ run, compiled, replayCache, drafts }: SessionSnapshot): void {
     batch(() => {
-      this.loaded.value = { run, stage, film };
+      this.loaded.value = { run, compiled, replayCache };
       this.drafts.value = drafts;
       this.selected.value = Math.min(this.selected.value, run.scenario.generals - 1);
     });
-    tell(words.restored);
-    this.takeDrafts();
+    showToast(labels.restored);
+    this.applyDrafts();
   }
 }
 
 /** Whether the engine and state machine sources are both equal. */
-export function areSame(texts: Texts, others: Texts): boolean {
+export function areSourcesEqual(texts: Texts, others: Texts): boolean {
   return texts.engine === others.engine && texts.machine === others.machine;
 }
 
 function tryExtend(run: Run, action: Action): Run | string {
   try {
-    return extended(run, action);
+    return appendAction(run, action);
   } catch (error) {
     if (error instanceof RunTooLongError) return error.message;
     throw error;
@@ -265,13 +275,13 @@ function tryExtend(run: Run, action: Action): Run | string {
 }
 
 /** The run with its cursor moved before the first action that cannot be applied, if there is one. */
-function possiblePart(run: Run, film: Film): { readonly run: Run; readonly why?: string } {
+function truncateToValid(run: Run, replayCache: ReplayCache): { readonly run: Run; readonly why?: string } {
   try {
-    film.worldAt(run, run.cursor);
+    replayCache.worldAt(run, run.cursor);
     return { run };
   } catch (error) {
     if (!(error instanceof ImpossibleMomentError)) throw error;
     const parent = run.moments[error.moment]?.parent ?? 0;
-    return { run: moved(run, parent), why: error.why };
+    return { run: withCursorAt(run, parent), why: error.why };
   }
 }

@@ -1,7 +1,8 @@
-const one = (count: number, singular: string, plural: string): string => `${count} ${count === 1 ? singular : plural}`;
+const pluralize = (count: number, singular: string, plural: string): string =>
+  `${count} ${count === 1 ? singular : plural}`;
 
 /** The text of the Code view and the lesson view. Lesson instructions refer to buttons by these labels. */
-export const words = {
+export const labels = {
   title: "Step through Paxos",
   engine: "Engine",
   engineSubtitle: "the replication protocol",
@@ -44,7 +45,7 @@ export const words = {
   undoEdit: "Undo: restore the previous run",
   preset: "Example",
   ownTexts: "custom code",
-  changedLines: (count: number): string => one(count, "line differs", "lines differ"),
+  changedLines: (count: number): string => pluralize(count, "line differs", "lines differ"),
   notRunning: "The run and shared links use the last valid code until these errors are fixed:",
   atLine: (line: number, message: string): string => `Line ${line}: ${message}`,
   restarted: "The code changed, so a new run started. Press Undo to restore the previous run.",
@@ -61,10 +62,10 @@ export const words = {
     ready: "running",
     waiting: "waiting for messages",
     waitingFor: {
-      promise: (count: number): string => `waiting for ${one(count, "more promise", "more promises")}`,
+      promise: (count: number): string => `waiting for ${pluralize(count, "more promise", "more promises")}`,
       accept: (count: number): string => `waiting for ${count} more to accept`,
       other: (count: number, question: string): string =>
-        `waiting for ${one(count, "more response", "more responses")} to ${question}`,
+        `waiting for ${pluralize(count, "more response", "more responses")} to ${question}`,
     },
     stuck: "No message in flight can complete the quorum: restart a crashed acceptor, or press Time out",
     ended: (result: string): string => `finished: ${result}`,
@@ -72,7 +73,7 @@ export const words = {
     crashed: "crashed, memory lost",
   },
   brief: {
-    waiting: (count: number): string => `needs ${one(count, "more response", "more responses")}`,
+    waiting: (count: number): string => `needs ${pluralize(count, "more response", "more responses")}`,
     quorum: "has a quorum",
     refused: "was refused",
     "gave-up": "timed out",
@@ -144,8 +145,8 @@ export const words = {
   changed: "changed",
 
   stageLabel: (generals: number, acceptors: number, messages: number): string =>
-    `${one(generals, "general", "generals")}, ${acceptors} acceptors, ` +
-    `${one(messages, "message", "messages")} in flight. The Network and Acceptors panels list them as text.`,
+    `${pluralize(generals, "general", "generals")}, ${acceptors} acceptors, ` +
+    `${pluralize(messages, "message", "messages")} in flight. The Network and Acceptors panels list them as text.`,
   /** The letters that abbreviate the two Paxos phases, prepare and accept, in the diagram. */
   phasesOfPaper: [
     { handler: "promise", phase: "P" },
@@ -181,7 +182,7 @@ export const words = {
   moment: "Event",
   momentOf: (index: number, last: number): string => `${index} of ${last}`,
   branch: "Branch",
-  branchName: (number: number, length: number): string => `${number}: ${one(length, "event", "events")}`,
+  branchName: (number: number, length: number): string => `${number}: ${pluralize(length, "event", "events")}`,
   play: "Play",
   pause: "Pause",
   runForMe: "Auto-run",
@@ -209,7 +210,7 @@ export const words = {
   differsHere: "a correct engine diverges here",
   found: (moments: number, states: number, isPlayed: boolean): string =>
     `A violation was found after ${states.toLocaleString("en")} states. ` +
-    `The counterexample has ${one(moments, "event", "events")}. ${isPlayed ? "Playback started automatically." : "Press Play to watch it."}`,
+    `The counterexample has ${pluralize(moments, "event", "events")}. ${isPlayed ? "Playback started automatically." : "Press Play to watch it."}`,
   nothingFound: (ended: string, scope: string, states: number, depth: number): string =>
     `No violation in ${states.toLocaleString("en")} states, up to depth ${depth}` +
     `${ended === "fixpoint" ? ": the search was exhaustive" : `; the search stopped at its limit (${ended})`}. Scope: ${scope}`,
@@ -242,8 +243,8 @@ export const words = {
   showCode: "Show code",
   showControls: "All controls",
   diagramLabel: (generals: number, acceptors: number, messages: number): string =>
-    `${one(generals, "proposer", "proposers")}, ${acceptors} acceptors, ` +
-    `${one(messages, "message", "messages")} in flight. Press All controls to list them as text.`,
+    `${pluralize(generals, "proposer", "proposers")}, ${acceptors} acceptors, ` +
+    `${pluralize(messages, "message", "messages")} in flight. Press All controls to list them as text.`,
   onDisk: "On disk",
   noValue: "no value",
   epoch: (epoch: number): string => `epoch ${epoch}`,

@@ -19,7 +19,7 @@ export function cloneThread(thread: Thread): Thread {
     unfinished.push(copy);
     return copy;
   };
-  const list = (values: readonly Value[]): Value[] =>
+  const copyList = (values: readonly Value[]): Value[] =>
     values.map((value) => (isContainer(value) ? (copyOf(value) as Value) : value));
   const clone: Thread = {
     frames: thread.frames.map((frame) => ({
@@ -28,12 +28,12 @@ export function cloneThread(thread: Thread): Thread {
       base: frame.base,
       scope: copyOf(frame.scope) as Scope,
     })),
-    stack: list(thread.stack),
-    globals: list(thread.globals),
-    state: cloneState(thread.state, list),
-    made: thread.made,
+    stack: copyList(thread.stack),
+    globals: copyList(thread.globals),
+    state: cloneState(thread.state, copyList),
+    allocated: thread.allocated,
   };
-  for (let next = unfinished.pop(); next !== undefined; next = unfinished.pop()) finish(next, copyOf);
+  for (let next = unfinished.pop(); next !== undefined; next = unfinished.pop()) copyChildren(next, copyOf);
   return clone;
 }
 
@@ -41,31 +41,31 @@ export function cloneThread(thread: Thread): Thread {
  * Returns a mutable copy of a value that preserves internal aliasing. `onVisit` is called for each object before it is
  * copied.
  */
-export function cloneValue(value: Value, reach: (object: object) => void): Value {
+export function cloneValue(value: Value, onVisit: (object: object) => void): Value {
   if (!isContainer(value)) return value;
   const copies: Copies = new Map();
   const unfinished: object[] = [];
   const copyOf = (source: object): object => {
     const known = copies.get(source);
     if (known !== undefined) return known;
-    reach(source);
+    onVisit(source);
     const copy: object = Array.isArray(source) ? source.slice() : { ...source };
     copies.set(source, copy);
     unfinished.push(copy);
     return copy;
   };
   const clone = copyOf(value) as Value;
-  for (let next = unfinished.pop(); next !== undefined; next = unfinished.pop()) finish(next, copyOf);
+  for (let next = unfinished.pop(); next !== undefined; next = unfinished.pop()) copyChildren(next, copyOf);
   return clone;
 }
 
-function cloneState(state: StepResult, list: (values: readonly Value[]) => Value[]): StepResult {
-  if (state.kind === "waiting") return { kind: "waiting", host: state.host, args: list(state.args) };
-  if (state.kind === "returned") return { kind: "returned", value: list([state.value])[0] };
+function cloneState(state: StepResult, copyList: (values: readonly Value[]) => Value[]): StepResult {
+  if (state.kind === "waiting") return { kind: "waiting", host: state.host, args: copyList(state.args) };
+  if (state.kind === "returned") return { kind: "returned", value: copyList([state.value])[0] };
   return state;
 }
 
-function finish(copy: object, copyOf: (source: object) => object): void {
+function copyChildren(copy: object, copyOf: (source: object) => object): void {
   if (Array.isArray(copy)) {
     for (let index = 0; index < copy.length; index += 1) {
       const element: unknown = copy[index];

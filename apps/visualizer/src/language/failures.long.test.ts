@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { cloneThread } from "./clone.ts";
-import { outcomeOf, programOf } from "./language.test-support.ts";
+import { interpret, compileProgram } from "./language.test-support.ts";
 import { limits } from "./limits.ts";
 import { advance, start } from "./threads.ts";
 
@@ -42,7 +42,7 @@ describe("interpreter runtime errors", () => {
   ])("report the cause and the source position: %s", (body, message, place) => {
     const before = body.includes("later()") ? "const alias = later; " : "";
     const code = body.replace("later()", "alias()");
-    const outcome = outcomeOf(
+    const outcome = interpret(
       `function run(given) { ${before}${code} }
        const limit = { list: [2, 1] };
        const next = (() => { let n = 0; return () => (n += 1); })();
@@ -55,7 +55,7 @@ describe("interpreter runtime errors", () => {
   });
 
   it("can be caught by the program as objects with a name and a message", () => {
-    expect(outcomeOf("function run() { try { return run.x.y; } catch (e) { return e; } }")).toStrictEqual({
+    expect(interpret("function run() { try { return run.x.y; } catch (e) { return e; } }")).toStrictEqual({
       name: "Error",
       message: "Cannot read `y` of undefined.",
     });
@@ -63,7 +63,7 @@ describe("interpreter runtime errors", () => {
 
   it("do not expose members inherited from JavaScript prototypes", () => {
     expect(
-      outcomeOf(
+      interpret(
         `function run(given) {
         const names = ["toString", "valueOf", "hasOwnProperty", "__defineGetter__"];
         return [names.map((n) => given[n]), names.map((n) => [][n]), names.map((n) => run[n]), names.map((n) => "a"[n]),
@@ -119,7 +119,7 @@ describe("interpreter resource limits", () => {
     ["let o = {}; for (;;) o = { o };", "limit of 50000 values"],
     ["let o = {}; for (let i = 0; ; i++) o['k' + i] = [i];", "limit of 50000 values"],
   ])("fail a program that exceeds a limit: %s", (body, message) => {
-    const program = programOf(
+    const program = compileProgram(
       `function run() { try { ${body} } catch (e) { if (!e.message.includes("nested")) return "caught"; throw e; } }`,
     );
     const thread = start(program, "run", [], {});
@@ -129,7 +129,9 @@ describe("interpreter resource limits", () => {
   });
 
   it("allow cloning a thread that holds a long chain of objects", () => {
-    const program = programOf("function run() { let o = {}; for (let i = 0; i < 12000; i++) o = { o }; return o; }");
+    const program = compileProgram(
+      "function run() { let o = {}; for (let i = 0; i < 12000; i++) o = { o }; return o; }",
+    );
     const thread = start(program, "run", [], {});
     expect(advance(program, thread, limits.threadSize).kind).toBe("returned");
     expect(cloneThread(thread).state.kind).toBe("returned");

@@ -1,7 +1,7 @@
-import { numberOf } from "./operations/operations.ts";
+import { opcodes } from "./operations/operations.ts";
 import type { Frame, FrameView, FunctionCode, Position, Program, Scope, Thread, Value } from "./types.ts";
 
-const nowhere: Position = { source: "", line: 1, column: 1 };
+const unknownPosition: Position = { source: "", line: 1, column: 1 };
 
 /** How many calls are in progress. */
 export function depthOf(thread: Thread): number {
@@ -12,7 +12,7 @@ export function depthOf(thread: Thread): number {
 export function positionOf(program: Program, thread: Thread): Position | undefined {
   if (thread.state.kind === "failed") return thread.state.position;
   const frame = thread.frames.at(-1);
-  return frame === undefined ? undefined : statementOf(program, thread, frame);
+  return frame === undefined ? undefined : statementPositionOf(program, thread, frame);
 }
 
 /** The calls in progress for a watch list, innermost first; for a thread that failed, those at the failure. */
@@ -20,37 +20,37 @@ export function framesOf(program: Program, thread: Thread): readonly FrameView[]
   return thread.frames
     .map((frame) => ({
       functionName: codeOf(program, frame).name,
-      position: statementOf(program, thread, frame),
-      variables: variablesOf(codeOf(program, frame), frame, current(program, thread, frame)),
+      position: statementPositionOf(program, thread, frame),
+      variables: variablesOf(codeOf(program, frame), frame, currentInstructionOf(program, thread, frame)),
     }))
     .toReversed();
 }
 
 /** The exact position being executed, which may be inside a statement. */
-export function placeOf(program: Program, thread: Thread): Position {
+export function exactPositionOf(program: Program, thread: Thread): Position {
   const frame = thread.frames.at(-1);
-  return frame === undefined ? nowhere : place(codeOf(program, frame), Math.max(0, frame.pc - 3));
+  return frame === undefined ? unknownPosition : positionAt(codeOf(program, frame), Math.max(0, frame.pc - 3));
 }
 
 function codeOf(program: Program, frame: Frame): FunctionCode {
   return program.functions[frame.code] as FunctionCode;
 }
 
-function place(code: FunctionCode, pc: number): Position {
+function positionAt(code: FunctionCode, pc: number): Position {
   const index = pc / 3;
   return { source: code.source, line: code.lines[index] ?? 1, column: code.columns[index] ?? 1 };
 }
 
 /** A frame's current instruction: the next one at a statement boundary, otherwise the one in progress. */
-function current(program: Program, thread: Thread, frame: Frame): number {
+function currentInstructionOf(program: Program, thread: Thread, frame: Frame): number {
   const isTop = frame === thread.frames.at(-1) && thread.state.kind === "paused";
-  const atBoundary = isTop && codeOf(program, frame).instructions[frame.pc] === numberOf.statement;
+  const atBoundary = isTop && codeOf(program, frame).instructions[frame.pc] === opcodes.statement;
   return atBoundary ? frame.pc : Math.max(0, frame.pc - 3);
 }
 
-function statementOf(program: Program, thread: Thread, frame: Frame): Position {
+function statementPositionOf(program: Program, thread: Thread, frame: Frame): Position {
   const code = codeOf(program, frame);
-  return place(code, code.statements[current(program, thread, frame) / 3] ?? 0);
+  return positionAt(code, code.statements[currentInstructionOf(program, thread, frame) / 3] ?? 0);
 }
 
 function variablesOf(code: FunctionCode, frame: Frame, pc: number): FrameView["variables"] {

@@ -1,7 +1,7 @@
 import { limits } from "./limits.ts";
 import type { Scope, Thread, Value } from "./types.ts";
 import { isContainer, isFunctionValue, ValueError } from "./values.ts";
-import { words } from "./words.ts";
+import { errorMessages } from "./words.ts";
 
 const constants = new WeakMap<object, string>();
 let constantCount = 0;
@@ -21,41 +21,41 @@ function constantKey(object: object): string | undefined {
  * A key that is equal exactly for threads of one program in equal states. Structure and aliasing matter; identity
  * matters only for constants. Objects are numbered in traversal order and written once.
  */
-export function keyOf(thread: Thread): string {
+export function threadKey(thread: Thread): string {
   const objects = new Numbering<object>();
   const scopes = new Numbering<Scope>();
-  const scopeItem = (scope: Scope): string => `@${constantKey(scope) ?? scopes.numberOf(scope)};`;
-  const item = (value: Value): string => {
+  const scopeReference = (scope: Scope): string => `@${constantKey(scope) ?? scopes.numberOf(scope)};`;
+  const itemKey = (value: Value): string => {
     if (!isContainer(value)) return primitiveKey(value);
     if (!isFunctionValue(value)) return constantKey(value) ?? `#${objects.numberOf(value)};`;
-    return value.scope === null ? `F${value.code};` : `F${value.code}${scopeItem(value.scope)}`;
+    return value.scope === null ? `F${value.code};` : `F${value.code}${scopeReference(value.scope)}`;
   };
-  let key = stateKey(thread, item);
+  let key = stateKey(thread, itemKey);
   for (const frame of thread.frames) {
-    key += `|${frame.code},${frame.pc},${frame.base}${scopeItem(frame.scope)}`;
+    key += `|${frame.code},${frame.pc},${frame.base}${scopeReference(frame.scope)}`;
   }
   key += "|";
-  for (const value of thread.stack) key += item(value);
+  for (const value of thread.stack) key += itemKey(value);
   key += "|";
-  for (const value of thread.globals) key += item(value);
+  for (const value of thread.globals) key += itemKey(value);
   // Writing an entry may discover more entries of either kind.
   for (;;) {
     const scope = scopes.next();
     const object = scope === undefined ? objects.next() : undefined;
-    if (scope !== undefined) key += scopeKey(scope, item, scopeItem);
-    else if (object !== undefined) key += objectKey(object, item);
+    if (scope !== undefined) key += scopeKey(scope, itemKey, scopeReference);
+    else if (object !== undefined) key += objectKey(object, itemKey);
     else return key;
   }
 }
 
 /** Equal for structurally equal values, and only for these. Throws ValueError for one too large or too deep. */
 export function valueKey(value: Value): string {
-  let left: number = limits.threadSize;
+  let budget: number = limits.threadSize;
   const write = (part: Value, depth: number): string => {
-    left -= 1;
-    if (left < 0) throw new ValueError(words.tooLargeValue(limits.threadSize));
+    budget -= 1;
+    if (budget < 0) throw new ValueError(errorMessages.tooLargeValue(limits.threadSize));
     if (!isContainer(part)) return primitiveKey(part);
-    if (depth > limits.valueDepth) throw new ValueError(words.tooDeepValue);
+    if (depth > limits.valueDepth) throw new ValueError(errorMessages.tooDeepValue);
     if (isFunctionValue(part)) return `F${part.code};`;
     let key = "";
     if (Array.isArray(part)) {
@@ -69,7 +69,7 @@ export function valueKey(value: Value): string {
 }
 
 /** Whether two values are structurally equal. Values that have no `valueKey` are compared as object graphs. */
-export function looksSame(left: Value, right: Value): boolean {
+export function isStructurallyEqual(left: Value, right: Value): boolean {
   try {
     return valueKey(left) === valueKey(right);
   } catch (error) {
@@ -80,34 +80,34 @@ export function looksSame(left: Value, right: Value): boolean {
 
 /** Like `threadKey`, for a single value of any size, including the variables that its functions capture. */
 export function graphKey(value: Value): string {
-  return keyOf({ frames: [], stack: [value], globals: [], state: { kind: "paused" }, made: 0 });
+  return threadKey({ frames: [], stack: [value], globals: [], state: { kind: "paused" }, allocated: 0 });
 }
 
-function stateKey({ state }: Thread, item: (value: Value) => string): string {
-  if (state.kind === "waiting") return `w${state.host}(${state.args.map(item).join("")})`;
-  if (state.kind === "returned") return `r${item(state.value)}`;
+function stateKey({ state }: Thread, itemKey: (value: Value) => string): string {
+  if (state.kind === "waiting") return `w${state.host}(${state.args.map(itemKey).join("")})`;
+  if (state.kind === "returned") return `r${itemKey(state.value)}`;
   return state.kind === "failed" ? `f${state.message}` : "p";
 }
 
-function objectKey(object: object, item: (value: Value) => string): string {
+function objectKey(object: object, itemKey: (value: Value) => string): string {
   if (Array.isArray(object)) {
     let key = "[";
-    for (const element of object as Value[]) key += item(element);
+    for (const element of object as Value[]) key += itemKey(element);
     return key;
   }
   let key = "{";
   const fields = object as { readonly [name: string]: Value };
-  for (const name in fields) key += `${name.length}:${name}${item(fields[name])}`;
+  for (const name in fields) key += `${name.length}:${name}${itemKey(fields[name])}`;
   return key;
 }
 
 function scopeKey(
   { up, level, slots }: Scope,
-  item: (value: Value) => string,
-  scopeItem: (scope: Scope) => string,
+  itemKey: (value: Value) => string,
+  scopeReference: (scope: Scope) => string,
 ): string {
-  let key = up === null ? `S${level};` : `S${level}${scopeItem(up)}`;
-  for (const value of slots) key += item(value);
+  let key = up === null ? `S${level};` : `S${level}${scopeReference(up)}`;
+  for (const value of slots) key += itemKey(value);
   return key;
 }
 
@@ -123,7 +123,7 @@ function primitiveKey(value: Value): string {
 class Numbering<T extends object> {
   readonly #numbers = new Map<object, number>();
   readonly #reached: T[] = [];
-  #handedOut = 0;
+  #nextIndex = 0;
 
   numberOf(object: T): number {
     const known = this.#numbers.get(object);
@@ -133,8 +133,8 @@ class Numbering<T extends object> {
   }
 
   next(): T | undefined {
-    const next = this.#reached[this.#handedOut];
-    if (next !== undefined) this.#handedOut += 1;
+    const next = this.#reached[this.#nextIndex];
+    if (next !== undefined) this.#nextIndex += 1;
     return next;
   }
 }

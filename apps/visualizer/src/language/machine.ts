@@ -1,7 +1,7 @@
 import { fail, LimitReached } from "./errors.ts";
 import { limits } from "./limits.ts";
 import type { Frame, FunctionCode, FunctionValue, Program, Scope, SourceLine, Thread, Value, Watch } from "./types.ts";
-import { words } from "./words.ts";
+import { errorMessages } from "./words.ts";
 
 /** The interpreter state of a running thread, kept only between two statement boundaries. */
 export interface Machine {
@@ -37,31 +37,31 @@ export interface Machine {
  */
 export function charge(machine: Machine, count: number): void {
   machine.budget -= count;
-  machine.thread.made += count;
-  if (machine.budget < 0) throw new LimitReached(words.tooLongStep);
+  machine.thread.allocated += count;
+  if (machine.budget < 0) throw new LimitReached(errorMessages.tooLongStep);
 }
 
 /** Checks the length of a new array against the limit, and deducts it from the step's budget. */
 export function chargeList(machine: Machine, length: number): void {
-  if (length > limits.arrayLength) throw new LimitReached(words.listTooLong(limits.arrayLength));
+  if (length > limits.arrayLength) throw new LimitReached(errorMessages.listTooLong(limits.arrayLength));
   charge(machine, length);
 }
 
 /** Checks the length of a new string against the limit, and deducts it from the step's budget. */
 export function chargeText(machine: Machine, length: number): void {
-  if (length > limits.textLength) throw new LimitReached(words.textTooLong(limits.textLength));
+  if (length > limits.textLength) throw new LimitReached(errorMessages.textTooLong(limits.textLength));
   charge(machine, length >> 4);
 }
 
 /** Fails if the container is part of a constant. */
-export function requireChangeable(container: object): void {
-  if (!Object.isExtensible(container)) fail(words.frozen);
+export function requireMutable(container: object): void {
+  if (!Object.isExtensible(container)) fail(errorMessages.frozen);
 }
 
 /** The function code at an index. Throws if the index is out of range. */
 export function codeAt(program: Program, index: number): FunctionCode {
   const code = program.functions[index];
-  if (code === undefined) throw new LimitReached(words.foreignFunction);
+  if (code === undefined) throw new LimitReached(errorMessages.foreignFunction);
   return code;
 }
 
@@ -79,7 +79,7 @@ export function enterTopFrame(machine: Machine): void {
  */
 export function beginCall(machine: Machine, index: number, scope: Scope | null, count: number, extra: number): void {
   const { stack, frames } = machine.thread;
-  if (frames.length >= limits.frames) throw new LimitReached(words.tooManyFrames(limits.frames));
+  if (frames.length >= limits.frames) throw new LimitReached(errorMessages.tooManyFrames(limits.frames));
   const code = codeAt(machine.program, index);
   const slots: Value[] = [];
   const first = stack.length - count;
@@ -88,7 +88,7 @@ export function beginCall(machine: Machine, index: number, scope: Scope | null, 
   }
   if (code.hasRest) slots[code.parameterCount] = stack.slice(first + code.parameterCount);
   for (let left = count + extra; left > 0; left -= 1) stack.pop();
-  machine.thread.made += 1;
+  machine.thread.allocated += 1;
   const frame: Frame = { code: index, pc: 0, base: stack.length, scope: { up: scope, level: 0, slots } };
   frames.push(frame);
   if (machine.watched?.code === index) machine.watched.watch.onCall(slots.slice(0, code.parameterCount));
@@ -97,10 +97,10 @@ export function beginCall(machine: Machine, index: number, scope: Scope | null, 
 }
 
 /** Calls a function value from a native, without pausing. `caller` names the native in error messages. */
-export function callBack(machine: Machine, callee: FunctionValue, args: readonly Value[], caller: string): Value {
+export function invokeCallback(machine: Machine, callee: FunctionValue, args: readonly Value[], caller: string): Value {
   const { thread } = machine;
   if (callee.code < 0) return machine.callNative(machine, callee, args);
-  if (codeAt(machine.program, callee.code).isAsync) fail(words.asyncCallback(caller));
+  if (codeAt(machine.program, callee.code).isAsync) fail(errorMessages.asyncCallback(caller));
   const { floor } = machine;
   for (const arg of args) thread.stack.push(arg);
   beginCall(machine, callee.code, callee.scope, args.length, 0);

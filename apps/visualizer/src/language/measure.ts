@@ -1,13 +1,13 @@
 import { LimitReached } from "./errors.ts";
 import { limits } from "./limits.ts";
 import type { Thread } from "./types.ts";
-import { words } from "./words.ts";
+import { errorMessages } from "./words.ts";
 
 /** Measures a thread if it has allocated enough since the last check. Throws LimitReached if it retains too much. */
 export function checkSize(thread: Thread): void {
-  if (thread.made <= limits.madeUntilMeasured) return;
-  thread.made = 0;
-  if (sizeOf(thread) > limits.threadSize) throw new LimitReached(words.threadTooLarge(limits.threadSize));
+  if (thread.allocated <= limits.madeUntilMeasured) return;
+  thread.allocated = 0;
+  if (sizeOf(thread) > limits.threadSize) throw new LimitReached(errorMessages.threadTooLarge(limits.threadSize));
 }
 
 /** How many values a thread keeps; sixteen characters of text count as one. */

@@ -1,13 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { compile } from "./compile/compile.ts";
-import { problemsOf, programOf } from "./language.test-support.ts";
-import { constant, hasFunction } from "./program.ts";
+import { compileErrorsOf, compileProgram } from "./language.test-support.ts";
+import { getConstant, hasFunction } from "./program.ts";
 
-const inFunction = (body: string): readonly string[] => problemsOf(`async function run(given) {\n${body}\n}`);
+const errorsInFunctionBody = (body: string): readonly string[] =>
+  compileErrorsOf(`async function run(given) {\n${body}\n}`);
 
 describe("compile errors", () => {
   it("report the position of the syntax error in each source text", () => {
-    expect(problemsOf("const a = ;", "function f( {", "const fine = missing;")).toStrictEqual([
+    expect(compileErrorsOf("const a = ;", "function f( {", "const fine = missing;")).toStrictEqual([
       "text0.ts:1:11 Unexpected token.",
       "text1.ts:1:14 Unexpected token.",
     ]);
@@ -15,7 +16,7 @@ describe("compile errors", () => {
 
   it("report all undefined names and invalid assignments together, with spelling suggestions", () => {
     expect(
-      problemsOf(
+      compileErrorsOf(
         `function run(answers) {
   const total = isQuorm(answers);
   total = 1;
@@ -39,18 +40,18 @@ describe("compile errors", () => {
   });
 
   it("report a name that is declared twice or collides with a host name", () => {
-    expect(problemsOf("function a() {}\nconst b = 1;", "\nconst b = 2;\nfunction ask() {}")).toStrictEqual([
+    expect(compileErrorsOf("function a() {}\nconst b = 1;", "\nconst b = 2;\nfunction ask() {}")).toStrictEqual([
       "text1.ts:2:7 `b` is already declared in text0.ts, line 2. Rename one of the declarations.",
       "text1.ts:3:10 `ask` is already declared in the runtime. Rename one of the declarations.",
     ]);
-    expect(problemsOf("const a = 1; const a = 2;")).toStrictEqual([
+    expect(compileErrorsOf("const a = 1; const a = 2;")).toStrictEqual([
       "text0.ts:1:20 Identifier 'a' has already been declared.",
     ]);
   });
 
   it("report use before declaration, even if an outer variable has the same name", () => {
     expect(
-      inFunction("given();\n{ given(); let given = 1; }\nconst x = x;\nconst again = () => again();"),
+      errorsInFunctionBody("given();\n{ given(); let given = 1; }\nconst x = x;\nconst again = () => again();"),
     ).toStrictEqual([
       "text0.ts:3:3 `given` is used before its declaration. Move the declaration up.",
       "text0.ts:4:11 `x` is used before its declaration. Move the declaration up.",
@@ -58,15 +59,15 @@ describe("compile errors", () => {
   });
 
   it("report an asynchronous call without await, and await outside an async function", () => {
-    expect(inFunction("ask(1);\nconst f = ask;\nawait ask(2);\nreturn ask(3);")).toStrictEqual([
+    expect(errorsInFunctionBody("ask(1);\nconst f = ask;\nawait ask(2);\nreturn ask(3);")).toStrictEqual([
       "text0.ts:2:1 `ask` is asynchronous: write `await ask(…)`.",
       "text0.ts:3:11 `ask` is asynchronous: write `await ask(…)`.",
       "text0.ts:5:8 `ask` is asynchronous: write `await ask(…)`.",
     ]);
-    expect(inFunction("run(1);\nawait run(2);\nreturn run(3);")).toStrictEqual([
+    expect(errorsInFunctionBody("run(1);\nawait run(2);\nreturn run(3);")).toStrictEqual([
       "text0.ts:2:1 `run` is asynchronous: write `await run(…)`.",
     ]);
-    expect(problemsOf("const x = await ask(1);")).toStrictEqual([
+    expect(compileErrorsOf("const x = await ask(1);")).toStrictEqual([
       "text0.ts:1:11 `await` is allowed only inside an `async` function.",
     ]);
   });
@@ -98,11 +99,11 @@ describe("compile errors", () => {
     ["return { get a() { return 1; } };", "`get` and `set` are not supported; use a function."],
     ["return given instanceof given;", "`instanceof` is not supported; check a field such as `kind`."],
   ])("report unsupported syntax: %s", (body, message) => {
-    expect(inFunction(body)[0]).toContain(message);
+    expect(errorsInFunctionBody(body)[0]).toContain(message);
   });
 
   it("report imports, mutable variables and statements at the top level", () => {
-    expect(problemsOf('import { a } from "./a.ts";\nlet n = 1;\nfor (;;) {}\nexport default 4;')).toStrictEqual([
+    expect(compileErrorsOf('import { a } from "./a.ts";\nlet n = 1;\nfor (;;) {}\nexport default 4;')).toStrictEqual([
       "text0.ts:1:1 Imports are not supported; the engine and the machine share one scope.",
       "text0.ts:2:1 Top-level variables must be declared with `const`.",
       "text0.ts:3:1 Only functions, constants and types are allowed at the top level.",
@@ -112,17 +113,17 @@ describe("compile errors", () => {
 
   it("report a top-level constant whose initializer fails", () => {
     expect(
-      problemsOf("const a = 1;\nconst b = first();\nfunction first() {\n  return c.x;\n}\nconst c = {};"),
+      compileErrorsOf("const a = 1;\nconst b = first();\nfunction first() {\n  return c.x;\n}\nconst c = {};"),
     ).toStrictEqual(["text0.ts:4:10 Error in a top-level constant: `c` is used before it is initialized."]);
-    expect(problemsOf("const a = [1].map(3);")[0]).toContain("`map` requires a function, got 3.");
-    expect(problemsOf("const a = self.x;")[0]).toContain("`self` is not available");
-    expect(problemsOf("const f = () => f();\nconst x = f();")[0]).toContain("exceeds 200 frames");
+    expect(compileErrorsOf("const a = [1].map(3);")[0]).toContain("`map` requires a function, got 3.");
+    expect(compileErrorsOf("const a = self.x;")[0]).toContain("`self` is not available");
+    expect(compileErrorsOf("const f = () => f();\nconst x = f();")[0]).toContain("exceeds 200 frames");
   });
 
   it("report source that is too large or too deeply nested", () => {
     const finals = `${"try {} finally { ".repeat(40)}${"}".repeat(40)}`;
     for (const body of [`return given${".b".repeat(50_000)};`, finals, "given();".repeat(60_000)]) {
-      expect(inFunction(body)).toStrictEqual(["text0.ts:1:1 The code is too large or too deeply nested."]);
+      expect(errorsInFunctionBody(body)).toStrictEqual(["text0.ts:1:1 The code is too large or too deeply nested."]);
     }
   });
 
@@ -148,12 +149,12 @@ describe("compile errors", () => {
 
 describe("compiled program", () => {
   it("shares top-level functions and constants between all source texts", () => {
-    const program = programOf(
+    const program = compileProgram(
       "export const limit = two() + 1;\nconst { a, b: [c] } = { a: 1, b: [2] };",
       "function two() { return 2; }\nconst three = () => limit;",
     );
     expect(program.functionNames).toStrictEqual(["two", "three"]);
     expect([hasFunction(program, "three"), hasFunction(program, "limit")]).toStrictEqual([true, false]);
-    expect(["limit", "a", "c", "none"].map((name) => constant(program, name))).toStrictEqual([3, 1, 2, undefined]);
+    expect(["limit", "a", "c", "none"].map((name) => getConstant(program, name))).toStrictEqual([3, 1, 2, undefined]);
   });
 });

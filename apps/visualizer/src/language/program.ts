@@ -7,14 +7,14 @@ export function hasFunction(program: Program, name: string): boolean {
 }
 
 /** The value of a top-level constant (frozen), or undefined where there is none of this name. */
-export function constant(program: Program, name: string): Value | undefined {
+export function getConstant(program: Program, name: string): Value | undefined {
   const index = program.topNames.indexOf(name);
   return index < 0 ? undefined : program.topValues[index];
 }
 
 /** The top-level function, or constant that is a function, of this name. */
-export function functionValue(program: Program, name: string): FunctionValue | undefined {
-  const value = constant(program, name);
+export function getFunction(program: Program, name: string): FunctionValue | undefined {
+  const value = getConstant(program, name);
   return isFunctionValue(value) ? value : undefined;
 }
 

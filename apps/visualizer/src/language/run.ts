@@ -4,7 +4,7 @@ import { natives } from "./library/natives-global.ts";
 import { type Operation } from "./operations/operations-data.ts";
 import { operations } from "./operations/operations.ts";
 import type { FunctionValue, Handler, Scope, Value } from "./types.ts";
-import { words } from "./words.ts";
+import { errorMessages } from "./words.ts";
 
 /**
  * Executes until the machine stops. Throws Thrown for an uncaught exception, or LimitReached; the frames are preserved.
@@ -15,13 +15,13 @@ export function run(machine: Machine): void {
       execute(machine);
     } catch (error) {
       if (!(error instanceof Thrown)) throw error;
-      recover(machine, error);
+      unwindToHandler(machine, error);
     }
   }
 }
 
 /** Jumps to the innermost handler above the machine's floor. Rethrows if there is none. */
-export function recover(machine: Machine, thrown: Thrown): void {
+export function unwindToHandler(machine: Machine, thrown: Thrown): void {
   const { frames, stack } = machine.thread;
   for (let index = frames.length - 1; index >= machine.floor; index -= 1) {
     const frame = frames[index];
@@ -46,7 +46,7 @@ export function recover(machine: Machine, thrown: Thrown): void {
 /** Calls a built-in function value. */
 export function callNative(machine: Machine, callee: FunctionValue, args: readonly Value[]): Value {
   const native = natives[-1 - callee.code];
-  if (native === undefined) throw new LimitReached(words.foreignFunction);
+  if (native === undefined) throw new LimitReached(errorMessages.foreignFunction);
   return native.call(machine, args);
 }
 
@@ -56,7 +56,7 @@ function execute(machine: Machine): void {
     const { pc } = frame;
     frame.pc = pc + 3;
     machine.budget -= 1;
-    if (machine.budget < 0) throw new LimitReached(words.tooLongStep);
+    if (machine.budget < 0) throw new LimitReached(errorMessages.tooLongStep);
     const operation = operations[instructions[pc] as number] as Operation;
     operation(machine, instructions[pc + 1] as number, instructions[pc + 2] as number);
   }

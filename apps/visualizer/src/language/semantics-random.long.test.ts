@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { outcomeOf, realOutcomeOf } from "./language.test-support.ts";
+import { interpret, evaluateAsJavaScript } from "./language.test-support.ts";
 
 const binaryOperators = ["+", "-", "*", "%", "<", ">=", "===", "!==", "&&", "||", "??", "|", "&"];
 
@@ -68,7 +68,7 @@ describe("interpreter on random programs", () => {
         const body = `let a = 3; let b = -2; const list = [4, 1]; const o = { x: 5 };
           for (let i = 0; i < 2; i++) { ${expressions.map((text) => `list.push(${text});`).join("\n")} b += i; }
           return [a, b, list];`;
-        expect(outcomeOf(`function run() { ${body} }`)).toStrictEqual(realOutcomeOf(body));
+        expect(interpret(`function run() { ${body} }`)).toStrictEqual(evaluateAsJavaScript(body));
       }),
       { numRuns: 300 },
     );
@@ -83,7 +83,7 @@ describe("interpreter on random programs", () => {
           const work = () => { for (const once of [1, 2]) { ${statements.join("\n")} } };
           let end; try { end = work(); } catch (e) { end = 'escaped ' + e; }
           return [end, a, b, lines, kept.slice(0, 50).map((f) => f())];`;
-        expect(outcomeOf(`function run() { ${body} }`)).toStrictEqual(realOutcomeOf(body));
+        expect(interpret(`function run() { ${body} }`)).toStrictEqual(evaluateAsJavaScript(body));
       }),
       { numRuns: 150 },
     );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { outcomeOf, realOutcomeOf } from "./language.test-support.ts";
+import { interpret, evaluateAsJavaScript } from "./language.test-support.ts";
 
 /** Function bodies that must return the same result as in real JavaScript. */
 const bodies: Readonly<Record<string, readonly string[]>> = {
@@ -104,8 +104,8 @@ const bodies: Readonly<Record<string, readonly string[]>> = {
 describe("interpreter semantics", () => {
   for (const [topic, texts] of Object.entries(bodies)) {
     it.each(texts)(`matches JavaScript for ${topic}: %s`, (body) => {
-      const real = realOutcomeOf(body);
-      const ours = outcomeOf(`function run() { ${body} }`);
+      const real = evaluateAsJavaScript(body);
+      const ours = interpret(`function run() { ${body} }`);
       if (typeof real === "object" && real !== null && "threw" in real) {
         expect(ours).toContain(`failed: Uncaught exception: ${JSON.stringify(real.threw)}`);
       } else {
@@ -133,6 +133,6 @@ describe("TypeScript syntax in interpreted programs", () => {
         let x!: number; x = 1; (x as number) += 1; (list[0] as any).value++;
         return [pick(first, "number"), isBig(first), list, x];
       }`;
-    expect(outcomeOf(text)).toStrictEqual([1, false, [{ kind: "ok", value: 3 }, 3], 2]);
+    expect(interpret(text)).toStrictEqual([1, false, [{ kind: "ok", value: 3 }, 3], 2]);
   });
 });

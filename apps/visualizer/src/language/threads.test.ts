@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { cloneThread } from "./clone.ts";
 import { depthOf, framesOf, positionOf } from "./inspect.ts";
-import { keyOf } from "./keys.ts";
-import { programOf } from "./language.test-support.ts";
-import { constant, globalOf } from "./program.ts";
+import { threadKey } from "./keys.ts";
+import { compileProgram } from "./language.test-support.ts";
+import { getConstant, globalOf } from "./program.ts";
 import { advance, callFunction, reject, resume, start, step } from "./threads.ts";
 import type { Program, Thread, Value } from "./types.ts";
 
 /** The lines on which a thread stops, one step after another, answering every host call with `answer`. */
-function linesOf(program: Program, thread: Thread, answer?: Value): readonly string[] {
+function stepThroughLines(program: Program, thread: Thread, answer?: Value): readonly string[] {
   const lines: string[] = [];
   for (let left = 100; left > 0; left -= 1) {
     const where = positionOf(program, thread)?.line ?? "end";
@@ -20,7 +20,7 @@ function linesOf(program: Program, thread: Thread, answer?: Value): readonly str
   return lines;
 }
 
-const asking = programOf(`export async function general(count) {
+const hostCallingProgram = compileProgram(`export async function general(count) {
   let sum = 0;
   for (let i = 0; i < count; i++) {
     const answer = await ask("promise", { ballot: i });
@@ -36,7 +36,7 @@ const double = (x) => x * 2;`);
 
 describe("interpreter stepping", () => {
   it("pauses before every statement, inside called functions and at each loop test", () => {
-    expect(linesOf(asking, start(asking, "general", [1], {}), 4)).toStrictEqual([
+    expect(stepThroughLines(hostCallingProgram, start(hostCallingProgram, "general", [1], {}), 4)).toStrictEqual([
       "2",
       "3",
       "4",
@@ -52,7 +52,7 @@ describe("interpreter stepping", () => {
   });
 
   it("pauses on the lines of while, for-of, do, switch, throw, break and continue", () => {
-    const program = programOf(`function run() {
+    const program = compileProgram(`function run() {
       for (const x of [1, 2]) {
         switch (x) {
           case 1:
@@ -78,39 +78,39 @@ describe("interpreter stepping", () => {
       inner();
       return n;
     }`);
-    expect(linesOf(program, start(program, "run", [], {})).join(" ")).toBe(
+    expect(stepThroughLines(program, start(program, "run", [], {})).join(" ")).toBe(
       "2 3 5 2 3 7 2 10 11 12 11 14 15 14 15 17 19 21 23 24 25 end",
     );
   });
 
   it("exposes the pending host call while waiting, and resumes the statement with its result", () => {
-    const thread = start(asking, "general", [1], {});
-    expect(advance(asking, thread, 100)).toStrictEqual({
+    const thread = start(hostCallingProgram, "general", [1], {});
+    expect(advance(hostCallingProgram, thread, 100)).toStrictEqual({
       kind: "waiting",
       host: "ask",
       args: ["promise", { ballot: 0 }],
     });
-    expect(step(asking, thread)).toStrictEqual(thread.state);
-    resume(asking, thread, 21);
+    expect(step(hostCallingProgram, thread)).toStrictEqual(thread.state);
+    resume(hostCallingProgram, thread, 21);
     expect(thread.state.kind).toBe("paused");
-    expect(positionOf(asking, thread)?.line).toBe(4);
-    step(asking, thread);
-    expect(positionOf(asking, thread)?.line).toBe(5);
-    expect(advance(asking, thread, 100)).toStrictEqual({ kind: "returned", value: 44 });
+    expect(positionOf(hostCallingProgram, thread)?.line).toBe(4);
+    step(hostCallingProgram, thread);
+    expect(positionOf(hostCallingProgram, thread)?.line).toBe(5);
+    expect(advance(hostCallingProgram, thread, 100)).toStrictEqual({ kind: "returned", value: 44 });
   });
 
   it("executes exactly the requested number of statements", () => {
-    const thread = start(asking, "general", [2], {});
-    advance(asking, thread, 2);
-    expect(positionOf(asking, thread)?.line).toBe(4);
-    advance(asking, thread, 1);
-    resume(asking, thread, 1);
-    advance(asking, thread, 2);
-    expect(positionOf(asking, thread)?.line).toBe(13);
+    const thread = start(hostCallingProgram, "general", [2], {});
+    advance(hostCallingProgram, thread, 2);
+    expect(positionOf(hostCallingProgram, thread)?.line).toBe(4);
+    advance(hostCallingProgram, thread, 1);
+    resume(hostCallingProgram, thread, 1);
+    advance(hostCallingProgram, thread, 2);
+    expect(positionOf(hostCallingProgram, thread)?.line).toBe(13);
   });
 
   it("throws a rejected host call into the program, and fails the thread if it is not caught", () => {
-    const program = programOf(`async function run(careful) {
+    const program = compileProgram(`async function run(careful) {
       if (!careful) await ask(1);
       try {
         await ask(2);
@@ -118,14 +118,14 @@ describe("interpreter stepping", () => {
         return error.message;
       }
     }`);
-    const careful = start(program, "run", [true], {});
-    advance(program, careful, 100);
-    expect(reject(program, careful, "no acceptor 9")).toStrictEqual({ kind: "paused" });
-    expect(positionOf(program, careful)?.line).toBe(6);
-    expect(step(program, careful)).toStrictEqual({ kind: "returned", value: "no acceptor 9" });
-    const careless = start(program, "run", [false], {});
-    advance(program, careless, 100);
-    expect(reject(program, careless, "no acceptor 9")).toMatchObject({
+    const catching = start(program, "run", [true], {});
+    advance(program, catching, 100);
+    expect(reject(program, catching, "no acceptor 9")).toStrictEqual({ kind: "paused" });
+    expect(positionOf(program, catching)?.line).toBe(6);
+    expect(step(program, catching)).toStrictEqual({ kind: "returned", value: "no acceptor 9" });
+    const notCatching = start(program, "run", [false], {});
+    advance(program, notCatching, 100);
+    expect(reject(program, notCatching, "no acceptor 9")).toMatchObject({
       kind: "failed",
       message: "no acceptor 9",
       position: { line: 2 },
@@ -133,16 +133,16 @@ describe("interpreter stepping", () => {
   });
 
   it("throws when resuming a thread that is not waiting, or starting an undefined function", () => {
-    const thread = start(asking, "general", [1], {});
-    expect(() => resume(asking, thread, 1)).toThrow("must be waiting, but is paused");
-    expect(() => reject(asking, thread, "x")).toThrow("must be waiting, but is paused");
-    expect(() => start(asking, "colonel", [], {})).toThrow("`colonel` is not defined");
+    const thread = start(hostCallingProgram, "general", [1], {});
+    expect(() => resume(hostCallingProgram, thread, 1)).toThrow("must be waiting, but is paused");
+    expect(() => reject(hostCallingProgram, thread, "x")).toThrow("must be waiting, but is paused");
+    expect(() => start(hostCallingProgram, "colonel", [], {})).toThrow("`colonel` is not defined");
   });
 });
 
 describe("interpreter thread inspection", () => {
   it("notifies a watch of each call of its function, and of each return or exception", () => {
-    const program = programOf(`function run() {
+    const program = compileProgram(`function run() {
       const first = work(1);
       try {
         work(2);
@@ -164,7 +164,7 @@ describe("interpreter thread inspection", () => {
   });
 
   it("lists frames innermost first, with the variables that are in scope", () => {
-    const program = programOf(`function run(a, { b }) {
+    const program = compileProgram(`function run(a, { b }) {
       { const gone = 1; }
       const c = [a];
       for (const each of c) {
@@ -194,7 +194,7 @@ describe("interpreter thread inspection", () => {
   });
 
   it("keeps the frames of a failed thread and reports the exact error position", () => {
-    const program = programOf(`function run() {
+    const program = compileProgram(`function run() {
       const state = {};
       return first(state);
     }
@@ -214,7 +214,7 @@ describe("interpreter thread inspection", () => {
   });
 });
 
-const sharing = programOf(`async function run() {
+const aliasingProgram = compileProgram(`async function run() {
   const list = self.list;
   let calls = 0;
   const add = (x) => {
@@ -232,45 +232,45 @@ const sharing = programOf(`async function run() {
 const limits = { list: [1] };`);
 
 describe("cloned interpreter threads", () => {
-  const beginning = (): Thread => start(sharing, "run", [], { self: { list: [] } });
-  const play = (thread: Thread, answers: readonly Value[]): Value => {
+  const startThread = (): Thread => start(aliasingProgram, "run", [], { self: { list: [] } });
+  const runWithResults = (thread: Thread, answers: readonly Value[]): Value => {
     for (const answer of answers) {
-      advance(sharing, thread, 100);
-      resume(sharing, thread, answer);
+      advance(aliasingProgram, thread, 100);
+      resume(aliasingProgram, thread, answer);
     }
-    advance(sharing, thread, 100);
-    return globalOf(sharing, thread, "self");
+    advance(aliasingProgram, thread, 100);
+    return globalOf(aliasingProgram, thread, "self");
   };
 
   it("run independently of the original and preserve internal aliasing", () => {
-    const original = beginning();
-    play(original, [2]);
+    const original = startThread();
+    runWithResults(original, [2]);
     const copy = cloneThread(original);
-    resume(sharing, original, 3);
-    resume(sharing, copy, 4);
-    expect(play(original, [])).toStrictEqual({ list: [1, 2, 3], last: [1] });
-    expect(play(copy, [5])).toStrictEqual({ list: [1, 2, 4, 5], last: [1] });
-    expect(play(original, [])).toStrictEqual({ list: [1, 2, 3], last: [1] });
+    resume(aliasingProgram, original, 3);
+    resume(aliasingProgram, copy, 4);
+    expect(runWithResults(original, [])).toStrictEqual({ list: [1, 2, 3], last: [1] });
+    expect(runWithResults(copy, [5])).toStrictEqual({ list: [1, 2, 4, 5], last: [1] });
+    expect(runWithResults(original, [])).toStrictEqual({ list: [1, 2, 3], last: [1] });
   });
 
   it("share frozen constants with the original", () => {
-    const copy = cloneThread(beginning());
-    const self = play(copy, [1]) as { readonly last: Value };
-    expect(self.last).toBe((constant(sharing, "limits") as { readonly list: Value }).list);
+    const copy = cloneThread(startThread());
+    const self = runWithResults(copy, [1]) as { readonly last: Value };
+    expect(self.last).toBe((getConstant(aliasingProgram, "limits") as { readonly list: Value }).list);
   });
 
   it("survive structuredClone while waiting in a host call with a function argument", () => {
-    const original = beginning();
-    play(original, []);
+    const original = startThread();
+    runWithResults(original, []);
     const sent = structuredClone(original);
     expect(sent).toStrictEqual(original);
-    expect(keyOf(sent)).toBe(keyOf(original));
-    resume(sharing, sent, 9);
-    expect(play(sent, [])).toMatchObject({ list: [1, 9] });
+    expect(threadKey(sent)).toBe(threadKey(original));
+    resume(aliasingProgram, sent, 9);
+    expect(runWithResults(sent, [])).toMatchObject({ list: [1, 9] });
   });
 
   it("have different state keys if one holds a constant and the other an equal copy", () => {
-    const program = programOf(
+    const program = compileProgram(
       `const nobody = { signed: [] };
        const next = make(); function make() { let n = 0; return () => (n += 1); }
        function run(given) { const state = given ? nobody : { signed: [] }; const f = given ? next : make(); given = 0; return [state, f]; }`,
@@ -278,53 +278,53 @@ describe("cloned interpreter threads", () => {
     const keyBeforeReturn = (given: boolean, steps: number): string => {
       const thread = start(program, "run", [given], {});
       expect(advance(program, thread, steps)).toStrictEqual({ kind: "paused" });
-      return keyOf(thread).replace(/[tf]|true|false/g, "");
+      return threadKey(thread).replace(/[tf]|true|false/g, "");
     };
     expect(keyBeforeReturn(true, 1)).not.toBe(keyBeforeReturn(false, 1));
     expect(keyBeforeReturn(true, 1)).toBe(keyBeforeReturn(true, 1));
     const thread = start(program, "run", [true], {});
     advance(program, thread, 3);
-    expect(keyOf(cloneThread(thread))).toBe(keyOf(thread));
+    expect(threadKey(cloneThread(thread))).toBe(threadKey(thread));
   });
 
   it("have the same state key as the original at each step, and a new key after each step", () => {
-    const thread = beginning();
+    const thread = startThread();
     const keys = new Set<string>();
     for (let count = 0; count < 40; count += 1) {
-      expect(keyOf(cloneThread(thread))).toBe(keyOf(thread));
-      keys.add(keyOf(thread));
-      if (thread.state.kind === "waiting") resume(sharing, thread, 1);
-      step(sharing, thread);
+      expect(threadKey(cloneThread(thread))).toBe(threadKey(thread));
+      keys.add(threadKey(thread));
+      if (thread.state.kind === "waiting") resume(aliasingProgram, thread, 1);
+      step(aliasingProgram, thread);
     }
     expect(keys.size).toBe(40);
   });
 
   it("have equal state keys if only out-of-scope variables differ", () => {
-    const program = programOf(
+    const program = compileProgram(
       "function run(given) { { const gone = given; } for (const x of [given]) x; given = 0; return 1; }",
     );
     const keyBeforeReturn = (given: number): string => {
       const thread = start(program, "run", [given], {});
       advance(program, thread, 5);
-      return `${String(positionOf(program, thread)?.column)} ${keyOf(thread)}`;
+      return `${String(positionOf(program, thread)?.column)} ${threadKey(thread)}`;
     };
     expect(keyBeforeReturn(1)).toBe(keyBeforeReturn(2));
     expect(keyBeforeReturn(1)).toMatch(/^86 /);
   });
 
   it("hold closures that modify the clone's variables, not the original's", () => {
-    const thread = beginning();
-    advance(sharing, thread, 100);
+    const thread = startThread();
+    advance(aliasingProgram, thread, 100);
     const copy = cloneThread(thread);
     const [add] = copy.state.kind === "waiting" ? copy.state.args : [];
-    expect(callFunction(sharing, add as never, ["from outside"])).toMatchObject({ kind: "returned", value: 2 });
-    expect(globalOf(sharing, copy, "self")).toStrictEqual({ list: [1, "from outside"] });
-    expect(globalOf(sharing, thread, "self")).toStrictEqual({ list: [1] });
+    expect(callFunction(aliasingProgram, add as never, ["from outside"])).toMatchObject({ kind: "returned", value: 2 });
+    expect(globalOf(aliasingProgram, copy, "self")).toStrictEqual({ list: [1, "from outside"] });
+    expect(globalOf(aliasingProgram, thread, "self")).toStrictEqual({ list: [1] });
   });
 });
 
 describe("callFunction", () => {
-  const program = programOf(`function promise(acceptor, { ballot }) {
+  const program = compileProgram(`function promise(acceptor, { ballot }) {
     if (ballot <= acceptor.promised)
       return { ok: false };
     acceptor.promised = ballot;

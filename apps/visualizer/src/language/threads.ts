@@ -1,10 +1,10 @@
 import { LimitReached, Thrown } from "./errors.ts";
 import { limits } from "./limits.ts";
 import { beginCall, enterTopFrame, type Machine } from "./machine.ts";
-import { numberOf } from "./operations/operations.ts";
-import { placeOf } from "./inspect.ts";
-import { functionValue } from "./program.ts";
-import { callNative, recover, run } from "./run.ts";
+import { opcodes } from "./operations/operations.ts";
+import { exactPositionOf } from "./inspect.ts";
+import { getFunction } from "./program.ts";
+import { callNative, unwindToHandler, run } from "./run.ts";
 import type {
   CallResult,
   Frame,
@@ -17,12 +17,12 @@ import type {
   Watch,
 } from "./types.ts";
 import { describeValue, ValueError } from "./values.ts";
-import { words } from "./words.ts";
+import { errorMessages } from "./words.ts";
 
 const paused: StepResult = Object.freeze({ kind: "paused" });
 
-const outside: Frame = { code: -1, pc: 0, base: 0, scope: { up: null, level: 0, slots: [] } };
-const nothing = new Int32Array();
+const placeholderFrame: Frame = { code: -1, pc: 0, base: 0, scope: { up: null, level: 0, slots: [] } };
+const noInstructions = new Int32Array();
 
 type Globals = Readonly<Record<string, Value>>;
 
@@ -31,11 +31,11 @@ type Globals = Readonly<Record<string, Value>>;
  * the thread mutates them. Throws if the program has no such function.
  */
 export function start(program: Program, functionName: string, args: readonly Value[], globals: Globals): Thread {
-  const callee = functionValue(program, functionName);
-  if (callee === undefined) throw new Error(words.atStart(functionName));
+  const callee = getFunction(program, functionName);
+  if (callee === undefined) throw new Error(errorMessages.atStart(functionName));
   const thread = newThread(program, globals);
   const machine = newMachine(program, thread, 0, undefined);
-  begin(machine, callee, args);
+  callEntryFunction(machine, callee, args);
   return thread;
 }
 
@@ -48,11 +48,11 @@ export function step(program: Program, thread: Thread, watch?: Watch): StepResul
 export function advance(program: Program, thread: Thread, steps: number, watch?: Watch): StepResult {
   if (thread.state.kind !== "paused") return thread.state;
   const machine = newMachine(program, thread, steps, undefined);
-  machine.watched = watch && watchedBy(program, watch);
+  machine.watched = watch && resolveWatch(program, watch);
   enterTopFrame(machine);
   // Finishing a statement that was suspended in a host call counts as one step.
-  if (machine.instructions[machine.frame.pc] !== numberOf.statement) machine.steps -= 1;
-  return guarded(machine, () => run(machine));
+  if (machine.instructions[machine.frame.pc] !== opcodes.statement) machine.steps -= 1;
+  return runAndRecordOutcome(machine, () => run(machine));
 }
 
 /** Passes the result of the host call to a waiting thread. The next step finishes the suspended statement. */
@@ -68,11 +68,11 @@ export function reject(program: Program, thread: Thread, message: string, watch?
   if (thread.state.kind !== "waiting")
     throw new Error(`reject: the thread must be waiting, but is ${thread.state.kind}`);
   const machine = newMachine(program, thread, 0, undefined);
-  machine.watched = watch && watchedBy(program, watch);
+  machine.watched = watch && resolveWatch(program, watch);
   enterTopFrame(machine);
   thread.state = paused;
-  return guarded(machine, () => {
-    recover(machine, new Thrown({ name: "Error", message }));
+  return runAndRecordOutcome(machine, () => {
+    unwindToHandler(machine, new Thrown({ name: "Error", message }));
     run(machine);
   });
 }
@@ -88,24 +88,24 @@ export function callFunction(
   globals: Globals = {},
 ): CallResult {
   const name = typeof callee === "string" ? callee : callee.name;
-  const found = typeof callee === "string" ? functionValue(program, callee) : callee;
-  if (found === undefined) throw new Error(words.atStart(name));
+  const found = typeof callee === "string" ? getFunction(program, callee) : callee;
+  if (found === undefined) throw new Error(errorMessages.atStart(name));
   const lines: SourceLine[] = [];
   const thread = newThread(program, globals);
   const machine = newMachine(program, thread, 0, lines);
   machine.nesting = 1;
-  const result = begin(machine, found, args);
+  const result = callEntryFunction(machine, found, args);
   if (result.kind === "returned" || result.kind === "failed") return { ...result, lines };
   throw new Error("a synchronous call ended before its function returned");
 }
 
 function newThread({ hostNames }: Program, globals: Globals): Thread {
   const values = hostNames.globals.map((name) => globals[name]);
-  return { frames: [], stack: [], globals: values, state: paused, made: 0 };
+  return { frames: [], stack: [], globals: values, state: paused, allocated: 0 };
 }
 
-function watchedBy(program: Program, watch: Watch): Machine["watched"] {
-  const code = functionValue(program, watch.functionName)?.code;
+function resolveWatch(program: Program, watch: Watch): Machine["watched"] {
+  const code = getFunction(program, watch.functionName)?.code;
   return code === undefined ? undefined : { code, watch };
 }
 
@@ -115,8 +115,8 @@ function newMachine(program: Program, thread: Thread, steps: number, trace: Sour
     thread,
     run,
     callNative,
-    frame: outside,
-    instructions: nothing,
+    frame: placeholderFrame,
+    instructions: noInstructions,
     running: true,
     steps,
     budget: limits.instructionsPerStep,
@@ -128,8 +128,8 @@ function newMachine(program: Program, thread: Thread, steps: number, trace: Sour
   };
 }
 
-function begin(machine: Machine, callee: FunctionValue, args: readonly Value[]): StepResult {
-  return guarded(machine, () => {
+function callEntryFunction(machine: Machine, callee: FunctionValue, args: readonly Value[]): StepResult {
+  return runAndRecordOutcome(machine, () => {
     if (callee.code < 0) {
       machine.result = callNative(machine, callee, args);
       return;
@@ -141,23 +141,23 @@ function begin(machine: Machine, callee: FunctionValue, args: readonly Value[]):
 }
 
 /** Runs `work` and records its outcome in the thread state. No exception escapes. */
-function guarded(machine: Machine, work: () => void): StepResult {
+function runAndRecordOutcome(machine: Machine, work: () => void): StepResult {
   const { thread, program } = machine;
   try {
     work();
     if (thread.frames.length === 0) thread.state = { kind: "returned", value: machine.result };
   } catch (error) {
-    thread.state = { kind: "failed", message: messageOf(error), position: placeOf(program, thread) };
+    thread.state = { kind: "failed", message: messageOf(error), position: exactPositionOf(program, thread) };
   }
   return thread.state;
 }
 
 function messageOf(error: unknown): string {
   if (error instanceof LimitReached || error instanceof ValueError) return error.message;
-  if (!(error instanceof Thrown)) return words.internal(String(error));
+  if (!(error instanceof Thrown)) return errorMessages.internal(String(error));
   const { value } = error;
   if (typeof value === "object" && value !== null && "message" in value && typeof value.message === "string") {
     return value.message;
   }
-  return words.uncaught(describeValue(value));
+  return errorMessages.uncaught(describeValue(value));
 }

@@ -90,7 +90,7 @@ export interface Thread {
   globals: Value[];
   state: StepResult;
   /** Elements allocated since the size was last measured. */
-  made: number;
+  allocated: number;
 }
 
 /** A variable's name and the instruction range in which it occupies its slot. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { looksSame, valueKey } from "./keys.ts";
-import { outcomeOf } from "./language.test-support.ts";
+import { isStructurallyEqual, valueKey } from "./keys.ts";
+import { interpret } from "./language.test-support.ts";
 import type { Value } from "./types.ts";
 import { copyValue, describeValue, ValueError } from "./values.ts";
 
@@ -17,7 +17,7 @@ describe("interpreter values", () => {
   });
 
   it("cannot be copied if they contain a function, are cyclic or are too large", () => {
-    const f = outcomeOf("function run() { return run; }");
+    const f = interpret("function run() { return run; }");
     expect(() => copyValue({ f })).toThrow("Cannot send or copy the function run");
     expect(() => copyValue(loop)).toThrow(ValueError);
     expect(() => copyValue(Array.from({ length: 60_000 }, () => []))).toThrow("more than 50000 values");
@@ -66,19 +66,19 @@ describe("interpreter values", () => {
   });
 
   it("can be compared structurally even if they are cyclic", () => {
-    const ring = (inside: Value): Value => {
+    const cyclicList = (inside: Value): Value => {
       const made: Value[] = [inside];
       made.push(made);
       return made;
     };
-    expect(looksSame(ring(1), ring(1))).toBe(true);
-    expect(looksSame(ring(1), ring(2))).toBe(false);
-    expect(looksSame(ring(1), 1)).toBe(false);
-    expect(looksSame({ a: [1] }, { a: [1] })).toBe(true);
+    expect(isStructurallyEqual(cyclicList(1), cyclicList(1))).toBe(true);
+    expect(isStructurallyEqual(cyclicList(1), cyclicList(2))).toBe(false);
+    expect(isStructurallyEqual(cyclicList(1), 1)).toBe(false);
+    expect(isStructurallyEqual({ a: [1] }, { a: [1] })).toBe(true);
   });
 
   it("are formatted as text that never exceeds the length limit", () => {
-    const f = outcomeOf("function promise() {} function run() { return [promise, () => 1]; }");
+    const f = interpret("function promise() {} function run() { return [promise, () => 1]; }");
     expect(describeValue({ ballot: 101, value: undefined, "a b": [null, "x\n", -0], f, none: {} })).toBe(
       '{ ballot: 101, value: undefined, "a b": [null, "x\\n", -0], f: [promise(), function()], none: {} }',
     );

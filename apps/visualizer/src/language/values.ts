@@ -1,6 +1,6 @@
 import { limits } from "./limits.ts";
 import type { FunctionValue, Value } from "./types.ts";
-import { words } from "./words.ts";
+import { errorMessages } from "./words.ts";
 
 /** A value cannot be copied or keyed because it is too large, too deeply nested, cyclic or contains a function. */
 export class ValueError extends Error {}
@@ -33,7 +33,7 @@ export function fieldsOf(value: Value): Readonly<Record<string, Value>> {
 }
 
 /** Implements `===`. Two function values with the same code and captured variables are equal. */
-export function isSame(left: Value, right: Value): boolean {
+export function isStrictlyEqual(left: Value, right: Value): boolean {
   if (left === right) return true;
   if (!isFunctionValue(left) || !isFunctionValue(right)) return false;
   return left.code === right.code && left.scope === right.scope;
@@ -41,14 +41,14 @@ export function isSame(left: Value, right: Value): boolean {
 
 /** A deep copy without sharing. Throws ValueError for a value that contains itself, is too large, or holds a function. */
 export function copyValue(value: Value): Value {
-  let left: number = limits.threadSize;
+  let budget: number = limits.threadSize;
   const copy = (source: Value, depth: number): Value => {
     if (!isContainer(source)) return source;
-    if (isFunctionValue(source)) throw new ValueError(words.functionNotCopied(source.name));
-    if (depth > limits.valueDepth) throw new ValueError(words.tooDeepValue);
+    if (isFunctionValue(source)) throw new ValueError(errorMessages.functionNotCopied(source.name));
+    if (depth > limits.valueDepth) throw new ValueError(errorMessages.tooDeepValue);
     const names = Array.isArray(source) ? source : Object.keys(source);
-    left -= 1 + names.length;
-    if (left < 0) throw new ValueError(words.tooLargeValue(limits.threadSize));
+    budget -= 1 + names.length;
+    if (budget < 0) throw new ValueError(errorMessages.tooLargeValue(limits.threadSize));
     if (Array.isArray(source)) return source.map((element) => copy(element, depth + 1));
     const target: { [name: string]: Value } = {};
     for (const name of names as readonly string[]) target[name] = copy(source[name], depth + 1);

@@ -1,5 +1,5 @@
 /** All user-visible messages of the language. */
-export const words = {
+export const errorMessages = {
   // Compile errors
   duplicate: (name: string, where: string): string =>
     `\`${name}\` is already declared in ${where}. Rename one of the declarations.`,

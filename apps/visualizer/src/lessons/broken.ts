@@ -1,6 +1,6 @@
-import { deliver, exchange, lose, page, press, refusals } from "./instructions.ts";
+import { deliver, exchange, drop, pressPage, press, rejectedExchange } from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
-import { answered, asks, decided, hasEnded, reached } from "./views.ts";
+import { completedOperations, hasSentRequests, countOutcomes, hasEnded, countDelivered } from "./views.ts";
 
 const next = "To next message";
 
@@ -37,7 +37,7 @@ const quorumOfOne: Lesson = {
     },
   ],
   goal: { words: "Linearizability is violated: an acknowledged sign-off is lost.", isReached: isViolated },
-  moral:
+  takeaway:
     "Any two quorums must share at least one acceptor. Otherwise a proposer can miss a value that another proposer has written.",
 };
 
@@ -49,18 +49,18 @@ const noComparison: Lesson = {
     {
       words:
         "An engine published in 2016 had one comparison in its code that the printed listing omitted. Without it, acceptors promise any ballot, even one lower than their last promise. The omission looks harmless. Search for a run in which it loses data.",
-      instructions: page("Find a violation"),
+      instructions: pressPage("Find a violation"),
       isDone: ({ isFound }) => isFound,
     },
     {
       words:
         "The search found a counterexample. Replay it with the controls below the diagram, and watch for a promised ballot that decreases. Then go to the end of the run.",
-      instructions: page("To the end"),
+      instructions: pressPage("To the end"),
       isDone: isViolated,
     },
   ],
   goal: { words: "Linearizability is violated: an acknowledged sign-off is lost.", isReached: isViolated },
-  moral:
+  takeaway:
     "A late prepare lowered an acceptor's promise, so it accepted a ballot that it had promised to refuse. To fix the engine, press Show code and copy the comparison from accept into promise, with <= instead of <. A new search, under All controls, then finds no violation.",
 };
 
@@ -78,17 +78,17 @@ const ballotReused: Lesson = {
         ...exchange("accept 100", "Lee", "A0", "A1"),
         ...press("Lee", next),
       ],
-      isDone: (view) => answered(view, "Lee").length > 0 && asks(view, "Lee", "accept", 2),
+      isDone: (view) => completedOperations(view, "Lee").length > 0 && hasSentRequests(view, "Lee", "accept", 2),
     },
     {
       words:
         "The second order, “march”, reaches only A0, and Lee times out. A correct engine would now discard ballot 200. This engine keeps it, as a published implementation did.",
       instructions: [
         ...deliver("accept 200 · Lee → A0"),
-        ...lose("accept 200 · Lee → A1", "accept 200 · Lee → A2"),
+        ...drop("accept 200 · Lee → A1", "accept 200 · Lee → A2"),
         ...press("Lee", "Time out", next),
       ],
-      isDone: (view) => reached(view, "accept", "Lee", "A0") > 1 && asks(view, "Lee", "accept", 3),
+      isDone: (view) => countDelivered(view, "accept", "Lee", "A0") > 1 && hasSentRequests(view, "Lee", "accept", 3),
     },
     {
       words:
@@ -101,10 +101,11 @@ const ballotReused: Lesson = {
         "Two different lists now have the same ballot. A0 and A1 refuse Ross's first prepare, so he retries with a higher ballot.",
       instructions: [
         ...press("Ross", "Start", next),
-        ...refusals("prepare 101", "Ross", "A0", "A1"),
+        ...rejectedExchange("prepare 101", "Ross", "A0", "A1"),
         ...press("Ross", next),
       ],
-      isDone: (view) => decided(view, "Ross", "promise", "refused") > 0 && asks(view, "Ross", "promise", 2),
+      isDone: (view) =>
+        countOutcomes(view, "Ross", "promise", "refused") > 0 && hasSentRequests(view, "Ross", "promise", 2),
     },
     {
       words:
@@ -119,7 +120,7 @@ const ballotReused: Lesson = {
     },
   ],
   goal: { words: "Linearizability is violated: an acknowledged order is lost.", isReached: isViolated },
-  moral:
+  takeaway:
     "A ballot must never be used for two different values. After a failed attempt, the proposer must take a new ballot.",
 };
 

@@ -4,7 +4,7 @@ import { protocolLessons } from "./protocol.ts";
 import { serviceLessons } from "./services.ts";
 import type { Lesson } from "./types.ts";
 
-export { sentenceOf, type Instruction } from "./instructions.ts";
+export { instructionLabel, type Instruction } from "./instructions.ts";
 export type { Lesson, LessonView, Question } from "./types.ts";
 
 /** All lessons, in the order in which they build on each other. */

@@ -1,4 +1,4 @@
-import { answerTo } from "../world/index.ts";
+import { responseNameOf } from "../world/index.ts";
 
 /** A button to press, identified by its label on the page. */
 export type Instruction =
@@ -8,7 +8,7 @@ export type Instruction =
   | { readonly kind: "page"; readonly press: string };
 
 /** An instruction as the label of the lesson's main button. Different instructions have different labels. */
-export function sentenceOf(instruction: Instruction): string {
+export function instructionLabel(instruction: Instruction): string {
   const { press } = instruction;
   switch (instruction.kind) {
     case "general":
@@ -37,18 +37,22 @@ export function press(general: string, ...buttons: readonly string[]): readonly 
  * The instructions to deliver a request to each given acceptor, and each response back. `request` has the form `prepare
  * 100`.
  */
-export function exchange(question: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
+export function exchange(request: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
   return acceptors.flatMap((acceptor) => [
-    ...deliver(`${question} · ${general} → ${acceptor}`),
-    ...deliver(`${answerTo(question)} · ${acceptor} → ${general}`),
+    ...deliver(`${request} · ${general} → ${acceptor}`),
+    ...deliver(`${responseNameOf(request)} · ${acceptor} → ${general}`),
   ]);
 }
 
 /** Like `exchange`, for acceptors that reject the request. */
-export function refusals(question: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
+export function rejectedExchange(
+  request: string,
+  general: string,
+  ...acceptors: readonly string[]
+): readonly Instruction[] {
   return acceptors.flatMap((acceptor) => [
-    ...deliver(`${question} · ${general} → ${acceptor}`),
-    ...deliver(`refusal of ${question} · ${acceptor} → ${general}`),
+    ...deliver(`${request} · ${general} → ${acceptor}`),
+    ...deliver(`refusal of ${request} · ${acceptor} → ${general}`),
   ]);
 }
 
@@ -58,16 +62,16 @@ export function deliver(...titles: readonly string[]): readonly Instruction[] {
 }
 
 /** Drops messages. */
-export function lose(...titles: readonly string[]): readonly Instruction[] {
+export function drop(...titles: readonly string[]): readonly Instruction[] {
   return titles.map((title) => ({ kind: "message", title, press: "Drop" }));
 }
 
 /** Presses a button of an acceptor. */
-export function acceptor(name: string, button: string): readonly Instruction[] {
+export function pressAcceptor(name: string, button: string): readonly Instruction[] {
   return [{ kind: "acceptor", acceptor: name, press: button }];
 }
 
 /** Presses a button of the page. */
-export function page(button: string): readonly Instruction[] {
+export function pressPage(button: string): readonly Instruction[] {
   return [{ kind: "page", press: button }];
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { type Instruction, lessonOf, lessons } from "./index.ts";
-import { acceptor } from "./instructions.ts";
-import { Learner } from "./perform.test-support.ts";
+import { pressAcceptor } from "./instructions.ts";
+import { LessonRunner } from "./perform.test-support.ts";
 
 describe("lessons", () => {
   // The results of "Find a violation" are tested in a real browser.
   it.each(lessons.filter(({ steps }) => steps.every((step) => step.instructions.every(({ kind }) => kind !== "page"))))(
     "$id reaches its goal when its instructions are followed step by step",
     (lesson) => {
-      const learner = new Learner(lesson);
+      const learner = new LessonRunner(lesson);
       expect(lesson.goal.isReached(learner.view)).toBe(false);
       for (const step of lesson.steps) {
         expect(step.isDone(learner.view), step.words).toBe(false);
@@ -41,29 +41,29 @@ describe("lessons", () => {
 });
 
 describe("lesson goal", () => {
-  const followed = (id: string, change: (instructions: readonly Instruction[]) => readonly Instruction[]) => {
+  const followLesson = (id: string, change: (instructions: readonly Instruction[]) => readonly Instruction[]) => {
     const lesson = lessonOf(id) ?? expect.unreachable();
-    const learner = new Learner(lesson);
+    const learner = new LessonRunner(lesson);
     for (const instruction of change(lesson.steps.flatMap(({ instructions }) => instructions))) {
       learner.perform(instruction);
     }
     const { view } = learner;
     return { isReached: lesson.goal.isReached(view), done: lesson.steps.map(({ isDone }) => isDone(view)) };
   };
-  const renamed = (instructions: readonly Instruction[], from: RegExp, to: string): readonly Instruction[] =>
+  const replaceInTitles = (instructions: readonly Instruction[], from: RegExp, to: string): readonly Instruction[] =>
     instructions.map((each) => (each.kind === "message" ? { ...each, title: each.title.replace(from, to) } : each));
 
   it("is not reached if the crashed proposer or acceptor was restarted", () => {
     const restart: Instruction = { kind: "general", general: "Lee", press: "Restart" };
-    expect(followed("lost-accept", (all) => all).isReached).toBe(true);
-    expect(followed("lost-accept", (all) => [...all, restart]).isReached).toBe(false);
-    const again = [...acceptor("A2", "Restart with its disk"), ...acceptor("A2", "Crash")];
-    expect(followed("minority", (all) => [...all.slice(0, 3), ...again, ...all.slice(3)]).isReached).toBe(false);
+    expect(followLesson("lost-accept", (all) => all).isReached).toBe(true);
+    expect(followLesson("lost-accept", (all) => [...all, restart]).isReached).toBe(false);
+    const again = [...pressAcceptor("A2", "Restart with its disk"), ...pressAcceptor("A2", "Crash")];
+    expect(followLesson("minority", (all) => [...all.slice(0, 3), ...again, ...all.slice(3)]).isReached).toBe(false);
   });
 
   it("is also reached with a quorum of other acceptors than those in the instructions", () => {
-    const others = followed("joint", (all) =>
-      renamed(
+    const others = followLesson("joint", (all) =>
+      replaceInTitles(
         all,
         /(?<=^(?:answer to )?(?:install|adopt epoch 3|prepare 30101|promise 30101|accept 30101|accepted 30101) · .*)A4/,
         "A1",

@@ -1,6 +1,14 @@
-import { deliver, exchange, press, refusals } from "./instructions.ts";
+import { deliver, exchange, press, rejectedExchange } from "./instructions.ts";
 import type { Lesson } from "./types.ts";
-import { answered, asks, decided, generalOf, hasEnded, onDisk, reached } from "./views.ts";
+import {
+  completedOperations,
+  hasSentRequests,
+  countOutcomes,
+  generalOf,
+  hasEnded,
+  readDisk,
+  countDelivered,
+} from "./views.ts";
 
 const next = "To next message";
 
@@ -19,7 +27,7 @@ const flatBallots: Lesson = {
         ...deliver("accept 100 · Lee → A2"),
         ...press("Lee", next),
       ],
-      isDone: (view) => hasEnded(view, "Lee") && reached(view, "accept", "Lee", "A2") > 0,
+      isDone: (view) => hasEnded(view, "Lee") && countDelivered(view, "accept", "Lee", "A2") > 0,
     },
     {
       words:
@@ -31,13 +39,14 @@ const flatBallots: Lesson = {
         ...deliver("accept 102 · Grant → A2"),
         ...press("Grant", "Crash"),
       ],
-      isDone: (view) => reached(view, "accept", "Grant", "A2") > 0 && generalOf(view, "Grant").phase === "crashed",
+      isDone: (view) =>
+        countDelivered(view, "accept", "Grant", "A2") > 0 && generalOf(view, "Grant").phase === "crashed",
     },
     {
       words:
         "Ross replaces A0 with A3. This starts epoch 2, which requires a majority of both sets. A0 and A1 adopt it for the old set, and A1 and A3 for the new set.",
       instructions: [...press("Ross", "Start", next), ...exchange("adopt epoch 2", "Ross", "A0", "A1", "A3")],
-      isDone: (view) => decided(view, "Ross", "adopt", "quorum") > 0,
+      isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 0,
     },
     {
       words:
@@ -50,7 +59,7 @@ const flatBallots: Lesson = {
         ...press("Ross", next),
         ...deliver("adopt epoch 3 · Ross → A2"),
       ],
-      isDone: (view) => asks(view, "Ross", "promise") && reached(view, "adopt", "Ross", "A2") > 0,
+      isDone: (view) => hasSentRequests(view, "Ross", "promise") && countDelivered(view, "adopt", "Ross", "A2") > 0,
     },
     {
       words: "Now Ross signs off. A1 and A3 never promised Grant's ballot, so they accept ballot 101.",
@@ -60,28 +69,28 @@ const flatBallots: Lesson = {
         ...exchange("accept 101", "Ross", "A1", "A3"),
         ...press("Ross", next),
       ],
-      isDone: (view) => answered(view, "Ross").length > 0 && hasEnded(view, "Ross"),
+      isDone: (view) => completedOperations(view, "Ross").length > 0 && hasEnded(view, "Ross"),
     },
     {
       words:
         "Ross's sign-off has been acknowledged. Lee now repeats his own. The old members refer him to the new set, where A2 still holds Grant's value at ballot 102.",
       instructions: [
         ...press("Lee", "Start", next),
-        ...refusals("prepare 200", "Lee", "A0", "A1"),
+        ...rejectedExchange("prepare 200", "Lee", "A0", "A1"),
         ...press("Lee", next),
         ...exchange("prepare 300", "Lee", "A2", "A3"),
         ...press("Lee", next),
         ...exchange("accept 300", "Lee", "A2", "A3"),
         ...press("Lee", next),
       ],
-      isDone: (view) => answered(view, "Lee").length > 1,
+      isDone: (view) => completedOperations(view, "Lee").length > 1,
     },
   ],
   goal: {
     words: "Linearizability is violated: an acknowledged sign-off is lost.",
     isReached: ({ verdict }) => verdict.kind === "violation",
   },
-  moral:
+  takeaway:
     "A value that was never chosen outranked a chosen one, because these ballots do not include the epoch. Ballots must be ordered by epoch first, so that every write in a newer epoch outranks all older writes.",
 };
 
@@ -106,13 +115,13 @@ const joint: Lesson = {
       words:
         "Ross adds A3 and A4. Epoch 2 is a joint configuration: a write needs a majority of the old set and a majority of the new set. An acceptor that adopts the new epoch refuses requests from the old one.",
       instructions: [...press("Ross", "Start", next), ...exchange("adopt epoch 2", "Ross", "A0", "A1", "A3")],
-      isDone: (view) => decided(view, "Ross", "adopt", "quorum") > 0,
+      isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 0,
     },
     {
       words:
         "The responses contain the values that the old set has accepted. Ross copies the latest one to a majority of the new set: three of five.",
       instructions: [...press("Ross", next), ...exchange("install", "Ross", "A2", "A3", "A4")],
-      isDone: (view) => decided(view, "Ross", "install", "quorum") > 0,
+      isDone: (view) => countOutcomes(view, "Ross", "install", "quorum") > 0,
     },
     {
       words: "Now the new set can safely decide alone. A majority of it adopts this configuration as epoch 3.",
@@ -121,7 +130,7 @@ const joint: Lesson = {
         ...exchange("adopt epoch 3", "Ross", "A2", "A3", "A4"),
         ...press("Ross", next),
       ],
-      isDone: (view) => decided(view, "Ross", "adopt", "quorum") > 1 && asks(view, "Ross", "promise"),
+      isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 1 && hasSentRequests(view, "Ross", "promise"),
     },
     {
       words: "Ross signs off using three acceptors that took no part in Lee's write. They still return Lee's sign-off.",
@@ -138,10 +147,10 @@ const joint: Lesson = {
     words: "The cluster has five acceptors, and no data was lost.",
     isReached: (view) =>
       generalOf(view, "Ross").result === "launched" &&
-      decided(view, "Ross", "install", "quorum") > 0 &&
-      view.world.acceptors.filter(({ name }) => onDisk(view, name, "launch") !== undefined).length >= 3,
+      countOutcomes(view, "Ross", "install", "quorum") > 0 &&
+      view.world.acceptors.filter(({ name }) => readDisk(view, name, "launch") !== undefined).length >= 3,
   },
-  moral:
+  takeaway:
     "This is joint consensus: during the change, neither set can choose a value without the other. A quorate cluster does the same for all of its keys. The old set alone decides whether the change commits or aborts, so failed new members cannot block that decision.",
 };
 

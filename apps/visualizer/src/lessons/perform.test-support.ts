@@ -1,46 +1,47 @@
 import type { Verdict } from "../search/verdict.ts";
-import { verdictOf } from "../search/verdict.ts";
+import { checkLinearizability } from "../search/verdict.ts";
 import { presetOf } from "../texts/presets.ts";
 import {
   type Action,
-  type Happening,
-  type Stage,
+  type WorldEvent,
+  type CompiledScenario,
   type World,
   apply,
-  stageOf,
-  startOf,
-  titleOf,
+  compileScenario,
+  initialWorld,
+  messageTitle,
 } from "../world/index.ts";
-import { toAnswer } from "../code/drive.ts";
-import { type Instruction, sentenceOf } from "./instructions.ts";
+import { actionsUntilOperationReturns } from "../code/drive.ts";
+import { type Instruction, instructionLabel } from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
 
 /** Follows a lesson's instructions exactly, without a UI. */
-export class Learner {
-  readonly #stage: Stage;
+export class LessonRunner {
+  readonly #compiled: CompiledScenario;
   #world: World;
-  readonly #happenings: Happening[] = [];
+  readonly #events: WorldEvent[] = [];
 
   constructor({ preset, generals }: Lesson) {
     const found = presetOf(preset);
     if (found === undefined) throw new Error(`there is no preset ${preset}`);
     const { engine, machine } = found;
-    const staged = stageOf({
+    const compileResult = compileScenario({
       texts: { engine, machine },
       generals: generals ?? found.generals,
       acceptors: found.acceptors,
     });
-    if (staged.kind === "problems") throw new Error(staged.problems.map(({ message }) => message).join("; "));
-    this.#stage = staged.stage;
-    this.#world = startOf(staged.stage);
+    if (compileResult.kind === "problems")
+      throw new Error(compileResult.problems.map(({ message }) => message).join("; "));
+    this.#compiled = compileResult.compiled;
+    this.#world = initialWorld(compileResult.compiled);
   }
 
   get verdict(): Verdict {
-    return verdictOf(this.#stage, this.#world);
+    return checkLinearizability(this.#compiled, this.#world);
   }
 
   get view(): LessonView {
-    return { world: this.#world, happenings: this.#happenings, verdict: this.verdict, isFound: false };
+    return { world: this.#world, events: this.#events, verdict: this.verdict, isFound: false };
   }
 
   perform(instruction: Instruction): void {
@@ -52,7 +53,8 @@ export class Learner {
     }
     if (instruction.kind === "general" && instruction.press === "Finish call") {
       const general = this.#generalIndex(instruction.general);
-      for (const action of toAnswer(this.#stage, this.#world, general)) this.#apply(action, instruction);
+      for (const action of actionsUntilOperationReturns(this.#compiled, this.#world, general))
+        this.#apply(action, instruction);
       return;
     }
     this.#apply(this.#actionOf(instruction), instruction);
@@ -71,7 +73,7 @@ export class Learner {
       if (kind !== undefined) return { kind, general: this.#generalIndex(instruction.general) };
     }
     if (instruction.kind === "message") {
-      const message = this.#world.network.find((each) => titleOf(each) === instruction.title);
+      const message = this.#world.network.find((each) => messageTitle(each) === instruction.title);
       const kind = ({ Deliver: "deliver", Drop: "lose" } as const)[press];
       if (message !== undefined && kind !== undefined) return { kind, message: message.id };
     }
@@ -80,14 +82,14 @@ export class Learner {
       if (press === "Crash") return { kind: "crash-acceptor", acceptor };
       if (press === "Restart with its disk") return { kind: "restart-acceptor", acceptor, disk: "kept" };
     }
-    const inFlight = this.#world.network.map(titleOf).join("\n");
-    throw new Error(`nobody can do this: ${sentenceOf(instruction)} In flight:\n${inFlight}`);
+    const inFlight = this.#world.network.map(messageTitle).join("\n");
+    throw new Error(`nobody can do this: ${instructionLabel(instruction)} In flight:\n${inFlight}`);
   }
 
   #apply(action: Action, instruction: Instruction): void {
-    const applied = apply(this.#stage, this.#world, action);
-    if (applied.kind === "impossible") throw new Error(`${sentenceOf(instruction)} ${applied.why}`);
+    const applied = apply(this.#compiled, this.#world, action);
+    if (applied.kind === "impossible") throw new Error(`${instructionLabel(instruction)} ${applied.why}`);
     this.#world = applied.world;
-    this.#happenings.push(...applied.happenings);
+    this.#events.push(...applied.events);
   }
 }

@@ -1,7 +1,7 @@
-import { acceptor, deliver, exchange, lose, press, refusals } from "./instructions.ts";
+import { pressAcceptor, deliver, exchange, drop, press, rejectedExchange } from "./instructions.ts";
 import { firstQuestions } from "./questions.ts";
 import type { Lesson } from "./types.ts";
-import { answered, asks, decided, generalOf, hasEnded, reached } from "./views.ts";
+import { completedOperations, hasSentRequests, countOutcomes, generalOf, hasEnded, countDelivered } from "./views.ts";
 
 const next = "To next message";
 
@@ -15,19 +15,19 @@ const oneProposer: Lesson = {
       words:
         "General Lee wants to sign off on a launch. He is a proposer, and the sign-offs are stored on three acceptors. First he sends each acceptor a prepare request with a ballot, the number of this attempt. It asks them to promise to refuse all lower ballots.",
       instructions: press("Lee", "Start", next),
-      isDone: (view) => asks(view, "Lee", "promise"),
+      isDone: (view) => hasSentRequests(view, "Lee", "promise"),
     },
     {
       words:
         "Lee cannot continue without promises. He needs a quorum: a majority, here two of the three acceptors. The third acceptor may be slow or down.",
       instructions: exchange("prepare 100", "Lee", "A0", "A1"),
-      isDone: (view) => decided(view, "Lee", "promise", "quorum") > 0,
+      isDone: (view) => countOutcomes(view, "Lee", "promise", "quorum") > 0,
     },
     {
       words:
         "A majority has promised, and none of them has accepted a value yet. Lee therefore starts from the empty state, adds his sign-off, and asks the acceptors to accept the result.",
       instructions: press("Lee", next),
-      isDone: (view) => asks(view, "Lee", "accept"),
+      isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
       words:
@@ -36,8 +36,8 @@ const oneProposer: Lesson = {
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
-  goal: { words: "Lee has signed off.", isReached: (view) => answered(view, "Lee").length > 0 },
-  moral:
+  goal: { words: "Lee has signed off.", isReached: (view) => completedOperations(view, "Lee").length > 0 },
+  takeaway:
     "Any two majorities overlap. From now on, every proposer that reaches a majority finds Lee's value on at least one acceptor.",
 };
 
@@ -54,7 +54,7 @@ const conflict: Lesson = {
         ...exchange("prepare 100", "Lee", "A0", "A1"),
         ...press("Lee", next),
       ],
-      isDone: (view) => asks(view, "Lee", "accept"),
+      isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
       words:
@@ -64,13 +64,14 @@ const conflict: Lesson = {
         ...exchange("prepare 101", "Ross", "A0", "A1"),
         ...press("Ross", next),
       ],
-      isDone: (view) => asks(view, "Ross", "accept"),
+      isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words:
         "Lee's accept requests arrive too late: A0 and A1 refuse every ballot below 101. A2 could still accept Lee's value, and another proposer could build on it. The outcome is unknown to Lee, so he retries.",
-      instructions: [...refusals("accept 100", "Lee", "A0", "A1"), ...press("Lee", next)],
-      isDone: (view) => decided(view, "Lee", "accept", "refused") > 0 && asks(view, "Lee", "promise", 2),
+      instructions: [...rejectedExchange("accept 100", "Lee", "A0", "A1"), ...press("Lee", next)],
+      isDone: (view) =>
+        countOutcomes(view, "Lee", "accept", "refused") > 0 && hasSentRequests(view, "Lee", "promise", 2),
     },
     {
       words: "Ross still has the highest ballot at A0 and A1, so they accept his value.",
@@ -91,9 +92,9 @@ const conflict: Lesson = {
   ],
   goal: {
     words: "Both generals have signed off, and Lee has seen Ross's sign-off.",
-    isReached: (view) => generalOf(view, "Lee").result === "launched" && answered(view, "Ross").length > 0,
+    isReached: (view) => generalOf(view, "Lee").result === "launched" && completedOperations(view, "Ross").length > 0,
   },
-  moral:
+  takeaway:
     "The proposer with the lower ballot must retry, but no chosen value is lost. In “Paxos Made Simple”, one value is chosen forever. Here a later ballot can choose a new value computed from the previous one. This variant is called CASPaxos.",
 };
 
@@ -109,18 +110,18 @@ const lostAccept: Lesson = {
         ...exchange("prepare 100", "Lee", "A0", "A1"),
         ...press("Lee", next),
       ],
-      isDone: (view) => asks(view, "Lee", "accept"),
+      isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
       words:
         "Only A0 receives the request. The network drops the other two, and then Lee crashes. Did his sign-off take effect?",
       instructions: [
         ...deliver("accept 100 · Lee → A0"),
-        ...lose("accept 100 · Lee → A1", "accept 100 · Lee → A2"),
+        ...drop("accept 100 · Lee → A1", "accept 100 · Lee → A2"),
         ...press("Lee", "Crash"),
       ],
       isDone: (view) =>
-        reached(view, "accept", "Lee", "A0") > 0 &&
+        countDelivered(view, "accept", "Lee", "A0") > 0 &&
         generalOf(view, "Lee").phase === "crashed" &&
         !view.world.network.some(({ handler, from }) => handler === "accept" && from === "Lee"),
     },
@@ -132,7 +133,7 @@ const lostAccept: Lesson = {
         ...exchange("prepare 101", "Ross", "A0", "A1"),
         ...press("Ross", next),
       ],
-      isDone: (view) => asks(view, "Ross", "accept"),
+      isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words: "Ross's new value includes Lee's sign-off, so both sign-offs are chosen together.",
@@ -144,7 +145,7 @@ const lostAccept: Lesson = {
     words: "The launch is chosen, including the sign-off of a general who has crashed.",
     isReached: (view) => generalOf(view, "Ross").result === "launched" && generalOf(view, "Lee").phase === "crashed",
   },
-  moral:
+  takeaway:
     "A write that reaches only a minority has an unknown outcome until the next successful proposer settles it. If A1 and A2 had responded to Ross, Lee's sign-off would have been discarded.",
   questions: firstQuestions,
 };
@@ -165,28 +166,28 @@ const duel: Lesson = {
         ...exchange("prepare 101", "Ross", "A0", "A1"),
         ...press("Ross", next),
       ],
-      isDone: (view) => asks(view, "Lee", "accept") && asks(view, "Ross", "accept"),
+      isDone: (view) => hasSentRequests(view, "Lee", "accept") && hasSentRequests(view, "Ross", "accept"),
     },
     {
       words: "Lee is refused and retries with ballot 200, which is higher than Ross's. The acceptors promise it.",
       instructions: [
-        ...refusals("accept 100", "Lee", "A0", "A1"),
+        ...rejectedExchange("accept 100", "Lee", "A0", "A1"),
         ...press("Lee", next),
         ...exchange("prepare 200", "Lee", "A0", "A1"),
         ...press("Lee", next),
       ],
-      isDone: (view) => asks(view, "Lee", "accept", 2),
+      isDone: (view) => hasSentRequests(view, "Lee", "accept", 2),
     },
     {
       words:
         "Now Ross is refused, and retries with an even higher ballot. This can repeat forever: no data is lost, but neither proposer makes progress. It is called livelock.",
       instructions: [
-        ...refusals("accept 101", "Ross", "A0", "A1"),
+        ...rejectedExchange("accept 101", "Ross", "A0", "A1"),
         ...press("Ross", next),
         ...exchange("prepare 301", "Ross", "A0", "A1"),
         ...press("Ross", next),
       ],
-      isDone: (view) => asks(view, "Ross", "accept", 2),
+      isDone: (view) => hasSentRequests(view, "Ross", "accept", 2),
     },
     {
       words:
@@ -198,11 +199,11 @@ const duel: Lesson = {
   goal: {
     words: "Each proposer was refused once, and then Ross succeeded.",
     isReached: (view) =>
-      decided(view, "Lee", "accept", "refused") > 0 &&
-      decided(view, "Ross", "accept", "refused") > 0 &&
-      answered(view, "Ross").length > 0,
+      countOutcomes(view, "Lee", "accept", "refused") > 0 &&
+      countOutcomes(view, "Ross", "accept", "refused") > 0 &&
+      completedOperations(view, "Ross").length > 0,
   },
-  moral:
+  takeaway:
     "Paxos never loses a chosen value, but it does not guarantee progress under contention. Real proposers back off for a random time after a refusal.",
 };
 
@@ -221,25 +222,25 @@ const oneRoundTrip: Lesson = {
         ...press("Lee", next),
         ...exchange("accept 100", "Lee", "A0", "A1"),
       ],
-      isDone: (view) => decided(view, "Lee", "accept", "quorum") > 0,
+      isDone: (view) => countOutcomes(view, "Lee", "accept", "quorum") > 0,
     },
     {
       words:
         "This engine has an optimization: when A0 and A1 accepted ballot 100, they also promised ballot 200, as their disks show. Lee already knows the latest value, because he wrote it. His second order can skip the prepare phase.",
       instructions: press("Lee", next),
-      isDone: (view) => asks(view, "Lee", "accept", 2),
+      isDone: (view) => hasSentRequests(view, "Lee", "accept", 2),
     },
     {
       words: "The second order is chosen after a single round trip.",
       instructions: [...exchange("accept 200", "Lee", "A0", "A1"), ...press("Lee", next)],
-      isDone: (view) => answered(view, "Lee").length >= 2,
+      isDone: (view) => completedOperations(view, "Lee").length >= 2,
     },
   ],
   goal: {
     words: "Two orders are chosen, and only the first needed a prepare phase.",
-    isReached: (view) => answered(view, "Lee").length >= 2 && !asks(view, "Lee", "promise", 2),
+    isReached: (view) => completedOperations(view, "Lee").length >= 2 && !hasSentRequests(view, "Lee", "promise", 2),
   },
-  moral:
+  takeaway:
     "Without contention, a proposer needs one round trip per write. Raft and Multi-Paxos achieve this with a leader. Here no leader election is needed.",
 };
 
@@ -250,8 +251,8 @@ const minority: Lesson = {
   steps: [
     {
       words: "A2 crashes. The two remaining acceptors are still a majority.",
-      instructions: [...acceptor("A2", "Crash"), ...press("Lee", "Start", next)],
-      isDone: (view) => view.world.acceptors[2]?.isUp === false && asks(view, "Lee", "promise"),
+      instructions: [...pressAcceptor("A2", "Crash"), ...press("Lee", "Start", next)],
+      isDone: (view) => view.world.acceptors[2]?.isUp === false && hasSentRequests(view, "Lee", "promise"),
     },
     {
       words: "Lee completes both phases with A0 and A1. The failure does not affect him.",
@@ -267,18 +268,18 @@ const minority: Lesson = {
       words:
         "Now A1 crashes too. A0 refuses Ross's prepare, because it promised ballot 200 when it accepted Lee's value. One refusal is not decisive, since the other two acceptors could still promise. Ross cannot tell a crashed acceptor from a slow one, so he waits.",
       instructions: [
-        ...acceptor("A1", "Crash"),
+        ...pressAcceptor("A1", "Crash"),
         ...press("Ross", "Start", next),
-        ...refusals("prepare 101", "Ross", "A0"),
+        ...rejectedExchange("prepare 101", "Ross", "A0"),
       ],
       isDone: (view) =>
-        view.world.acceptors[1]?.isUp === false && generalOf(view, "Ross").question?.answers.length === 1,
+        view.world.acceptors[1]?.isUp === false && generalOf(view, "Ross").pendingRequest?.answers.length === 1,
     },
     {
       words:
         "Before Ross times out, A1 restarts. Its promise and its accepted value are still on disk, so it also refuses. Ross now knows that he needs a higher ballot.",
-      instructions: [...acceptor("A1", "Restart with its disk"), ...refusals("prepare 101", "Ross", "A1")],
-      isDone: (view) => decided(view, "Ross", "promise", "refused") > 0,
+      instructions: [...pressAcceptor("A1", "Restart with its disk"), ...rejectedExchange("prepare 101", "Ross", "A1")],
+      isDone: (view) => countOutcomes(view, "Ross", "promise", "refused") > 0,
     },
     {
       words: "Ross retries with ballot 301, which is higher than 200, and succeeds.",
@@ -297,9 +298,9 @@ const minority: Lesson = {
     isReached: (view) =>
       generalOf(view, "Ross").result === "launched" &&
       view.world.acceptors[2]?.isUp === false &&
-      !view.happenings.some((each) => each.kind === "restarted" && each.process === "A2"),
+      !view.events.some((each) => each.kind === "restarted" && each.process === "A2"),
   },
-  moral:
+  takeaway:
     "The cluster is available while a majority is up. Without a majority, requests wait but the data stays consistent. An acceptor can safely rejoin at any time, provided that its disk is intact.",
 };
 

@@ -3,61 +3,61 @@ import type { Question } from "./types.ts";
 /** The quiz on the first three lessons. */
 export const firstQuestions: readonly Question[] = [
   {
-    asked: "What is a ballot?",
+    prompt: "What is a ballot?",
     answers: [
       {
         text: "An acceptor's vote",
-        isRight: false,
+        isCorrect: false,
         why: "Acceptors vote by promising and accepting. The ballot is the number of the attempt that they vote on.",
       },
       {
         text: "The number of a proposer's attempt; the higher one wins",
-        isRight: true,
+        isCorrect: true,
         why: "Each attempt has a unique ballot. Winning means only that acceptors refuse lower ballots from then on. Values chosen earlier are kept.",
       },
       {
         text: "The proposed value",
-        isRight: false,
+        isCorrect: false,
         why: "The value is sent in the accept request. The ballot only identifies the attempt: Ross's 101 beats Lee's 100 regardless of their values.",
       },
     ],
   },
   {
-    asked: "A0 promised 101 to Ross. What does that mean?",
+    prompt: "A0 promised 101 to Ross. What does that mean?",
     answers: [
       {
         text: "A0 will accept Ross's value",
-        isRight: false,
+        isCorrect: false,
         why: "Not necessarily. If a prepare with ballot 200 arrives before Ross's accept request, A0 refuses Ross.",
       },
       {
         text: "A0 has accepted Ross's value",
-        isRight: false,
+        isCorrect: false,
         why: "A0 has not seen the value yet. Promising is the first phase, and accepting is the second.",
       },
       {
         text: "A0 will refuse all ballots below 101",
-        isRight: true,
+        isCorrect: true,
         why: "A promise guarantees nothing more. It is why Lee's accept request with ballot 100 was refused.",
       },
     ],
   },
   {
-    asked: "When is a value chosen?",
+    prompt: "When is a value chosen?",
     answers: [
       {
         text: "When a majority has accepted it at the same ballot",
-        isRight: true,
+        isCorrect: true,
         why: "From then on, every majority includes an acceptor that has the value, so no proposer can miss it.",
       },
       {
         text: "When its proposer receives the responses",
-        isRight: false,
+        isCorrect: false,
         why: "That happens later, or never. The value is chosen even if the proposer crashes before the responses arrive.",
       },
       {
         text: "When one acceptor has written it to its disk",
-        isRight: false,
+        isCorrect: false,
         why: "One acceptor is not enough. Only A0 had Lee's value, so Ross would have missed it if A1 and A2 had responded.",
       },
     ],

@@ -1,6 +1,6 @@
 import { deliver, exchange, press } from "./instructions.ts";
 import type { Lesson } from "./types.ts";
-import { answered, asks, generalOf, hasEnded, onDisk, reached } from "./views.ts";
+import { completedOperations, hasSentRequests, generalOf, hasEnded, readDisk, countDelivered } from "./views.ts";
 
 const next = "To next message";
 const call = "Finish call";
@@ -18,18 +18,18 @@ const learner: Lesson = {
         ...press("Lee", next),
         ...deliver("accept 100 · Lee → A0"),
       ],
-      isDone: (view) => reached(view, "accept", "Lee", "A0") > 0,
+      isDone: (view) => countDelivered(view, "accept", "Lee", "A0") > 0,
     },
     {
       words:
         "Ross is a learner, the third Paxos role. He only asks the acceptors what they have accepted. A0 reports Lee's value and A1 reports none. One acceptor is not a majority, so Ross asks again.",
       instructions: [...press("Ross", "Start", next), ...exchange("tell", "Ross", "A0", "A1"), ...press("Ross", next)],
-      isDone: (view) => asks(view, "Ross", "tell", 2),
+      isDone: (view) => hasSentRequests(view, "Ross", "tell", 2),
     },
     {
       words: "A1 also accepts. The value is now chosen, although no process knows that yet, not even Lee.",
       instructions: deliver("accept 100 · Lee → A1"),
-      isDone: (view) => reached(view, "accept", "Lee", "A1") > 0,
+      isDone: (view) => countDelivered(view, "accept", "Lee", "A1") > 0,
     },
     {
       words: "Two of the three acceptors now report the same ballot, so Ross learns the chosen value before Lee does.",
@@ -41,7 +41,7 @@ const learner: Lesson = {
     words: "Ross observed Lee's sign-off without interfering with it.",
     isReached: (view) => generalOf(view, "Ross").result === "saw Lee",
   },
-  moral:
+  takeaway:
     "A learner needs no promises, so it never conflicts with proposers. “quorate watch” works this way: acceptors report what they accept, and a value is delivered once a majority reports it at the same ballot.",
 };
 
@@ -54,19 +54,19 @@ const swaps: Lesson = {
       words:
         "Registers a, b and c hold an apple, bread and cheese. Ross wants to swap b and c, and Lee wants to swap a and b. Each swap must be atomic. Ross starts by locking b. From here on, one action runs both phases of Paxos.",
       instructions: press("Ross", call),
-      isDone: (view) => answered(view, "Ross").length > 0,
+      isDone: (view) => completedOperations(view, "Ross").length > 0,
     },
     {
       words:
         "Lee locks a, then finds that Ross has locked b. Waiting while holding a lock could cause a deadlock, so Lee releases a.",
       instructions: press("Lee", call, call, call),
-      isDone: (view) => answered(view, "Lee").length > 2,
+      isDone: (view) => completedOperations(view, "Lee").length > 2,
     },
     {
       words:
         "Ross locks c. A single write to b then commits the swap: it stores the cheese and a commit record saying that c is owed the bread. If Ross crashed now, another client could finish the swap from that record. (This example omits that recovery.)",
       instructions: press("Ross", call, call),
-      isDone: (view) => answered(view, "Ross").length > 2,
+      isDone: (view) => completedOperations(view, "Ross").length > 2,
     },
     {
       words: "Ross completes the swap by writing the bread to c.",
@@ -83,13 +83,13 @@ const swaps: Lesson = {
     words: "Register a holds the cheese, b the apple and c the bread, as if the swaps had run one after the other.",
     isReached: (view) =>
       ["cheese", "apple", "bread"].every((thing, place) => {
-        const slot = onDisk(view, "A0", "abc"[place] ?? "") as
+        const slot = readDisk(view, "A0", "abc"[place] ?? "") as
           | { readonly value?: { readonly thing?: unknown } }
           | undefined;
         return slot?.value?.thing === thing && hasEnded(view, "Lee");
       }),
   },
-  moral:
+  takeaway:
     "A transaction locks its registers, commits with a single write to one of them, and then updates the others. It is built on top of Paxos and needs no change to the protocol.",
 };
 
@@ -102,7 +102,7 @@ const fence: Lesson = {
       words:
         "Only the lock holder may paint the wall. Lee acquires the lock and receives the number 1 as his fencing token. Then his process pauses.",
       instructions: press("Lee", call),
-      isDone: (view) => answered(view, "Lee").length > 0,
+      isDone: (view) => completedOperations(view, "Lee").length > 0,
     },
     {
       words:
@@ -122,7 +122,7 @@ const fence: Lesson = {
     isReached: (view) =>
       generalOf(view, "Lee").result === "came too late" && generalOf(view, "Ross").result === "painted",
   },
-  moral:
+  takeaway:
     "Timeouts cannot prevent two clients from both believing that they hold a lock. A fencing token makes that harmless: the protected resource rejects any token lower than the highest it has seen. “quorate lock” passes the token to its command in QUORATE_FENCE.",
 };
 
@@ -140,7 +140,7 @@ const log: Lesson = {
     {
       words: "Ross tries the first entry and finds Lee's order already there.",
       instructions: press("Ross", call),
-      isDone: (view) => answered(view, "Ross").length > 0,
+      isDone: (view) => completedOperations(view, "Ross").length > 0,
     },
     {
       words: "Ross moves on and writes his order to the second entry.",
@@ -152,10 +152,10 @@ const log: Lesson = {
     words: "The two orders occupy two entries on each disk.",
     isReached: (view) =>
       hasEnded(view, "Lee") &&
-      onDisk(view, "A0", "order 1") !== undefined &&
-      onDisk(view, "A0", "order 2") !== undefined,
+      readDisk(view, "A0", "order 1") !== undefined &&
+      readDisk(view, "A0", "order 2") !== undefined,
   },
-  moral:
+  takeaway:
     "A log grows until it is compacted, and a lagging replica must replay the entries that it missed. The register in the earlier lessons stores only the latest state, so it needs neither log compaction nor replay.",
 };
 

@@ -1,12 +1,12 @@
 import type { Verdict } from "../search/verdict.ts";
-import type { Happening, World } from "../world/index.ts";
+import type { WorldEvent, World } from "../world/index.ts";
 import type { Instruction } from "./instructions.ts";
 
 /** The state from which a lesson determines progress: the current simulation state and its history. */
 export interface LessonView {
   readonly world: World;
   /** The events of all actions so far, in order. */
-  readonly happenings: readonly Happening[];
+  readonly events: readonly WorldEvent[];
   readonly verdict: Verdict;
   /** Whether "Find a violation" found one, and its counter-example is loaded. */
   readonly isFound: boolean;
@@ -21,8 +21,8 @@ export interface LessonStep {
 
 /** A quiz question at the end of a lesson, with feedback for each answer. */
 export interface Question {
-  readonly asked: string;
-  readonly answers: readonly { readonly text: string; readonly isRight: boolean; readonly why: string }[];
+  readonly prompt: string;
+  readonly answers: readonly { readonly text: string; readonly isCorrect: boolean; readonly why: string }[];
 }
 
 /** A lesson: its initial source, steps and goal. */
@@ -36,6 +36,6 @@ export interface Lesson {
   readonly steps: readonly LessonStep[];
   readonly goal: { readonly words: string; readonly isReached: (view: LessonView) => boolean };
   /** The takeaway, shown once the goal is reached. */
-  readonly moral: string;
+  readonly takeaway: string;
   readonly questions?: readonly Question[];
 }

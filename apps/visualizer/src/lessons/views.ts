@@ -9,22 +9,27 @@ export function generalOf({ world }: LessonView, name: string): General {
 }
 
 /** Whether a proposer has broadcast at least `times` requests for the given handler, such as `promise` or `accept`. */
-export function asks(view: LessonView, name: string, handler: string, times = 1): boolean {
+export function hasSentRequests(view: LessonView, name: string, handler: string, times = 1): boolean {
   const index = view.world.generals.indexOf(generalOf(view, name));
-  const questions = new Set(
-    view.happenings.flatMap((each) =>
+  const attempts = new Set(
+    view.events.flatMap((each) =>
       each.kind === "sent" && each.message.from === name && each.message.handler === handler
         ? [each.message.attempt]
         : [],
     ),
   );
-  return index >= 0 && questions.size >= times;
+  return index >= 0 && attempts.size >= times;
 }
 
 /** The number of a proposer's requests that ended with the given outcome: quorum, rejection or timeout. */
-export function decided(view: LessonView, name: string, handler: string, as: "quorum" | "refused" | "gave-up"): number {
+export function countOutcomes(
+  view: LessonView,
+  name: string,
+  handler: string,
+  as: "quorum" | "refused" | "gave-up",
+): number {
   const index = view.world.generals.indexOf(generalOf(view, name));
-  return view.happenings.filter(
+  return view.events.filter(
     (each) => each.kind === "decided" && each.general === index && each.handler === handler && each.as === as,
   ).length;
 }
@@ -35,7 +40,7 @@ export function hasEnded(view: LessonView, name: string): boolean {
 }
 
 /** A general's operations that returned a result other than "unknown". */
-export function answered(view: LessonView, name: string): readonly Operation[] {
+export function completedOperations(view: LessonView, name: string): readonly Operation[] {
   const index = view.world.generals.indexOf(generalOf(view, name));
   return view.world.operations.filter(
     ({ general, returned, result }) => general === index && returned !== undefined && result !== "unknown",
@@ -43,14 +48,14 @@ export function answered(view: LessonView, name: string): readonly Operation[] {
 }
 
 /** The value stored under `name` on an acceptor's disk. */
-export function onDisk({ world }: LessonView, acceptor: string, name: string): unknown {
+export function readDisk({ world }: LessonView, acceptor: string, name: string): unknown {
   const found = world.acceptors.find((each) => each.name === acceptor);
   return found && slotsOf(found.disk)[name];
 }
 
 /** The number of requests for a handler that were delivered from one process to another. */
-export function reached({ happenings }: LessonView, handler: string, from: string, to: string): number {
-  return happenings.filter(
+export function countDelivered({ events }: LessonView, handler: string, from: string, to: string): number {
+  return events.filter(
     (each) =>
       each.kind === "delivered" &&
       each.message.kind === "request" &&

@@ -1,16 +1,16 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Panel } from "../ui/controls.tsx";
-import { span, timeOfDay } from "./format.ts";
-import { type AutopilotStatus, autopilotAt } from "./node-api.ts";
+import { formatElapsed, timeOfDay } from "./format.ts";
+import { type AutopilotStatus, fetchAutopilot } from "./node-api.ts";
 import { browserHost, startPolling } from "./polling.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
-const everyMs = 2_000;
-const deadlineMs = 10_000;
+const intervalMs = 2_000;
+const timeoutMs = 10_000;
 const attemptsShown = 5;
 
-const text = words.autopilot;
+const text = labels.autopilot;
 
 /**
  * Shows autopilot's next step. The request needs a quorum, so it is polled separately from the requests that do not.
@@ -21,10 +21,10 @@ export function AutopilotPanel({ base }: { readonly base: string }): JSX.Element
   useEffect(() => {
     const polling = startPolling({
       host: browserHost,
-      everyMs,
-      deadlineMs,
-      ask: (signal) => autopilotAt(base, signal),
-      onAnswer: (answer) => setStatus(answer.kind === "ok" ? answer.value : answer.detail),
+      intervalMs,
+      timeoutMs,
+      request: (signal) => fetchAutopilot(base, signal),
+      onResponse: (response) => setStatus(response.kind === "ok" ? response.value : response.detail),
       onFailure: () => setStatus(text.noResponse),
     });
     return () => polling.stop();
@@ -48,7 +48,7 @@ function Details({
         <b>{text.states[state] ?? state}:</b> {explanation}
       </p>
       {settings !== undefined && (
-        <p class="live-note">{text.settings(settings.voters, span(settings.replaceAfterMs))}</p>
+        <p class="live-note">{text.settings(settings.voters, formatElapsed(settings.replaceAfterMs))}</p>
       )}
       {history.length > 0 && (
         <>

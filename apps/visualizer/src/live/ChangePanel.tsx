@@ -3,13 +3,13 @@ import { Panel } from "../ui/controls.tsx";
 import { timeOfDay } from "./format.ts";
 import type { ChangeProgress } from "./node-api.ts";
 import type { LiveState } from "./state.ts";
-import { keysCopied, phaseRows, seenSentence } from "./views.ts";
-import { words } from "./words.ts";
+import { keysCopied, phaseRows, describeObservedConfiguration } from "./views.ts";
+import { labels } from "./words.ts";
 
 /** Shows the progress of a membership change and the preceding configurations. */
 export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, membership, seen } = state;
-  const { change: text } = words;
+  const { change: text } = labels;
   const change = status?.change ?? null;
   return (
     <Panel label={text.title} class="live-panel">
@@ -21,8 +21,8 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
             {seen.map((each) => (
               <li key={`${each.epoch} ${each.atMs}`}>
                 <time>{timeOfDay(each.atMs)}</time>
-                <span>{words.members.epoch(each.epoch, each.joint)}</span>
-                <span>{seenSentence(each)}</span>
+                <span>{labels.members.epoch(each.epoch, each.joint)}</span>
+                <span>{describeObservedConfiguration(each)}</span>
               </li>
             ))}
           </ol>
@@ -33,7 +33,7 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
 }
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {
-  const { change: text } = words;
+  const { change: text } = labels;
   const keys = keysCopied(change);
   return (
     <>

@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { Panel } from "../ui/controls.tsx";
-import { quantity, shortId, timeOfDay } from "./format.ts";
+import { formatQuantity, shortId, timeOfDay } from "./format.ts";
 import type { NodeStatus } from "./node-api.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** Shows the status that the node reports. */
-export function Facts({
+export function StatusPanel({
   status,
   answeredAtMs,
 }: {
@@ -14,37 +14,37 @@ export function Facts({
 }): JSX.Element {
   const { clusterId, storeId, stage, epoch, joint, version, machines, collection } = status;
   const facts: readonly (readonly [name: string, value: string, whole?: string])[] = [
-    [words.facts.node, status.name],
-    [words.facts.stage, status.role === "standby" ? words.facts.standby : (words.stages[stage] ?? stage)],
-    [words.facts.role, status.role ?? words.facts.none],
-    [words.facts.zone, status.zone ?? words.facts.none],
-    [words.facts.tolerated, String(status.failuresTolerated ?? words.facts.unknown)],
-    [words.facts.epoch, words.facts.epochOf(epoch, joint)],
-    [words.facts.registers, quantity(status.registers)],
-    [words.facts.pending, quantity(status.pendingOperations)],
-    [words.facts.held, quantity(status.held)],
-    [words.facts.alarms, quantity(status.alarms)],
-    [words.facts.batch, quantity(status.durableSequence)],
-    [words.facts.deleted, quantity(collection.waiting)],
-    [words.facts.collected, quantity(collection.collected)],
-    [words.facts.machines, machines.length === 0 ? words.facts.none : machines.join(", ")],
-    [words.facts.cluster, clusterId === null ? words.facts.none : shortId(clusterId), clusterId ?? ""],
-    [words.facts.store, shortId(storeId), storeId],
-    [words.facts.version, version],
-    [words.facts.answered, answeredAtMs === undefined ? words.facts.none : timeOfDay(answeredAtMs)],
+    [labels.facts.node, status.name],
+    [labels.facts.stage, status.role === "standby" ? labels.facts.standby : (labels.stages[stage] ?? stage)],
+    [labels.facts.role, status.role ?? labels.facts.none],
+    [labels.facts.zone, status.zone ?? labels.facts.none],
+    [labels.facts.tolerated, String(status.failuresTolerated ?? labels.facts.unknown)],
+    [labels.facts.epoch, labels.facts.epochOf(epoch, joint)],
+    [labels.facts.registers, formatQuantity(status.registers)],
+    [labels.facts.pending, formatQuantity(status.pendingOperations)],
+    [labels.facts.held, formatQuantity(status.held)],
+    [labels.facts.alarms, formatQuantity(status.alarms)],
+    [labels.facts.batch, formatQuantity(status.durableSequence)],
+    [labels.facts.deleted, formatQuantity(collection.waiting)],
+    [labels.facts.collected, formatQuantity(collection.collected)],
+    [labels.facts.machines, machines.length === 0 ? labels.facts.none : machines.join(", ")],
+    [labels.facts.cluster, clusterId === null ? labels.facts.none : shortId(clusterId), clusterId ?? ""],
+    [labels.facts.store, shortId(storeId), storeId],
+    [labels.facts.version, version],
+    [labels.facts.answered, answeredAtMs === undefined ? labels.facts.none : timeOfDay(answeredAtMs)],
   ];
   return (
-    <Panel label={words.facts.title} class="live-panel">
+    <Panel label={labels.facts.title} class="live-panel">
       <dl class="live-facts">
-        {facts.map(([name, value, whole]) => (
+        {facts.map(([name, value, fullValue]) => (
           <div key={name}>
             <dt>{name}</dt>
-            <dd title={whole}>{value}</dd>
+            <dd title={fullValue}>{value}</dd>
           </div>
         ))}
       </dl>
       {collection.waiting > 0 && collection.blockedBy.length > 0 && (
-        <p class="live-warn">{words.blockedBy(collection.blockedBy.join(", "))}</p>
+        <p class="live-warn">{labels.blockedBy(collection.blockedBy.join(", "))}</p>
       )}
     </Panel>
   );

@@ -3,13 +3,13 @@ import { useRef, useState } from "preact/hooks";
 import { Button, Panel } from "../ui/controls.tsx";
 import { relativeTime } from "./format.ts";
 import { Choice, Pager, Problem, TableHead } from "./list-controls.tsx";
-import { type FailureAction, type WorkFailure, failuresAt, resolveFailure } from "./machine-api.ts";
+import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 import { failedCall } from "./work-text.ts";
 
-const text = words.failures;
+const text = labels.failures;
 const kinds = ["", "alarm", "message", "effect"];
 const limit = 10;
 const actionTimeoutMs = 10_000;
@@ -31,17 +31,17 @@ export function FailuresPanel({
     value: page,
     problem,
     refresh,
-  } = usePolled(JSON.stringify([base, query]), (signal) => failuresAt(base, query, signal));
-  const change = (changes: Partial<typeof filter>): void => {
+  } = usePolled(JSON.stringify([base, query]), (signal) => fetchFailures(base, query, signal));
+  const updateFilter = (changes: Partial<typeof filter>): void => {
     setFilter({ ...filter, ...changes });
     setCursors([]);
   };
-  const act = async (failure: WorkFailure, action: FailureAction): Promise<void> => {
+  const applyAction = async (failure: WorkFailure, action: FailureAction): Promise<void> => {
     const subject = text.subject(failure);
     try {
-      const answer = await resolveFailure(base, failure.failureId, action, AbortSignal.timeout(actionTimeoutMs));
-      const isDone = answer.kind === "ok";
-      setOutcome({ isDone, message: isDone ? text.done[action](subject) : words.refused(answer.detail) });
+      const response = await resolveFailure(base, failure.failureId, action, AbortSignal.timeout(actionTimeoutMs));
+      const isDone = response.kind === "ok";
+      setOutcome({ isDone, message: isDone ? text.done[action](subject) : labels.refused(response.detail) });
     } catch {
       setOutcome({ isDone: false, message: text.unknownOutcome(action, subject) });
     }
@@ -54,27 +54,31 @@ export function FailuresPanel({
     <Panel label={text.title} class="live-panel live-wide">
       <form class="live-query" onSubmit={(event) => event.preventDefault()}>
         <Choice
-          label={words.instances.machine}
+          label={labels.instances.machine}
           value={machine}
           values={[...new Set(["", ...machines, machine])]}
-          onValue={(value) => change({ machine: value })}
+          onValue={(value) => updateFilter({ machine: value })}
         />
-        <Choice label={text.kind} value={kind} values={kinds} onValue={(value) => change({ kind: value })} />
+        <Choice label={text.kind} value={kind} values={kinds} onValue={(value) => updateFilter({ kind: value })} />
       </form>
       <p ref={outcomeLine} role="status" tabIndex={-1} class={outcome?.isDone === false ? "live-warn" : "live-note"}>
         {outcome?.message ?? text.subtitle}
       </p>
       <Problem problem={problem} />
-      {page === undefined && problem === undefined && <p class="live-note">{words.pages.loading}</p>}
+      {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && (
-        <p>{cursors.length > 0 || page.next !== undefined ? words.pages.empty : text.none}</p>
+        <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none}</p>
       )}
       {page !== undefined && page.items.length > 0 && (
         <table role="table" class="live-table live-failures" aria-label={text.title}>
           <TableHead names={[text.instance, text.work, text.cause, text.failed, text.actions]} />
           <tbody role="rowgroup">
             {page.items.map((failure) => (
-              <FailureRow key={failure.failureId} failure={failure} onAction={(action) => act(failure, action)} />
+              <FailureRow
+                key={failure.failureId}
+                failure={failure}
+                onAction={(action) => applyAction(failure, action)}
+              />
             ))}
           </tbody>
         </table>
@@ -100,7 +104,7 @@ function FailureRow({
     void onAction(action).then(() => setStep("idle"));
   };
   const busy = step === "busy" ? text.busy : undefined;
-  const named = (label: string) => ({ label, name: `${label}: ${text.subject(failure)}`, reason: busy });
+  const buttonProps = (label: string) => ({ label, name: `${label}: ${text.subject(failure)}`, reason: busy });
   // Confirmation swaps the buttons' positions, so that a double click cannot discard a failure.
   const isConfirming = step === "confirming";
   return (
@@ -123,12 +127,12 @@ function FailureRow({
       </td>
       <td role="cell" class="live-actions">
         <Button
-          {...named(isConfirming ? text.confirm : text.retry)}
+          {...buttonProps(isConfirming ? text.confirm : text.retry)}
           kind={isConfirming ? "danger" : "plain"}
           onPress={() => run(isConfirming ? "discard" : "retry")}
         />
         <Button
-          {...named(isConfirming ? text.cancel : text.discard)}
+          {...buttonProps(isConfirming ? text.cancel : text.discard)}
           kind={isConfirming ? "plain" : "danger"}
           onPress={() => setStep(isConfirming ? "idle" : "confirming")}
         />

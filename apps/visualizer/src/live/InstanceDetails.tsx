@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { jsonText } from "./format.ts";
 import { Problem } from "./list-controls.tsx";
-import { type Instance, pendingAt } from "./machine-api.ts";
+import { type Instance, fetchPendingWork } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 import { type WorkLine, workLines } from "./work-text.ts";
 
-const text = words.instances;
+const text = labels.instances;
 const stateLengthMax = 20_000;
 const linesMax = 100;
 
@@ -38,7 +38,7 @@ export function InstanceDetails(subject: Subject): JSX.Element {
 
 function PendingLists({ base, machine, instance: { id } }: Subject): JSX.Element {
   const { value, problem } = usePolled(JSON.stringify([base, machine, id]), (signal) =>
-    pendingAt(base, machine, id, signal),
+    fetchPendingWork(base, machine, id, signal),
   );
   const lines = value && workLines(value, browserHost.now());
   return (

@@ -4,11 +4,11 @@ import { Panel } from "../ui/controls.tsx";
 import { jsonText } from "./format.ts";
 import { InstanceDetails } from "./InstanceDetails.tsx";
 import { Choice, Pager, PrefixField, Problem, TableHead } from "./list-controls.tsx";
-import { type Instance, instancesAt } from "./machine-api.ts";
+import { type Instance, fetchInstances } from "./machine-api.ts";
 import { usePolled } from "./use-polled.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
-const text = words.instances;
+const text = labels.instances;
 const limits = ["10", "25", "100"];
 const summaryLengthMax = 160;
 
@@ -25,9 +25,9 @@ export function InstancesPanel({
   const [openId, setOpenId] = useState<string>();
   const query = { ...filter, after: cursors.at(-1) };
   const { value: page, problem } = usePolled(JSON.stringify([base, query]), (signal) =>
-    instancesAt(base, query, signal),
+    fetchInstances(base, query, signal),
   );
-  const change = (changes: Partial<typeof filter>): void => {
+  const updateFilter = (changes: Partial<typeof filter>): void => {
     setFilter({ ...filter, ...changes });
     setCursors([]);
     setOpenId(undefined);
@@ -41,20 +41,20 @@ export function InstancesPanel({
           label={text.machine}
           value={machine}
           values={[...new Set([...machines, machine])]}
-          onValue={(value) => change({ machine: value })}
+          onValue={(value) => updateFilter({ machine: value })}
         />
-        <PrefixField label={text.prefix} value={prefix} onValue={(value) => change({ prefix: value })} />
+        <PrefixField label={text.prefix} value={prefix} onValue={(value) => updateFilter({ prefix: value })} />
         <Choice
-          label={words.pages.limit}
+          label={labels.pages.limit}
           value={String(limit)}
           values={limits}
-          onValue={(value) => change({ limit: Number(value) })}
+          onValue={(value) => updateFilter({ limit: Number(value) })}
         />
       </form>
       <Problem problem={problem} />
-      {page === undefined && problem === undefined && <p class="live-note">{words.pages.loading}</p>}
+      {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && (
-        <p>{cursors.length > 0 || page.next !== undefined ? words.pages.empty : text.none(machine, prefix)}</p>
+        <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none(machine, prefix)}</p>
       )}
       {page !== undefined && page.items.length > 0 && (
         <table role="table" class="live-table live-instances" aria-label={text.title}>

@@ -2,33 +2,33 @@ import type { JSX } from "preact";
 import { useEffect, useReducer } from "preact/hooks";
 import { AutopilotPanel } from "./AutopilotPanel.tsx";
 import { ChangePanel } from "./ChangePanel.tsx";
-import { Facts } from "./Facts.tsx";
+import { StatusPanel } from "./Facts.tsx";
 import { FailuresPanel } from "./FailuresPanel.tsx";
 import { InstancesPanel } from "./InstancesPanel.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
-import { lookAt } from "./node-api.ts";
+import { pollNode } from "./node-api.ts";
 import { PlotsPanel } from "./PlotsPanel.tsx";
 import { browserHost, startPolling } from "./polling.ts";
 import { RegistersPanel } from "./RegistersPanel.tsx";
-import { type LiveState, afterEvent, initialState } from "./state.ts";
-import { behindSentence, lostMajorities, suspendedSentence } from "./views.ts";
-import { words } from "./words.ts";
+import { type LiveState, reduceLiveState, initialState } from "./state.ts";
+import { laggingMembersWarning, lostMajorityWarnings, suspendedVoterWarning } from "./views.ts";
+import { labels } from "./words.ts";
 import "./live.css";
 
-const everyMs = 1_000;
-const deadlineMs = 3_000;
+const intervalMs = 1_000;
+const timeoutMs = 3_000;
 
 /** A view of the cluster from one node. `base` is the URL prefix of the node's REST API. */
 export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Element {
-  const [state, tell] = useReducer(afterEvent, initialState);
+  const [state, dispatch] = useReducer(reduceLiveState, initialState);
   useEffect(() => {
     const polling = startPolling({
       host: browserHost,
-      everyMs,
-      deadlineMs,
-      ask: (signal) => lookAt(base, signal),
-      onAnswer: (look, atMs) => tell({ kind: "looked", look, atMs }),
-      onFailure: (error, atMs) => tell({ kind: "failed", error, atMs }),
+      intervalMs,
+      timeoutMs,
+      request: (signal) => pollNode(base, signal),
+      onResponse: (look, atMs) => dispatch({ kind: "looked", look, atMs }),
+      onFailure: (error, atMs) => dispatch({ kind: "failed", error, atMs }),
     });
     return () => polling.stop();
   }, [base]);
@@ -39,16 +39,16 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
   return (
     <main class="live" aria-busy={!isKnown && failure === undefined}>
       <header class="live-head">
-        <h1>{status === undefined ? words.title : words.titleOf(status.name)}</h1>
+        <h1>{status === undefined ? labels.title : labels.titleOf(status.name)}</h1>
         <p class="live-note">
-          {words.viewpoint} {words.otherNodes}
+          {labels.viewpoint} {labels.otherNodes}
         </p>
       </header>
       <Notices state={state} />
       {isKnown && (
         <div class={failure === undefined ? "live-body" : "live-body live-stale"}>
           <div class="live-column">
-            {status !== undefined && <Facts status={status} answeredAtMs={state.answeredAtMs} />}
+            {status !== undefined && <StatusPanel status={status} answeredAtMs={state.answeredAtMs} />}
             {showsAutopilot && <AutopilotPanel base={base} />}
             <ChangePanel state={state} />
           </div>
@@ -71,31 +71,31 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
 function Notices({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, failure, refusal, answeredAtMs } = state;
   const isSilent = failure?.kind === "silent";
-  const behind = behindSentence(state);
-  const suspended = suspendedSentence(state);
+  const behind = laggingMembersWarning(state);
+  const suspended = suspendedVoterWarning(state);
   return (
     <div class="live-notices" role="status">
-      {answeredAtMs === undefined && failure === undefined && <p>{words.waiting}</p>}
+      {answeredAtMs === undefined && failure === undefined && <p>{labels.waiting}</p>}
       {isSilent && (
         <p class="live-bad">
-          {words.silent(failure.sinceMs, browserHost.now())} {answeredAtMs !== undefined && words.silentBefore}
+          {labels.silent(failure.sinceMs, browserHost.now())} {answeredAtMs !== undefined && labels.silentBefore}
         </p>
       )}
       {failure?.kind === "stranger" && (
         <p class="live-bad">
-          {words.stranger} {words.strangerHelp}
+          {labels.stranger} {labels.strangerHelp}
         </p>
       )}
-      {failure === undefined && refusal !== undefined && <p class="live-warn">{words.refused(refusal)}</p>}
+      {failure === undefined && refusal !== undefined && <p class="live-warn">{labels.refused(refusal)}</p>}
       {failure === undefined &&
-        lostMajorities(state).map((sentence) => (
+        lostMajorityWarnings(state).map((sentence) => (
           <p key={sentence} class="live-bad">
             {sentence}
           </p>
         ))}
       {failure === undefined && suspended !== undefined && <p class="live-bad">{suspended}</p>}
       {failure === undefined && behind !== undefined && <p class="live-warn">{behind}</p>}
-      {status?.insecure === true && <p class="live-warn">{words.insecure}</p>}
+      {status?.insecure === true && <p class="live-warn">{labels.insecure}</p>}
     </div>
   );
 }

@@ -3,8 +3,8 @@ import { Panel } from "../ui/controls.tsx";
 import { shortId } from "./format.ts";
 import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
-import { configurationSentence, memberRows, roleText, standbyRows } from "./views.ts";
-import { words } from "./words.ts";
+import { describeConfiguration, memberRows, roleText, standbyRows } from "./views.ts";
+import { labels } from "./words.ts";
 
 /** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
@@ -12,14 +12,14 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
   const rows = memberRows(state);
   const all = [...rows, ...standbyRows(state)];
   const hasZones = all.some(({ zone }) => zone !== undefined);
-  const { members: text } = words;
+  const { members: text } = labels;
   return (
     <Panel label={text.title} class="live-panel">
       {membership === undefined ? (
         <p>{text.none}</p>
       ) : (
         <>
-          <p>{configurationSentence(membership)}</p>
+          <p>{describeConfiguration(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
           {/* Explicit roles keep this a table for screen readers when a narrow screen shows it as cards. */}
           <table role="table" class="live-table" aria-label={text.title}>

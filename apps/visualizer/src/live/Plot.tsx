@@ -4,19 +4,25 @@ import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import { timeOfDay } from "./format.ts";
 import { type PlotSpec, columnsOf, summaryOf } from "./plots.ts";
-import type { Moment } from "./readings.ts";
-import { words } from "./words.ts";
+import type { DataPoint } from "./readings.ts";
+import { labels } from "./words.ts";
 
 const height = 150;
 
 /** One plot with its legend, which shows the latest values, or those under the pointer. */
-export function Plot({ spec, moments }: { readonly spec: PlotSpec; readonly moments: readonly Moment[] }): JSX.Element {
-  const place = useRef<HTMLDivElement>(null);
+export function Plot({
+  spec,
+  dataPoints,
+}: {
+  readonly spec: PlotSpec;
+  readonly dataPoints: readonly DataPoint[];
+}): JSX.Element {
+  const container = useRef<HTMLDivElement>(null);
   const drawing = useRef<uPlot | null>(null);
   const [pointed, setPointed] = useState<number>();
   useEffect(() => {
-    if (place.current === null) return undefined;
-    const element = place.current;
+    if (container.current === null) return undefined;
+    const element = container.current;
     const plot = new uPlot(
       optionsOf(spec, element.clientWidth, setPointed),
       [[], ...spec.series.map(() => [])],
@@ -25,31 +31,31 @@ export function Plot({ spec, moments }: { readonly spec: PlotSpec; readonly mome
     drawing.current = plot;
     const resizing = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height }));
     resizing.observe(element);
-    const endTheme = onTheme(() => plot.redraw());
+    const unsubscribeTheme = onThemeChange(() => plot.redraw());
     return () => {
-      endTheme();
+      unsubscribeTheme();
       resizing.disconnect();
       plot.destroy();
     };
   }, [spec]);
   useEffect(() => {
-    drawing.current?.setData(columnsOf(spec, moments) as uPlot.AlignedData);
-  }, [spec, moments]);
-  const shown = (pointed === undefined ? undefined : moments[pointed]) ?? moments.at(-1);
+    drawing.current?.setData(columnsOf(spec, dataPoints) as uPlot.AlignedData);
+  }, [spec, dataPoints]);
+  const shown = (pointed === undefined ? undefined : dataPoints[pointed]) ?? dataPoints.at(-1);
   return (
     <figure class="live-plot">
       <figcaption>
         <strong>{spec.title}</strong>
-        <time>{pointed === undefined || shown === undefined ? words.plots.now : timeOfDay(shown.atMs)}</time>
+        <time>{pointed === undefined || shown === undefined ? labels.plots.now : timeOfDay(shown.atMs)}</time>
       </figcaption>
-      <div class="live-canvas" ref={place} role="img" aria-label={summaryOf(spec, moments)} />
+      <div class="live-canvas" ref={container} role="img" aria-label={summaryOf(spec, dataPoints)} />
       <p class="live-legend" aria-hidden="true">
         {spec.series.map(({ name, colour, dashed, valueOf }) => {
           const value = shown === undefined ? null : valueOf(shown);
           return (
             <span key={name}>
               <i class="live-key" style={{ borderTop: `2px ${dashed ? "dashed" : "solid"} var(${colour})` }} />
-              {name} <b>{value === null ? words.plots.noData : spec.format(value)}</b>
+              {name} <b>{value === null ? labels.plots.noData : spec.format(value)}</b>
             </span>
           );
         })}
@@ -60,11 +66,11 @@ export function Plot({ spec, moments }: { readonly spec: PlotSpec; readonly mome
 
 function optionsOf(spec: PlotSpec, width: number, onPoint: (index: number | undefined) => void): uPlot.Options {
   const axis = {
-    stroke: () => property("--muted"),
-    grid: { stroke: () => property("--line"), width: 1 },
+    stroke: () => cssProperty("--muted"),
+    grid: { stroke: () => cssProperty("--line"), width: 1 },
     ticks: { show: false },
   };
-  const font = `11px ${property("--sans")}`;
+  const font = `11px ${cssProperty("--sans")}`;
   return {
     width,
     height,
@@ -79,7 +85,7 @@ function optionsOf(spec: PlotSpec, width: number, onPoint: (index: number | unde
     series: [
       {},
       ...spec.series.map(({ colour, dashed }) => ({
-        stroke: () => property(colour),
+        stroke: () => cssProperty(colour),
         width: 1.5,
         ...(dashed ? { dash: [5, 3] } : {}),
         points: { show: false },
@@ -90,12 +96,12 @@ function optionsOf(spec: PlotSpec, width: number, onPoint: (index: number | unde
 }
 
 /** The current value of a CSS custom property of the theme. */
-function property(name: string): string {
+function cssProperty(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 }
 
 /** Runs `task` whenever the theme may have changed. Returns a function that unsubscribes. */
-function onTheme(task: () => void): () => void {
+function onThemeChange(task: () => void): () => void {
   const preference = matchMedia("(prefers-color-scheme: dark)");
   preference.addEventListener("change", task);
   const choice = new MutationObserver(task);

@@ -2,32 +2,38 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Button, Panel } from "../ui/controls.tsx";
 import { PrefixField, TableHead } from "./list-controls.tsx";
-import { type Answer, type NodeStatus, type RegisterPage, type RegistersQuery, registersAt } from "./node-api.ts";
+import {
+  type ApiResponse,
+  type NodeStatus,
+  type RegisterPage,
+  type RegistersQuery,
+  fetchRegisters,
+} from "./node-api.ts";
 import { browserHost, startPolling } from "./polling.ts";
 import { type RegisterRow, registerRow } from "./views.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
-const everyMs = 2_000;
-const deadlineMs = 5_000;
+const intervalMs = 2_000;
+const timeoutMs = 5_000;
 const limits = [25, 50, 100, 250];
 
 /** A paginated list of the registers in the node's store. */
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
   const [query, setQuery] = useState<RegistersQuery>({ prefix: "", after: undefined, limit: 25 });
-  const [answer, setAnswer] = useState<Answer<RegisterPage>>();
+  const [answer, setAnswer] = useState<ApiResponse<RegisterPage>>();
   useEffect(() => {
     const polling = startPolling({
       host: browserHost,
-      everyMs,
-      deadlineMs,
-      ask: (signal) => registersAt(base, query, signal),
-      onAnswer: setAnswer,
+      intervalMs,
+      timeoutMs,
+      request: (signal) => fetchRegisters(base, query, signal),
+      onResponse: setAnswer,
       // The notice at the top of the page already reports that the node is unreachable.
       onFailure: () => {},
     });
     return () => polling.stop();
   }, [base, query]);
-  const { registers: text } = words;
+  const { registers: text } = labels;
   const page = answer?.kind === "ok" ? answer.value : undefined;
   const next = page?.next ?? undefined;
   return (
@@ -36,7 +42,7 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
       <QueryForm query={query} onQuery={setQuery} />
       {answer?.kind === "refused" && (
         <p class="live-warn" role="status">
-          {words.refused(answer.detail)}
+          {labels.refused(answer.detail)}
         </p>
       )}
       {page !== undefined && page.registers.length === 0 && (
@@ -48,13 +54,13 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
       <div class="live-pages">
         <span>{text.page(query.after)}</span>
         <Button
-          label={words.pages.first}
-          reason={query.after === undefined ? words.pages.isFirst : undefined}
+          label={labels.pages.first}
+          reason={query.after === undefined ? labels.pages.isFirst : undefined}
           onPress={() => setQuery({ ...query, after: undefined })}
         />
         <Button
-          label={words.pages.next}
-          reason={next === undefined ? words.pages.isLast : undefined}
+          label={labels.pages.next}
+          reason={next === undefined ? labels.pages.isLast : undefined}
           onPress={() => setQuery({ ...query, after: next })}
         />
       </div>
@@ -69,7 +75,7 @@ function QueryForm({
   readonly query: RegistersQuery;
   readonly onQuery: (query: RegistersQuery) => void;
 }): JSX.Element {
-  const { registers: text } = words;
+  const { registers: text } = labels;
   return (
     <form class="live-query" onSubmit={(event) => event.preventDefault()}>
       <PrefixField
@@ -79,7 +85,7 @@ function QueryForm({
         onValue={(prefix) => onQuery({ ...query, prefix, after: undefined })}
       />
       <label class="field">
-        {words.pages.limit}
+        {labels.pages.limit}
         <select
           value={query.limit}
           onChange={({ currentTarget: { value } }) => onQuery({ ...query, limit: Number(value) })}
@@ -96,7 +102,7 @@ function QueryForm({
 }
 
 function RegisterTable({ rows }: { readonly rows: readonly RegisterRow[] }): JSX.Element {
-  const { registers: text } = words;
+  const { registers: text } = labels;
   return (
     <table role="table" class="live-table" aria-label={text.title}>
       <TableHead names={[text.key, text.kind, text.version, text.promised, text.accepted, text.size]} />

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
-import { type Point, onCircle, ringPath } from "../ui/rings.ts";
+import { type Point, pointsOnCircle, ringPath } from "../ui/rings.ts";
 import type { Membership } from "./node-api.ts";
-import { type MemberRow, configurationSentence, ringsOf } from "./views.ts";
-import { words } from "./words.ts";
+import { type MemberRow, describeConfiguration, quorumSetsOf } from "./views.ts";
+import { labels } from "./words.ts";
 
 const width = 320;
 const height = 220;
@@ -20,14 +20,14 @@ export function RingsDrawing({
   readonly membership: Membership;
   readonly rows: readonly MemberRow[];
 }): JSX.Element {
-  const places = rows.length === 1 ? [centre] : onCircle(rows.length, centre, radius);
-  const rings = ringsOf(membership);
+  const places = rows.length === 1 ? [centre] : pointsOnCircle(rows.length, centre, radius);
+  const rings = quorumSetsOf(membership);
   return (
     <figure class="live-rings">
       <svg
         viewBox={`0 0 ${width} ${height}`}
         role="img"
-        aria-label={`${words.members.drawing} ${configurationSentence(membership)}`}
+        aria-label={`${labels.members.drawing} ${describeConfiguration(membership)}`}
       >
         {rings.map(({ stores }, index) => (
           <path

@@ -1,25 +1,25 @@
-const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
-const tenths = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
+const integerFormat = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+const decimalFormat = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
 
 /** Formats a count or rate, with one decimal place below ten. */
-export function quantity(value: number): string {
-  return (Math.abs(value) < 10 ? tenths : whole).format(value);
+export function formatQuantity(value: number): string {
+  return (Math.abs(value) < 10 ? decimalFormat : integerFormat).format(value);
 }
 
 /** Formats a duration in milliseconds, or in seconds from one second upwards. */
-export function duration(seconds: number): string {
+export function formatDuration(seconds: number): string {
   if (seconds === 0) return "0 ms";
-  if (seconds >= 1) return `${tenths.format(seconds)} s`;
+  if (seconds >= 1) return `${decimalFormat.format(seconds)} s`;
   const milliseconds = seconds * 1_000;
-  if (milliseconds >= 10) return `${whole.format(milliseconds)} ms`;
+  if (milliseconds >= 10) return `${integerFormat.format(milliseconds)} ms`;
   return `${milliseconds.toPrecision(2)} ms`;
 }
 
 /** Formats a byte count with a binary unit. */
-export function size(bytes: number): string {
+export function formatBytes(bytes: number): string {
   if (bytes < 1024) return `${bytes} B`;
   const kibibytes = bytes / 1024;
-  return kibibytes < 1024 ? `${tenths.format(kibibytes)} KiB` : `${tenths.format(kibibytes / 1024)} MiB`;
+  return kibibytes < 1024 ? `${decimalFormat.format(kibibytes)} KiB` : `${decimalFormat.format(kibibytes / 1024)} MiB`;
 }
 
 /** The time of day, in this machine's time zone. */
@@ -28,7 +28,7 @@ export function timeOfDay(atMs: number): string {
 }
 
 /** Formats an elapsed time in whole seconds or minutes. */
-export function span(ms: number): string {
+export function formatElapsed(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1_000));
   return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`;
 }
@@ -37,7 +37,7 @@ export function span(ms: number): string {
 export function relativeTime(inMs: number): string {
   const ms = Math.abs(inMs);
   const hours = Math.floor(ms / 3_600_000);
-  const text = hours < 2 ? span(ms) : hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
+  const text = hours < 2 ? formatElapsed(ms) : hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
   return inMs > 0 ? `in ${text}` : `${text} ago`;
 }
 

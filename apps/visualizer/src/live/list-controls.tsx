@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
 import { Button } from "../ui/controls.tsx";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
-const text = words.pages;
+const text = labels.pages;
 
 /** Moves through a list. `cursors` holds the cursor of each page after the first, up to the current one. */
 export function Pager({

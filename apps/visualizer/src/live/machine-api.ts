@@ -1,5 +1,5 @@
 import { type Fields, fieldsOf } from "./decode.ts";
-import { type Answer, ask, jsonOf, optionalText } from "./node-api.ts";
+import { type ApiResponse, sendRequest, readJson, optionalText } from "./node-api.ts";
 
 /** A page of a list, and the cursor of the next page. */
 export interface ListPage<Item> {
@@ -81,32 +81,36 @@ export interface FailuresQuery {
 export type FailureAction = "retry" | "discard";
 
 /** Fetches a page of instances with the counts of their pending work, in one request. */
-export function instancesAt(
+export function fetchInstances(
   base: string,
   { machine, ...query }: InstancesQuery,
   signal: AbortSignal,
-): Promise<Answer<ListPage<Instance>>> {
-  const url = `${base}v1/machines/${encodeURIComponent(machine)}?${parametersOf({ ...query, pending: "true" })}`;
-  return ask(url, signal, async (response) => pageIn(fieldsOf(await jsonOf(response)), "machines", instanceIn));
+): Promise<ApiResponse<ListPage<Instance>>> {
+  const url = `${base}v1/machines/${encodeURIComponent(machine)}?${toSearchParams({ ...query, pending: "true" })}`;
+  return sendRequest(url, signal, async (response) =>
+    decodePage(fieldsOf(await readJson(response)), "machines", decodeInstance),
+  );
 }
 
-export function pendingAt(
+export function fetchPendingWork(
   base: string,
   machine: string,
   id: string,
   signal: AbortSignal,
-): Promise<Answer<PendingWork>> {
+): Promise<ApiResponse<PendingWork>> {
   const url = `${base}v1/machines/${encodeURIComponent(machine)}/${encodeURIComponent(id)}/pending`;
-  return ask(url, signal, async (response) => pendingIn(fieldsOf(await jsonOf(response))));
+  return sendRequest(url, signal, async (response) => decodePendingWork(fieldsOf(await readJson(response))));
 }
 
-export function failuresAt(
+export function fetchFailures(
   base: string,
   query: FailuresQuery,
   signal: AbortSignal,
-): Promise<Answer<ListPage<WorkFailure>>> {
-  const url = `${base}v1/failures?${parametersOf({ ...query })}`;
-  return ask(url, signal, async (response) => pageIn(fieldsOf(await jsonOf(response)), "failures", failureIn));
+): Promise<ApiResponse<ListPage<WorkFailure>>> {
+  const url = `${base}v1/failures?${toSearchParams({ ...query })}`;
+  return sendRequest(url, signal, async (response) =>
+    decodePage(fieldsOf(await readJson(response)), "failures", decodeFailure),
+  );
 }
 
 /** Retries or discards a failure. If it rejects, the outcome is unknown. */
@@ -115,23 +119,25 @@ export function resolveFailure(
   failureId: string,
   action: FailureAction,
   signal: AbortSignal,
-): Promise<Answer<undefined>> {
+): Promise<ApiResponse<undefined>> {
   const url = `${base}v1/failures/${encodeURIComponent(failureId)}`;
-  const none = async (): Promise<undefined> => undefined;
-  return action === "retry" ? ask(`${url}/retry`, signal, none, "POST") : ask(url, signal, none, "DELETE");
+  const ignoreBody = async (): Promise<undefined> => undefined;
+  return action === "retry"
+    ? sendRequest(`${url}/retry`, signal, ignoreBody, "POST")
+    : sendRequest(url, signal, ignoreBody, "DELETE");
 }
 
-function parametersOf(query: Readonly<Record<string, string | number | undefined>>): URLSearchParams {
+function toSearchParams(query: Readonly<Record<string, string | number | undefined>>): URLSearchParams {
   return new URLSearchParams(
     Object.entries(query).flatMap(([name, value = ""]) => (value === "" ? [] : [[name, String(value)]])),
   );
 }
 
-function pageIn<Item>(fields: Fields, name: string, itemIn: (item: Fields) => Item): ListPage<Item> {
-  return { items: fields.list(name).map(itemIn), next: optionalText(fields, "next") };
+function decodePage<Item>(fields: Fields, name: string, decodeItem: (item: Fields) => Item): ListPage<Item> {
+  return { items: fields.list(name).map(decodeItem), next: optionalText(fields, "next") };
 }
 
-function instanceIn(fields: Fields): Instance {
+function decodeInstance(fields: Fields): Instance {
   // A voter with an older release does not report the counts.
   const counts = fields.has("pending") ? fields.fields("pending") : undefined;
   const count = (name: string): number => counts?.number(name) ?? 0;
@@ -143,7 +149,7 @@ function instanceIn(fields: Fields): Instance {
   };
 }
 
-function pendingIn(fields: Fields): PendingWork {
+function decodePendingWork(fields: Fields): PendingWork {
   return {
     alarms: fields.list("alarms").map((alarm) => ({
       name: alarm.text("name"),
@@ -172,7 +178,7 @@ function pendingIn(fields: Fields): PendingWork {
   };
 }
 
-function failureIn(fields: Fields): WorkFailure {
+function decodeFailure(fields: Fields): WorkFailure {
   const to = fields.has("to") ? fields.fields("to") : undefined;
   return {
     failureId: fields.text("failureId"),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Buckets, bucketsOf, parseMetrics, quantileBetween, total } from "./metrics.ts";
+import { type Buckets, bucketsOf, parseMetrics, quantileBetween, sumSamples } from "./metrics.ts";
 
 const text = `# HELP quorate_proposer_requests_total Operations by outcome
 # TYPE quorate_proposer_requests_total counter
@@ -19,11 +19,11 @@ quorate_seconds_bucket{le="+Inf",op="b"} 1
 describe("Prometheus metrics parsing", () => {
   it("selects samples by name and labels, and sums over unspecified labels", () => {
     const metrics = parseMetrics(text);
-    expect(total(metrics, "quorate_cluster_epoch")).toBe(5);
-    expect(total(metrics, "quorate_proposer_requests_total")).toBe(11);
-    expect(total(metrics, "quorate_proposer_requests_total", { op: "change" })).toBe(4);
-    expect(total(metrics, "quorate_proposer_requests_total", { op: "change", outcome: "unknown" })).toBe(1);
-    expect(total(metrics, "quorate_not_there")).toBe(0);
+    expect(sumSamples(metrics, "quorate_cluster_epoch")).toBe(5);
+    expect(sumSamples(metrics, "quorate_proposer_requests_total")).toBe(11);
+    expect(sumSamples(metrics, "quorate_proposer_requests_total", { op: "change" })).toBe(4);
+    expect(sumSamples(metrics, "quorate_proposer_requests_total", { op: "change", outcome: "unknown" })).toBe(1);
+    expect(sumSamples(metrics, "quorate_not_there")).toBe(0);
   });
 
   it("parses escaped labels and exponents, and skips process metrics and malformed lines", () => {
@@ -44,23 +44,23 @@ describe("Prometheus metrics parsing", () => {
 
 describe("quantileBetween", () => {
   const bounds = [1, 2, 4, Infinity];
-  const at = (...counts: readonly number[]): Buckets => ({ bounds, counts });
+  const buckets = (...counts: readonly number[]): Buckets => ({ bounds, counts });
 
   it("uses only the observations between the two histogram snapshots", () => {
     // A hundred earlier fast observations, then four between 2 and 4.
-    expect(quantileBetween(at(100, 100, 100, 100), at(100, 100, 104, 104), 0.5)).toBeCloseTo(3);
-    expect(quantileBetween(undefined, at(100, 100, 104, 104), 0.5)).toBeCloseTo(0.52);
+    expect(quantileBetween(buckets(100, 100, 100, 100), buckets(100, 100, 104, 104), 0.5)).toBeCloseTo(3);
+    expect(quantileBetween(undefined, buckets(100, 100, 104, 104), 0.5)).toBeCloseTo(0.52);
   });
 
   it("interpolates within the bucket", () => {
-    expect(quantileBetween(undefined, at(10, 10, 10, 10), 0.5)).toBeCloseTo(0.5);
-    expect(quantileBetween(undefined, at(0, 10, 10, 10), 0.99)).toBeCloseTo(1.99);
-    expect(quantileBetween(undefined, at(5, 10, 10, 10), 0.5)).toBeCloseTo(1);
+    expect(quantileBetween(undefined, buckets(10, 10, 10, 10), 0.5)).toBeCloseTo(0.5);
+    expect(quantileBetween(undefined, buckets(0, 10, 10, 10), 0.99)).toBeCloseTo(1.99);
+    expect(quantileBetween(undefined, buckets(5, 10, 10, 10), 0.5)).toBeCloseTo(1);
   });
 
   it("returns the last finite bound for larger values, and null without observations", () => {
-    expect(quantileBetween(undefined, at(0, 0, 0, 3), 0.5)).toBe(4);
-    expect(quantileBetween(at(1, 1, 1, 1), at(1, 1, 1, 1), 0.5)).toBeNull();
+    expect(quantileBetween(undefined, buckets(0, 0, 0, 3), 0.5)).toBe(4);
+    expect(quantileBetween(buckets(1, 1, 1, 1), buckets(1, 1, 1, 1), 0.5)).toBeNull();
     expect(quantileBetween(undefined, { bounds: [], counts: [] }, 0.5)).toBeNull();
   });
 });

@@ -7,7 +7,7 @@ export interface Sample {
 /** A node's metrics by name, excluding process metrics. */
 export type Metrics = ReadonlyMap<string, readonly Sample[]>;
 
-const own = "quorate_";
+const metricPrefix = "quorate_";
 const line = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? +(\S+)(?: +-?\d+)?$/;
 const label = /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/g;
 
@@ -15,18 +15,18 @@ const label = /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/g;
 export function parseMetrics(text: string): Metrics {
   const metrics = new Map<string, Sample[]>();
   for (const each of text.split("\n")) {
-    if (!each.startsWith(own)) continue;
+    if (!each.startsWith(metricPrefix)) continue;
     const [, name, labels = "", digits = ""] = line.exec(each.trimEnd()) ?? [];
     if (name === undefined) continue;
     const samples = metrics.get(name) ?? [];
-    samples.push({ labels: labelsIn(labels), value: numberOf(digits) });
+    samples.push({ labels: parseLabels(labels), value: parseNumber(digits) });
     metrics.set(name, samples);
   }
   return metrics;
 }
 
 /** The sum of the samples with these labels; 0 where there is none yet. */
-export function total(metrics: Metrics, name: string, labels: Readonly<Record<string, string>> = {}): number {
+export function sumSamples(metrics: Metrics, name: string, labels: Readonly<Record<string, string>> = {}): number {
   return samplesWith(metrics, name, labels).reduce((sum, { value }) => sum + value, 0);
 }
 
@@ -40,7 +40,7 @@ export interface Buckets {
 export function bucketsOf(metrics: Metrics, name: string, labels: Readonly<Record<string, string>> = {}): Buckets {
   const counts = new Map<number, number>();
   for (const { labels: found, value } of samplesWith(metrics, `${name}_bucket`, labels)) {
-    const bound = numberOf(found["le"] ?? "");
+    const bound = parseNumber(found["le"] ?? "");
     counts.set(bound, (counts.get(bound) ?? 0) + value);
   }
   const sorted = [...counts].toSorted(([a], [b]) => a - b);
@@ -70,14 +70,14 @@ function samplesWith(metrics: Metrics, name: string, labels: Readonly<Record<str
   return (metrics.get(name) ?? []).filter(({ labels: found }) => wanted.every(([key, value]) => found[key] === value));
 }
 
-function labelsIn(text: string): Readonly<Record<string, string>> {
-  return Object.fromEntries([...text.matchAll(label)].map(([, name = "", value = ""]) => [name, unescaped(value)]));
+function parseLabels(text: string): Readonly<Record<string, string>> {
+  return Object.fromEntries([...text.matchAll(label)].map(([, name = "", value = ""]) => [name, unescapeLabel(value)]));
 }
 
-function unescaped(text: string): string {
+function unescapeLabel(text: string): string {
   return text.replace(/\\(.)/g, (_, character: string) => (character === "n" ? "\n" : character));
 }
 
-function numberOf(text: string): number {
+function parseNumber(text: string): number {
   return text === "+Inf" ? Number.POSITIVE_INFINITY : text === "-Inf" ? Number.NEGATIVE_INFINITY : Number(text);
 }

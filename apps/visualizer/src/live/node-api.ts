@@ -28,12 +28,12 @@ export interface NodeStatus {
     readonly collected: number;
   };
   /** The replication lag of each member; empty in a joint configuration. */
-  readonly standings: readonly Standing[];
+  readonly standings: readonly ReplicationStatus[];
   readonly change: ChangeProgress | null;
 }
 
 /** Whether a member is up to date, as far as this node knows. */
-export interface Standing {
+export interface ReplicationStatus {
   readonly storeId: string;
   /** One of `whole`, `catching up` and `unheard`. */
   readonly state: string;
@@ -111,61 +111,69 @@ export interface RegistersQuery {
 }
 
 /** A node's response: the requested value, or the reason why it is unavailable. */
-export type Answer<Value> =
+export type ApiResponse<Value> =
   | { readonly kind: "ok"; readonly value: Value }
   | { readonly kind: "refused"; readonly reason: string; readonly detail: string };
 
 /** The responses from one poll of a node. */
-export interface Look {
-  readonly status: Answer<NodeStatus>;
-  readonly membership: Answer<Membership>;
+export interface PollResult {
+  readonly status: ApiResponse<NodeStatus>;
+  readonly membership: ApiResponse<Membership>;
   /** In the text format of Prometheus. */
-  readonly metrics: Answer<string>;
+  readonly metrics: ApiResponse<string>;
 }
 
 /**
  * Polls the node whose REST API has the URL prefix `base`. Rejects with {@link StrangeAnswer} if the server is not a
  * node, and with the `fetch` error if there is no response.
  */
-export async function lookAt(base: string, signal: AbortSignal): Promise<Look> {
+export async function pollNode(base: string, signal: AbortSignal): Promise<PollResult> {
   const [status, membership, metrics] = await Promise.all([
-    ask(`${base}v1/status`, signal, async (response) => statusIn(fieldsOf(await jsonOf(response)))),
-    ask(`${base}v1/members`, signal, async (response) => membershipIn(fieldsOf(await jsonOf(response)))),
-    ask(`${base}metrics`, signal, (response) => response.text()),
+    sendRequest(`${base}v1/status`, signal, async (response) => decodeStatus(fieldsOf(await readJson(response)))),
+    sendRequest(`${base}v1/members`, signal, async (response) => decodeMembership(fieldsOf(await readJson(response)))),
+    sendRequest(`${base}metrics`, signal, (response) => response.text()),
   ]);
   return { status, membership, metrics };
 }
 
 /** Fetches a page of the registers in the node's store. Rejects as {@link pollNode} does. */
-export function registersAt(base: string, query: RegistersQuery, signal: AbortSignal): Promise<Answer<RegisterPage>> {
+export function fetchRegisters(
+  base: string,
+  query: RegistersQuery,
+  signal: AbortSignal,
+): Promise<ApiResponse<RegisterPage>> {
   const { prefix, after = "", limit } = query;
   const parameters = new URLSearchParams({ prefix, after, limit: String(limit) });
-  return ask(`${base}v1/registers?${parameters}`, signal, async (response) => pageIn(fieldsOf(await jsonOf(response))));
+  return sendRequest(`${base}v1/registers?${parameters}`, signal, async (response) =>
+    decodeRegisterPage(fieldsOf(await readJson(response))),
+  );
 }
 
 /** Fetches the status of autopilot. Rejects as {@link pollNode} does. */
-export function autopilotAt(base: string, signal: AbortSignal): Promise<Answer<AutopilotStatus>> {
-  return ask(`${base}v1/autopilot`, signal, async (response) => autopilotIn(fieldsOf(await jsonOf(response))));
+export function fetchAutopilot(base: string, signal: AbortSignal): Promise<ApiResponse<AutopilotStatus>> {
+  return sendRequest(`${base}v1/autopilot`, signal, async (response) =>
+    decodeAutopilot(fieldsOf(await readJson(response))),
+  );
 }
 
 /** Sends one request, and decodes its response with `read`. Rejects as {@link pollNode} does. */
-export async function ask<Value>(
+export async function sendRequest<Value>(
   url: string,
   signal: AbortSignal,
   read: (response: Response) => Promise<Value>,
   method = "GET",
-): Promise<Answer<Value>> {
+): Promise<ApiResponse<Value>> {
   const response = await fetch(url, { method, signal, cache: "no-store", redirect: "error" });
   if (response.ok) return { kind: "ok", value: await read(response) };
   if (response.headers.get("content-type") !== "application/problem+json") {
     throw new StrangeAnswer(`${url} returned status ${response.status} with a body that is not a quorate response`);
   }
-  const problem = fieldsOf(await jsonOf(response));
+  const problem = fieldsOf(await readJson(response));
   return { kind: "refused", reason: problem.text("reason"), detail: problem.text("detail") };
 }
 
 /** Parses the body. Throws {@link StrangeAnswer} if it is not JSON. */
-export async function jsonOf(response: Response): Promise<unknown> {
+export async function readJson(response: Response): Promise<unknown> {
   try {
     return await response.json();
   } catch (error) {
@@ -175,7 +183,7 @@ export async function jsonOf(response: Response): Promise<unknown> {
 }
 
 /** Decodes `/v1/status`. */
-export function statusIn(fields: Fields): NodeStatus {
+export function decodeStatus(fields: Fields): NodeStatus {
   const collection = fields.fields("collection");
   const change = fields.fieldsOrNull("change");
   return {
@@ -216,17 +224,17 @@ export function statusIn(fields: Fields): NodeStatus {
   };
 }
 
-function membershipIn(fields: Fields): Membership {
+function decodeMembership(fields: Fields): Membership {
   return {
     epoch: fields.number("epoch"),
     joint: fields.flag("joint"),
-    members: fields.list("members").map(memberIn),
-    joining: fields.list("joining").map(memberIn),
-    standbys: fields.list("standbys").map(memberIn),
+    members: fields.list("members").map(decodeMember),
+    joining: fields.list("joining").map(decodeMember),
+    standbys: fields.list("standbys").map(decodeMember),
   };
 }
 
-function memberIn(fields: Fields): Member {
+function decodeMember(fields: Fields): Member {
   return {
     name: fields.text("name"),
     storeId: fields.text("storeId"),
@@ -236,7 +244,7 @@ function memberIn(fields: Fields): Member {
   };
 }
 
-function autopilotIn(fields: Fields): AutopilotStatus {
+function decodeAutopilot(fields: Fields): AutopilotStatus {
   const settings = fields.has("settings") ? fields.fields("settings") : undefined;
   return {
     state: fields.text("state"),
@@ -257,11 +265,11 @@ export function optionalText(fields: Fields, name: string): string | undefined {
   return fields.has(name) ? fields.text(name) : undefined;
 }
 
-function pageIn(fields: Fields): RegisterPage {
-  return { registers: fields.list("registers").map(registerIn), next: fields.textOrNull("next") };
+function decodeRegisterPage(fields: Fields): RegisterPage {
+  return { registers: fields.list("registers").map(decodeRegister), next: fields.textOrNull("next") };
 }
 
-function registerIn(fields: Fields): Register {
+function decodeRegister(fields: Fields): Register {
   return {
     key: fields.text("key"),
     kind: fields.text("kind"),

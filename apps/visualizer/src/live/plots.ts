@@ -1,6 +1,6 @@
-import { duration, quantity } from "./format.ts";
-import type { Moment } from "./readings.ts";
-import { words } from "./words.ts";
+import { formatDuration, formatQuantity } from "./format.ts";
+import type { DataPoint } from "./readings.ts";
+import { labels } from "./words.ts";
 
 /** A line of a plot. */
 export interface Series {
@@ -9,7 +9,7 @@ export interface Series {
   readonly colour: string;
   /** Distinguishes lines without relying on colour. */
   readonly dashed: boolean;
-  readonly valueOf: (moment: Moment) => number | null;
+  readonly valueOf: (dataPoint: DataPoint) => number | null;
 }
 
 /** A plot over time. */
@@ -20,69 +20,72 @@ export interface PlotSpec {
   readonly format: (value: number) => string;
 }
 
-function rate(name: string, colour: string, of: keyof NonNullable<Moment["rates"]>, dashed = false): Series {
+function rateSeries(name: string, colour: string, of: keyof NonNullable<DataPoint["rates"]>, dashed = false): Series {
   return { name, colour, dashed, valueOf: ({ rates }) => rates && rates[of] };
 }
 
-function quantile(name: string, colour: string, of: keyof Moment["durations"], which: "p50" | "p99"): Series {
+function quantileSeries(name: string, colour: string, of: keyof DataPoint["durations"], which: "p50" | "p99"): Series {
   return { name, colour, dashed: which === "p99", valueOf: ({ durations }) => durations[of][which] };
 }
 
 /** The plots of the page. */
 export const plots: readonly PlotSpec[] = [
   {
-    title: words.plots.operations,
-    format: quantity,
+    title: labels.plots.operations,
+    format: formatQuantity,
     series: [
-      rate(words.plots.changes, "--accent", "changes"),
-      rate(words.plots.reads, "--good", "reads"),
-      rate(words.plots.refused, "--warn", "refused", true),
-      rate(words.plots.unknown, "--bad", "unknown", true),
+      rateSeries(labels.plots.changes, "--accent", "changes"),
+      rateSeries(labels.plots.reads, "--good", "reads"),
+      rateSeries(labels.plots.refused, "--warn", "refused", true),
+      rateSeries(labels.plots.unknown, "--bad", "unknown", true),
     ],
   },
   {
-    title: words.plots.latency,
-    format: duration,
+    title: labels.plots.latency,
+    format: formatDuration,
     series: [
-      quantile(words.plots.changeP50, "--accent", "change", "p50"),
-      quantile(words.plots.changeP99, "--accent", "change", "p99"),
-      quantile(words.plots.readP50, "--good", "read", "p50"),
-      quantile(words.plots.readP99, "--good", "read", "p99"),
+      quantileSeries(labels.plots.changeP50, "--accent", "change", "p50"),
+      quantileSeries(labels.plots.changeP99, "--accent", "change", "p99"),
+      quantileSeries(labels.plots.readP50, "--good", "read", "p50"),
+      quantileSeries(labels.plots.readP99, "--good", "read", "p99"),
     ],
   },
   {
-    title: words.plots.work,
-    format: quantity,
+    title: labels.plots.work,
+    format: formatQuantity,
     series: [
-      rate(words.plots.syncs, "--accent", "syncs"),
-      rate(words.plots.frames, "--good", "frames"),
-      rate(words.plots.messages, "--muted", "messages", true),
-      rate(words.plots.conflicts, "--bad", "conflicts", true),
+      rateSeries(labels.plots.syncs, "--accent", "syncs"),
+      rateSeries(labels.plots.frames, "--good", "frames"),
+      rateSeries(labels.plots.messages, "--muted", "messages", true),
+      rateSeries(labels.plots.conflicts, "--bad", "conflicts", true),
     ],
   },
   {
-    title: words.plots.sync,
-    format: duration,
+    title: labels.plots.sync,
+    format: formatDuration,
     series: [
-      quantile(words.plots.p50, "--accent", "sync", "p50"),
-      quantile(words.plots.p99, "--accent", "sync", "p99"),
+      quantileSeries(labels.plots.p50, "--accent", "sync", "p50"),
+      quantileSeries(labels.plots.p99, "--accent", "sync", "p99"),
     ],
   },
 ];
 
 /** The plot data as columns: times in seconds, then the values of each series. */
-export function columnsOf({ series }: PlotSpec, moments: readonly Moment[]): readonly (readonly (number | null)[])[] {
-  return [moments.map(({ atMs }) => atMs / 1_000), ...series.map(({ valueOf }) => moments.map(valueOf))];
+export function columnsOf(
+  { series }: PlotSpec,
+  dataPoints: readonly DataPoint[],
+): readonly (readonly (number | null)[])[] {
+  return [dataPoints.map(({ atMs }) => atMs / 1_000), ...series.map(({ valueOf }) => dataPoints.map(valueOf))];
 }
 
 /** A text summary of the plot for screen readers. */
-export function summaryOf({ title, series, format }: PlotSpec, moments: readonly Moment[]): string {
+export function summaryOf({ title, series, format }: PlotSpec, dataPoints: readonly DataPoint[]): string {
   const parts = series.map(({ name, valueOf }) => {
-    const values = moments.map(valueOf).filter((value) => value !== null);
+    const values = dataPoints.map(valueOf).filter((value) => value !== null);
     const last = values.at(-1);
-    if (last === undefined) return `${name} ${words.plots.nothingYet}`;
+    if (last === undefined) return `${name} ${labels.plots.nothingYet}`;
     const [lowest, highest] = [Math.min(...values), Math.max(...values)];
-    return words.plots.summaryOf(name, format(last), format(lowest), format(highest));
+    return labels.plots.summaryOf(name, format(last), format(lowest), format(highest));
   });
-  return words.plots.summary(title, parts);
+  return labels.plots.summary(title, parts);
 }

@@ -3,7 +3,7 @@ export interface PollingHost {
   /** The current time in milliseconds. */
   now(): number;
   /** Runs `task` once after `delayMs`; the returned function cancels it. */
-  after(delayMs: number, task: () => void): () => void;
+  schedule(delayMs: number, task: () => void): () => void;
   isVisible(): boolean;
   /** Runs `task` whenever the page becomes visible. Returns a function that unsubscribes. */
   onVisible(task: () => void): () => void;
@@ -12,19 +12,19 @@ export interface PollingHost {
 export interface PollingOptions<Result> {
   readonly host: PollingHost;
   /** The interval between the starts of two requests. */
-  readonly everyMs: number;
+  readonly intervalMs: number;
   /** The minimum pause after a request, as a multiple of its latency. Default: 0. */
   readonly pauseFactor?: number;
   /** The timeout of one request. */
-  readonly deadlineMs: number;
-  readonly ask: (signal: AbortSignal) => Promise<Result>;
-  readonly onAnswer: (result: Result, atMs: number) => void;
+  readonly timeoutMs: number;
+  readonly request: (signal: AbortSignal) => Promise<Result>;
+  readonly onResponse: (result: Result, atMs: number) => void;
   readonly onFailure: (error: unknown, atMs: number) => void;
 }
 
 export interface Polling {
   /** Polls immediately. Any pending request is aborted and its response ignored. */
-  again(): void;
+  pollNow(): void;
   stop(): void;
 }
 
@@ -32,48 +32,51 @@ const pauseMsMax = 10_000;
 
 /** Polls repeatedly, one request at a time, while the page is visible. */
 export function startPolling<Result>(options: PollingOptions<Result>): Polling {
-  const { host, everyMs, deadlineMs, pauseFactor = 0, ask, onAnswer, onFailure } = options;
+  const { host, intervalMs, timeoutMs, pauseFactor = 0, request, onResponse, onFailure } = options;
   let current: AbortController | undefined;
   let cancelNext: (() => void) | undefined;
 
-  function begin(): void {
+  function poll(): void {
     cancelNext?.();
     current?.abort();
     current = undefined;
     // Polling resumes when the page becomes visible again.
     if (!host.isVisible()) return;
-    const question = new AbortController();
-    current = question;
+    const controller = new AbortController();
+    current = controller;
     const startedAtMs = host.now();
-    const cancelDeadline = host.after(deadlineMs, () =>
-      question.abort(new Error(`no response within ${deadlineMs} ms`)),
+    const cancelDeadline = host.schedule(timeoutMs, () =>
+      controller.abort(new Error(`no response within ${timeoutMs} ms`)),
     );
-    const end = (tell: () => void) => {
+    const finish = (notify: () => void) => {
       cancelDeadline();
-      if (current !== question) return;
+      if (current !== controller) return;
       current = undefined;
       const latencyMs = host.now() - startedAtMs;
-      cancelNext = host.after(Math.max(0, everyMs - latencyMs, Math.min(pauseFactor * latencyMs, pauseMsMax)), begin);
-      tell();
+      cancelNext = host.schedule(
+        Math.max(0, intervalMs - latencyMs, Math.min(pauseFactor * latencyMs, pauseMsMax)),
+        poll,
+      );
+      notify();
     };
-    ask(question.signal).then(
-      (result) => end(() => onAnswer(result, host.now())),
-      (error: unknown) => end(() => onFailure(error, host.now())),
+    request(controller.signal).then(
+      (result) => finish(() => onResponse(result, host.now())),
+      (error: unknown) => finish(() => onFailure(error, host.now())),
     );
   }
 
-  const endWatching = host.onVisible(() => {
-    if (current === undefined) begin();
+  const unsubscribe = host.onVisible(() => {
+    if (current === undefined) poll();
   });
-  begin();
+  poll();
   return {
-    again: begin,
+    pollNow: poll,
     stop() {
-      endWatching();
+      unsubscribe();
       cancelNext?.();
-      const question = current;
+      const controller = current;
       current = undefined;
-      question?.abort();
+      controller?.abort();
     },
   };
 }
@@ -81,16 +84,16 @@ export function startPolling<Result>(options: PollingOptions<Result>): Polling {
 /** The polling host of a real browser. */
 export const browserHost: PollingHost = {
   now: () => Date.now(),
-  after: (delayMs, task) => {
+  schedule: (delayMs, task) => {
     const timer = setTimeout(task, delayMs);
     return () => clearTimeout(timer);
   },
   isVisible: () => document.visibilityState === "visible",
   onVisible: (task) => {
-    const changed = () => {
+    const onVisibilityChange = () => {
       if (document.visibilityState === "visible") task();
     };
-    document.addEventListener("visibilitychange", changed);
-    return () => document.removeEventListener("visibilitychange", changed);
+    document.addEventListener("visibilitychange", onVisibilityChange);
+    return () => document.removeEventListener("visibilitychange", onVisibilityChange);
   },
 };

@@ -1,4 +1,4 @@
-import { type Buckets, type Metrics, bucketsOf, quantileBetween, total } from "./metrics.ts";
+import { type Buckets, type Metrics, bucketsOf, quantileBetween, sumSamples } from "./metrics.ts";
 
 /** A snapshot of a node's cumulative counters. */
 export interface Reading {
@@ -11,7 +11,7 @@ type Counter = "changes" | "reads" | "refused" | "unknown" | "syncs" | "frames" 
 type Duration = "change" | "read" | "sync";
 
 /** One data point of the plots: rates per second and durations in seconds; null where there is no data. */
-export interface Moment {
+export interface DataPoint {
   readonly atMs: number;
   readonly rates: Readonly<Record<Counter, number>> | null;
   readonly durations: Readonly<Record<Duration, Quantiles>>;
@@ -26,7 +26,7 @@ export interface Quantiles {
 export const historyMs: number = 10 * 60 * 1_000;
 
 /** The maximum number of data points kept, even if the local clock jumps. */
-const momentsMax = 700;
+const dataPointsMax = 700;
 
 /** The window for latency quantiles. A single second may contain too few observations. */
 export const durationsMs = 10_000;
@@ -35,31 +35,31 @@ export const durationsMs = 10_000;
 export const gapMs = 5_000;
 
 /** The bounded history of a node's readings. */
-export interface Track {
+export interface MetricsHistory {
   /** Oldest first, covering only the latency window. */
   readonly readings: readonly Reading[];
-  readonly moments: readonly Moment[];
+  readonly dataPoints: readonly DataPoint[];
 }
 
-export const emptyTrack: Track = { readings: [], moments: [] };
+export const emptyHistory: MetricsHistory = { readings: [], dataPoints: [] };
 
 /** Extracts the plotted values from a node's metrics. */
 export function readingOf(metrics: Metrics, atMs: number): Reading {
   const requests = (labels: Readonly<Record<string, string>>) =>
-    total(metrics, "quorate_proposer_requests_total", labels);
+    sumSamples(metrics, "quorate_proposer_requests_total", labels);
   const durationOf = (op: string) => bucketsOf(metrics, "quorate_proposer_request_duration_seconds", { op });
   return {
     atMs,
     counters: {
       changes: requests({ op: "change", outcome: "applied" }),
       // The node's own readiness reads are not client calls.
-      reads: requests({ op: "read", outcome: "applied" }) - total(metrics, "quorate_proposer_probes_total"),
+      reads: requests({ op: "read", outcome: "applied" }) - sumSamples(metrics, "quorate_proposer_probes_total"),
       refused: requests({ outcome: "not-applied" }),
       unknown: requests({ outcome: "unknown" }),
-      syncs: total(metrics, "quorate_disk_batch_fsync_duration_seconds_count"),
-      frames: total(metrics, "quorate_network_frame_messages_count"),
-      messages: total(metrics, "quorate_network_frame_messages_sum"),
-      conflicts: total(metrics, "quorate_proposer_conflicts_total"),
+      syncs: sumSamples(metrics, "quorate_disk_batch_fsync_duration_seconds_count"),
+      frames: sumSamples(metrics, "quorate_network_frame_messages_count"),
+      messages: sumSamples(metrics, "quorate_network_frame_messages_sum"),
+      conflicts: sumSamples(metrics, "quorate_proposer_conflicts_total"),
     },
     durations: {
       change: durationOf("change"),
@@ -70,24 +70,24 @@ export function readingOf(metrics: Metrics, atMs: number): Reading {
 }
 
 /** Adds a reading to the history. A node restart or a pause in polling leaves a gap in the plots. */
-export function followed({ readings, moments }: Track, reading: Reading): Track {
+export function appendReading({ readings, dataPoints }: MetricsHistory, reading: Reading): MetricsHistory {
   const before = readings.at(-1);
-  const kept = moments.filter(({ atMs }) => atMs > reading.atMs - historyMs).slice(1 - momentsMax);
-  if (before === undefined || !continues(before, reading)) {
-    return { readings: [reading], moments: before === undefined ? kept : [...kept, nothingAt(reading.atMs)] };
+  const kept = dataPoints.filter(({ atMs }) => atMs > reading.atMs - historyMs).slice(1 - dataPointsMax);
+  if (before === undefined || !isContinuation(before, reading)) {
+    return { readings: [reading], dataPoints: before === undefined ? kept : [...kept, emptyDataPoint(reading.atMs)] };
   }
   const recent = readings.filter(({ atMs }) => atMs >= reading.atMs - durationsMs);
-  return { readings: [...recent, reading], moments: [...kept, momentOf(recent[0] ?? before, before, reading)] };
+  return { readings: [...recent, reading], dataPoints: [...kept, dataPointOf(recent[0] ?? before, before, reading)] };
 }
 
-function continues(before: Reading, { atMs, counters }: Reading): boolean {
-  const passedMs = atMs - before.atMs;
-  if (passedMs <= 0 || passedMs > gapMs) return false;
+function isContinuation(before: Reading, { atMs, counters }: Reading): boolean {
+  const elapsedMs = atMs - before.atMs;
+  if (elapsedMs <= 0 || elapsedMs > gapMs) return false;
   // Counters never decrease within one process.
   return counterNames(counters).every((name) => counters[name] >= before.counters[name]);
 }
 
-function momentOf(oldest: Reading, before: Reading, { atMs, counters, durations }: Reading): Moment {
+function dataPointOf(oldest: Reading, before: Reading, { atMs, counters, durations }: Reading): DataPoint {
   const seconds = (atMs - before.atMs) / 1_000;
   const rate = (name: Counter): readonly [Counter, number] => [
     name,
@@ -107,7 +107,7 @@ function momentOf(oldest: Reading, before: Reading, { atMs, counters, durations 
 
 const none: Quantiles = { p50: null, p99: null };
 
-function nothingAt(atMs: number): Moment {
+function emptyDataPoint(atMs: number): DataPoint {
   return { atMs, rates: null, durations: { change: none, read: none, sync: none } };
 }
 

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { StrangeAnswer, fieldsOf } from "./decode.ts";
-import { type Answer, type Look, type Membership, type NodeStatus, statusIn } from "./node-api.ts";
-import { type LiveState, afterEvent, initialState, membersIn } from "./state.ts";
+import { type ApiResponse, type PollResult, type Membership, type NodeStatus, decodeStatus } from "./node-api.ts";
+import { type LiveState, reduceLiveState, initialState, allMembersOf } from "./state.ts";
 import {
-  behindSentence,
-  configurationSentence,
+  laggingMembersWarning,
+  describeConfiguration,
   keysCopied,
-  lostMajorities,
+  lostMajorityWarnings,
   memberRows,
   phaseRows,
   registerRow,
-  ringsOf,
+  quorumSetsOf,
   roleText,
-  seenSentence,
-  suspendedSentence,
+  describeObservedConfiguration,
+  suspendedVoterWarning,
 } from "./views.ts";
 
-const ok = <Value>(value: Value): Answer<Value> => ({ kind: "ok", value });
+const ok = <Value>(value: Value): ApiResponse<Value> => ({ kind: "ok", value });
 const member = (name: string, store = `store-${name}`) => ({ name, storeId: store, peerUrl: `http://${name}:1` });
 
 const stable = (epoch: number, ...names: readonly string[]): Membership => ({
@@ -56,47 +56,47 @@ const statusText = {
   ],
   change: null,
 };
-const status: NodeStatus = statusIn(fieldsOf(statusText));
+const status: NodeStatus = decodeStatus(fieldsOf(statusText));
 const metrics = 'quorate_network_peer_up{peer="http://n2:1"} 1\nquorate_network_peer_up{peer="http://n3:1"} 0';
 
-const look = (parts: Partial<Look> = {}): Look => ({
+const pollResult = (parts: Partial<PollResult> = {}): PollResult => ({
   status: ok(status),
   membership: ok(stable(1, "n1", "n2", "n3", "n4")),
   metrics: ok(metrics),
   ...parts,
 });
-const looked = (state: LiveState, atMs: number, parts: Partial<Look> = {}) =>
-  afterEvent(state, { kind: "looked", look: look(parts), atMs });
-const failed = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
-  afterEvent(state, { kind: "failed", error, atMs });
+const afterPoll = (state: LiveState, atMs: number, parts: Partial<PollResult> = {}) =>
+  reduceLiveState(state, { kind: "looked", look: pollResult(parts), atMs });
+const afterFailure = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
+  reduceLiveState(state, { kind: "failed", error, atMs });
 
 describe("live view of a cluster with a witness", () => {
   const withRoles = (...roles: readonly string[]) => roles.map((role, index) => ({ ...member(`n${index + 1}`), role }));
   const stateOf = (membership: Membership, n2: number, n3: number): LiveState =>
-    looked(initialState, 0, {
+    afterPoll(initialState, 0, {
       membership: ok(membership),
       metrics: ok(
         `quorate_network_peer_up{peer="http://n2:1"} ${n2}\nquorate_network_peer_up{peer="http://n3:1"} ${n3}`,
       ),
     });
-  const whole = { ...stable(3), members: withRoles("voter", "voter", "witness") };
+  const healthy = { ...stable(3), members: withRoles("voter", "voter", "witness") };
 
   it("shows a quorum of two voters, and no warning while a failover is possible", () => {
-    expect(ringsOf(whole).map(({ label }) => label)).toEqual(["2 of 2"]);
-    expect(lostMajorities(stateOf(whole, 0, 1))).toEqual([]);
-    expect(lostMajorities(stateOf(whole, 0, 0))).toHaveLength(1);
-    expect(suspendedSentence(stateOf(whole, 1, 1))).toBeUndefined();
+    expect(quorumSetsOf(healthy).map(({ label }) => label)).toEqual(["2 of 2"]);
+    expect(lostMajorityWarnings(stateOf(healthy, 0, 1))).toEqual([]);
+    expect(lostMajorityWarnings(stateOf(healthy, 0, 0))).toHaveLength(1);
+    expect(suspendedVoterWarning(stateOf(healthy, 1, 1))).toBeUndefined();
   });
 
   it("reports unavailability if the only active voter is unreachable, although two of three members are reachable", () => {
     const state = stateOf({ ...stable(4), members: withRoles("suspended", "voter", "witness") }, 0, 1);
-    expect(lostMajorities(state)).toEqual([expect.stringContaining("0 of 1 reachable")]);
-    expect(suspendedSentence(state)).toMatch(/^n1 is suspended, and n2 has the only current copy/);
+    expect(lostMajorityWarnings(state)).toEqual([expect.stringContaining("0 of 1 reachable")]);
+    expect(suspendedVoterWarning(state)).toMatch(/^n1 is suspended, and n2 has the only current copy/);
   });
 
   it("shows a returning voter as suspended until the change is committed", () => {
     const members = withRoles("voter", "suspended", "witness");
-    const rows = memberRows(stateOf({ epoch: 5, joint: true, members, joining: whole.members }, 1, 1));
+    const rows = memberRows(stateOf({ epoch: 5, joint: true, members, joining: healthy.members }, 1, 1));
     expect(rows.map((row) => `${roleText(row)}: ${row.data}`)).toEqual([
       "voter, staying: up to date",
       "suspended, staying: stale",
@@ -111,15 +111,15 @@ describe("live page warnings", () => {
 
   it("report a lost majority only if enough members are known to be unreachable", () => {
     const three = { membership: ok(stable(1, "n1", "n2", "n3")) };
-    expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(1, 0) }))).toEqual([]);
-    expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(0) }))).toEqual([]);
-    expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(0, 0) }))).toEqual([
+    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peers(1, 0) }))).toEqual([]);
+    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peers(0) }))).toEqual([]);
+    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peers(0, 0) }))).toEqual([
       "No majority: 1 of 3 reachable, 2 needed. Reads and writes are unavailable.",
     ]);
   });
 
   it("name the members that are lagging", () => {
-    expect(behindSentence(looked(initialState, 1))).toBe(
+    expect(laggingMembersWarning(afterPoll(initialState, 1))).toBe(
       "Lagging members: n2. One more failure may make reads and writes unavailable.",
     );
   });
@@ -127,44 +127,47 @@ describe("live page warnings", () => {
 
 describe("live page state", () => {
   it("keeps the last status when the node stops responding, and records the time of its last response", () => {
-    const before = looked(initialState, 1_000);
-    const after = failed(failed(before, 2_000), 3_000);
+    const before = afterPoll(initialState, 1_000);
+    const after = afterFailure(afterFailure(before, 2_000), 3_000);
     expect(after).toMatchObject({ status, failure: { kind: "silent", sinceMs: 1_000, detail: "no connection" } });
     expect(after.membership).toEqual(before.membership);
-    expect(looked(after, 4_000).failure).toBeUndefined();
+    expect(afterPoll(after, 4_000).failure).toBeUndefined();
   });
 
   it("distinguishes a node that never responded from a server that is not a node", () => {
-    expect(failed(failed(initialState, 5_000), 6_000).failure).toMatchObject({ kind: "silent", sinceMs: 5_000 });
-    const strange = failed(initialState, 5_000, new StrangeAnswer("no node"));
+    expect(afterFailure(afterFailure(initialState, 5_000), 6_000).failure).toMatchObject({
+      kind: "silent",
+      sinceMs: 5_000,
+    });
+    const strange = afterFailure(initialState, 5_000, new StrangeAnswer("no node"));
     expect(strange).toMatchObject({ status: undefined, failure: { kind: "stranger" } });
   });
 
   it("keeps the status and shows the node's error if only the membership request fails", () => {
     const detail = "n1 belongs to no cluster yet";
-    const state = looked(initialState, 1_000, { membership: { kind: "refused", reason: "NOT_READY", detail } });
+    const state = afterPoll(initialState, 1_000, { membership: { kind: "refused", reason: "NOT_READY", detail } });
     expect(state).toMatchObject({ status, membership: undefined, refusal: detail, failure: undefined });
-    expect(looked(state, 2_000).refusal).toBeUndefined();
+    expect(afterPoll(state, 2_000).refusal).toBeUndefined();
   });
 
   it("lists the observed configurations newest first, up to 20", () => {
-    let state = looked(initialState, 1_000, { membership: ok(stable(1, "n1")) });
-    state = looked(state, 2_000, { membership: ok(stable(1, "n1")) });
-    state = looked(state, 3_000, { membership: ok(joint) });
-    state = looked(state, 4_000, { membership: ok(stable(3, "n2")) });
-    expect(state.seen.map((each) => [each.atMs, each.epoch, seenSentence(each)])).toEqual([
+    let state = afterPoll(initialState, 1_000, { membership: ok(stable(1, "n1")) });
+    state = afterPoll(state, 2_000, { membership: ok(stable(1, "n1")) });
+    state = afterPoll(state, 3_000, { membership: ok(joint) });
+    state = afterPoll(state, 4_000, { membership: ok(stable(3, "n2")) });
+    expect(state.seen.map((each) => [each.atMs, each.epoch, describeObservedConfiguration(each)])).toEqual([
       [4_000, 3, "n2"],
       [3_000, 2, "n1, n2, n3 and n2, n3, n4, n5, n1"],
       [1_000, 1, "n1"],
     ]);
-    for (let epoch = 4; epoch < 100; epoch++) state = looked(state, epoch, { membership: ok(stable(epoch, "n1")) });
+    for (let epoch = 4; epoch < 100; epoch++) state = afterPoll(state, epoch, { membership: ok(stable(epoch, "n1")) });
     expect(state.seen.length).toBeLessThanOrEqual(20);
   });
 });
 
 describe("live members table", () => {
   it("shows whether each member is reachable from this node", () => {
-    const rows = memberRows(looked(initialState, 1_000));
+    const rows = memberRows(afterPoll(initialState, 1_000));
     expect(rows.map(({ name, part, reach }) => [name, part, reach])).toEqual([
       ["n1", "member", "self"],
       ["n2", "member", "up"],
@@ -175,7 +178,7 @@ describe("live members table", () => {
   });
 
   it("shows the replication lag of each member", () => {
-    expect(memberRows(looked(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
+    expect(memberRows(afterPoll(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
       ["n1", "up to date"],
       ["n2", "catching up, 12 registers missing"],
       ["n3", "unknown"],
@@ -184,7 +187,7 @@ describe("live members table", () => {
   });
 
   it("lists each store of a joint configuration once, as leaving, staying or joining", () => {
-    expect(membersIn(joint).map(({ name, storeId, part }) => [name, storeId, part])).toEqual([
+    expect(allMembersOf(joint).map(({ name, storeId, part }) => [name, storeId, part])).toEqual([
       ["n1", "store-n1", "leaving"],
       ["n2", "store-n2", "staying"],
       ["n3", "store-n3", "staying"],
@@ -195,13 +198,13 @@ describe("live members table", () => {
   });
 
   it("shows one quorum set for a stable configuration and two for a joint one", () => {
-    expect(ringsOf(stable(1, "n1", "n2", "n3", "n4"))).toMatchObject([{ label: "3 of 4" }]);
-    const [old, next] = ringsOf(joint);
+    expect(quorumSetsOf(stable(1, "n1", "n2", "n3", "n4"))).toMatchObject([{ label: "3 of 4" }]);
+    const [old, next] = quorumSetsOf(joint);
     expect(old).toMatchObject({ label: "old: 2 of 3" });
     expect(next).toMatchObject({ label: "new: 3 of 5" });
     expect([...(old?.stores ?? [])]).toEqual(["store-n1", "store-n2", "store-n3"]);
-    expect(configurationSentence(stable(7, "n1", "n2", "n3"))).toBe("Epoch 7, stable: quorum is 2 of 3.");
-    expect(configurationSentence(joint)).toContain("Epoch 2, joint");
+    expect(describeConfiguration(stable(7, "n1", "n2", "n3"))).toBe("Epoch 7, stable: quorum is 2 of 3.");
+    expect(describeConfiguration(joint)).toContain("Epoch 2, joint");
   });
 });
 
@@ -264,9 +267,13 @@ describe("registerRow", () => {
 describe("status response decoding", () => {
   it("names the invalid field in its error, and ignores unknown fields", () => {
     expect(() => fieldsOf("text")).toThrow(new StrangeAnswer("the response must be an object"));
-    expect(() => statusIn(fieldsOf({ ...statusText, epoch: "1" }))).toThrow('"epoch" must be a number');
-    expect(() => statusIn(fieldsOf({ ...statusText, machines: [1] }))).toThrow('"machines" must be a list of strings');
-    expect(() => statusIn(fieldsOf({ ...statusText, collection: undefined }))).toThrow("collection must be an object");
-    expect(statusIn(fieldsOf({ ...statusText, more: "of a later version" }))).toEqual(status);
+    expect(() => decodeStatus(fieldsOf({ ...statusText, epoch: "1" }))).toThrow('"epoch" must be a number');
+    expect(() => decodeStatus(fieldsOf({ ...statusText, machines: [1] }))).toThrow(
+      '"machines" must be a list of strings',
+    );
+    expect(() => decodeStatus(fieldsOf({ ...statusText, collection: undefined }))).toThrow(
+      "collection must be an object",
+    );
+    expect(decodeStatus(fieldsOf({ ...statusText, more: "of a later version" }))).toEqual(status);
   });
 });

@@ -1,7 +1,7 @@
 import { StrangeAnswer } from "./decode.ts";
 import { parseMetrics } from "./metrics.ts";
-import type { Look, Member, Membership, NodeStatus } from "./node-api.ts";
-import { type Track, emptyTrack, followed, readingOf } from "./readings.ts";
+import type { PollResult, Member, Membership, NodeStatus } from "./node-api.ts";
+import { type MetricsHistory, emptyHistory, appendReading, readingOf } from "./readings.ts";
 
 /** The displayed state of a node, as of its last response. */
 export interface LiveState {
@@ -11,7 +11,7 @@ export interface LiveState {
   readonly peers: ReadonlyMap<string, boolean>;
   /** Whether this node runs autopilot. Only a voter does. */
   readonly runsAutopilot: boolean;
-  readonly track: Track;
+  readonly track: MetricsHistory;
   /** The most recent configurations that this page has observed, newest first. */
   readonly seen: readonly SeenConfiguration[];
   readonly answeredAtMs: number | undefined;
@@ -34,7 +34,7 @@ export interface SeenConfiguration extends Membership {
 }
 
 export type LiveEvent =
-  | { readonly kind: "looked"; readonly look: Look; readonly atMs: number }
+  | { readonly kind: "looked"; readonly look: PollResult; readonly atMs: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly atMs: number };
 
 const seenMax = 20;
@@ -44,7 +44,7 @@ export const initialState: LiveState = {
   membership: undefined,
   peers: new Map(),
   runsAutopilot: false,
-  track: emptyTrack,
+  track: emptyHistory,
   seen: [],
   answeredAtMs: undefined,
   refusal: undefined,
@@ -52,15 +52,15 @@ export const initialState: LiveState = {
 };
 
 /** The state after an event. Reported values are kept until the node reports newer ones. */
-export function afterEvent(state: LiveState, event: LiveEvent): LiveState {
-  if (event.kind === "looked") return afterLook(state, event.look, event.atMs);
+export function reduceLiveState(state: LiveState, event: LiveEvent): LiveState {
+  if (event.kind === "looked") return applyPollResult(state, event.look, event.atMs);
   const { error, atMs } = event;
   const kind = error instanceof StrangeAnswer ? "stranger" : "silent";
   const sinceMs = state.failure?.kind === kind ? state.failure.sinceMs : (state.answeredAtMs ?? atMs);
   return { ...state, failure: { kind, sinceMs, detail: error instanceof Error ? error.message : String(error) } };
 }
 
-function afterLook(state: LiveState, { status, membership, metrics }: Look, atMs: number): LiveState {
+function applyPollResult(state: LiveState, { status, membership, metrics }: PollResult, atMs: number): LiveState {
   const refused = [status, membership, metrics].find(({ kind }) => kind === "refused");
   const samples = metrics.kind === "ok" ? parseMetrics(metrics.value) : undefined;
   const known = membership.kind === "ok" ? membership.value : state.membership;
@@ -78,15 +78,15 @@ function afterLook(state: LiveState, { status, membership, metrics }: Look, atMs
           ),
     runsAutopilot:
       samples === undefined ? state.runsAutopilot : (samples.get("quorate_autopilot_state") ?? []).length > 0,
-    track: samples === undefined ? state.track : followed(state.track, readingOf(samples, atMs)),
-    seen: known === undefined ? state.seen : seenWith(state.seen, known, atMs),
+    track: samples === undefined ? state.track : appendReading(state.track, readingOf(samples, atMs)),
+    seen: known === undefined ? state.seen : recordConfiguration(state.seen, known, atMs),
     answeredAtMs: atMs,
     refusal: refused?.kind === "refused" ? refused.detail : undefined,
     failure: undefined,
   };
 }
 
-function seenWith(
+function recordConfiguration(
   seen: readonly SeenConfiguration[],
   membership: Membership,
   atMs: number,
@@ -97,7 +97,7 @@ function seenWith(
 }
 
 /** The union of both sets: leaving, staying and joining members. */
-export function membersIn({ members, joining, joint }: Membership): readonly MemberInSets[] {
+export function allMembersOf({ members, joining, joint }: Membership): readonly MemberInSets[] {
   if (!joint) return members.map((member) => ({ ...member, part: "member" }));
   const inOld = new Set(members.map(({ storeId }) => storeId));
   const inNew = new Set(joining.map(({ storeId }) => storeId));

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Answer } from "./node-api.ts";
+import type { ApiResponse } from "./node-api.ts";
 import { type Polling, browserHost, startPolling } from "./polling.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
-const everyMs = 2_000;
+const intervalMs = 2_000;
 /** Longer than the node's default request timeout, so that the node reports the cause. */
-const deadlineMs = 10_000;
+const timeoutMs = 10_000;
 /** After a slow response the page pauses for this multiple of its latency, which bounds its load on a busy node. */
 const pauseFactor = 4;
 
@@ -19,7 +19,10 @@ export interface Polled<Value> {
 }
 
 /** Polls a request that needs a quorum. `key` identifies the request; a new key starts over. */
-export function usePolled<Value>(key: string, ask: (signal: AbortSignal) => Promise<Answer<Value>>): Polled<Value> {
+export function usePolled<Value>(
+  key: string,
+  request: (signal: AbortSignal) => Promise<ApiResponse<Value>>,
+): Polled<Value> {
   const [last, setLast] = useState<{
     readonly key: string;
     readonly value?: Value | undefined;
@@ -31,17 +34,17 @@ export function usePolled<Value>(key: string, ask: (signal: AbortSignal) => Prom
       setLast((before) => ({ key, value: before?.key === key ? before.value : undefined, problem }));
     const started = startPolling({
       host: browserHost,
-      everyMs,
-      deadlineMs,
+      intervalMs,
+      timeoutMs,
       pauseFactor,
-      ask,
-      onAnswer: (answer) =>
-        answer.kind === "ok" ? setLast({ key, value: answer.value }) : fail(words.refused(answer.detail)),
-      onFailure: () => fail(words.noResponse),
+      request,
+      onResponse: (response) =>
+        response.kind === "ok" ? setLast({ key, value: response.value }) : fail(labels.refused(response.detail)),
+      onFailure: () => fail(labels.noResponse),
     });
     polling.current = started;
     return () => started.stop();
   }, [key]);
   const current = last?.key === key ? last : undefined;
-  return { value: current?.value, problem: current?.problem, refresh: () => polling.current?.again() };
+  return { value: current?.value, problem: current?.problem, refresh: () => polling.current?.pollNow() };
 }

@@ -1,7 +1,7 @@
-import { shortBallot, size } from "./format.ts";
-import type { ChangeProgress, Member, Membership, NodeStatus, Register, Standing } from "./node-api.ts";
-import { type LiveState, type MemberInSets, type SeenConfiguration, membersIn } from "./state.ts";
-import { words } from "./words.ts";
+import { shortBallot, formatBytes } from "./format.ts";
+import type { ChangeProgress, Member, Membership, NodeStatus, Register, ReplicationStatus } from "./node-api.ts";
+import { type LiveState, type MemberInSets, type SeenConfiguration, allMembersOf } from "./state.ts";
+import { labels } from "./words.ts";
 
 /** A row of the table of members, and a dot of the drawing. */
 export interface MemberRow extends MemberInSets {
@@ -13,12 +13,16 @@ export interface MemberRow extends MemberInSets {
 /** The rows of the table of members, in the order in which the drawing has them. */
 export function memberRows({ membership, status, peers }: LiveState): readonly MemberRow[] {
   if (membership === undefined) return [];
-  return membersIn(membership).map((member) => {
+  return allMembersOf(membership).map((member) => {
     const up = peers.get(member.peerUrl);
     const isSelf = member.storeId === status?.storeId;
     const reach = isSelf ? "self" : up === undefined ? "unknown" : up ? "up" : "down";
-    const standing = status?.standings.find(({ storeId }) => storeId === member.storeId);
-    return { ...member, reach, data: words.members.dataOfRoles[member.role ?? ""] ?? dataSentence(standing) };
+    const replication = status?.standings.find(({ storeId }) => storeId === member.storeId);
+    return {
+      ...member,
+      reach,
+      data: labels.members.dataOfRoles[member.role ?? ""] ?? describeReplication(replication),
+    };
   });
 }
 
@@ -28,53 +32,53 @@ export function standbyRows({ membership, status }: LiveState): readonly MemberR
     ...standby,
     part: "member",
     reach: standby.storeId === status?.storeId ? "self" : "unknown",
-    data: words.members.dataOfRoles["standby"] ?? "",
+    data: labels.members.dataOfRoles["standby"] ?? "",
   }));
 }
 
 /** A member's role and, during a change, its part in it. */
 export function roleText({ role = "voter", part }: MemberInSets): string {
-  return part === "member" ? role : `${role}, ${words.members.parts[part]}`;
+  return part === "member" ? role : `${role}, ${labels.members.parts[part]}`;
 }
 
 /** Only voters count towards the quorum of a read or write. */
-function votersIn(members: readonly Member[]): readonly Member[] {
+function filterVoters(members: readonly Member[]): readonly Member[] {
   return members.filter(({ role = "voter" }) => role === "voter");
 }
 
 function canFailOver({ joint, members }: Membership): boolean {
-  return !joint && votersIn(members).length === 2 && members.some(({ role }) => role === "witness");
+  return !joint && filterVoters(members).length === 2 && members.some(({ role }) => role === "witness");
 }
 
 /** A warning that names the suspended voter; undefined if there is none. */
-export function suspendedSentence({ membership }: LiveState): string | undefined {
+export function suspendedVoterWarning({ membership }: LiveState): string | undefined {
   const members = membership?.members ?? [];
-  const [suspended, survivor] = [members.find(({ role }) => role === "suspended"), votersIn(members)[0]];
-  return suspended && survivor && words.suspended(suspended.name, survivor.name);
+  const [suspended, survivor] = [members.find(({ role }) => role === "suspended"), filterVoters(members)[0]];
+  return suspended && survivor && labels.suspended(suspended.name, survivor.name);
 }
 
-function dataSentence(standing: Standing | undefined): string {
-  const { states, missing } = words.members;
-  if (standing === undefined) return states["unheard"] ?? "";
-  const state = states[standing.state] ?? standing.state;
-  return standing.missing > 0 ? `${state}, ${missing(standing.missing)}` : state;
+function describeReplication(replication: ReplicationStatus | undefined): string {
+  const { states, missing } = labels.members;
+  if (replication === undefined) return states["unheard"] ?? "";
+  const state = states[replication.state] ?? replication.state;
+  return replication.missing > 0 ? `${state}, ${missing(replication.missing)}` : state;
 }
 
 /** A member set in which a majority is required. */
-export interface Ring {
+export interface QuorumSet {
   readonly label: string;
   readonly stores: ReadonlySet<string>;
 }
 
 /** The voter sets of the configuration: one, or the old and the new one while joint. */
-export function ringsOf({ joint, members, joining }: Membership): readonly Ring[] {
-  const ring = (name: string, set: Membership["members"]): Ring => ({
-    label: `${name}${words.members.majority(majorityOf(set.length), set.length)}`,
+export function quorumSetsOf({ joint, members, joining }: Membership): readonly QuorumSet[] {
+  const ring = (name: string, set: Membership["members"]): QuorumSet => ({
+    label: `${name}${labels.members.majority(majorityOf(set.length), set.length)}`,
     stores: new Set(set.map(({ storeId }) => storeId)),
   });
   return joint
-    ? [ring(`${words.members.old}: `, votersIn(members)), ring(`${words.members.new}: `, votersIn(joining))]
-    : [ring("", votersIn(members))];
+    ? [ring(`${labels.members.old}: `, filterVoters(members)), ring(`${labels.members.new}: `, filterVoters(joining))]
+    : [ring("", filterVoters(members))];
 }
 
 /** The majority size for `count` members. */
@@ -83,50 +87,50 @@ function majorityOf(count: number): number {
 }
 
 /** A warning for each member set whose majority is unreachable from this node; empty while reachability is unknown. */
-export function lostMajorities(state: LiveState): readonly string[] {
+export function lostMajorityWarnings(state: LiveState): readonly string[] {
   const { membership } = state;
   if (membership === undefined) return [];
   const rows = memberRows(state);
   const { members, joining, joint } = membership;
   const sets = joint
     ? [
-        { name: words.members.old, set: votersIn(members) },
-        { name: words.members.new, set: votersIn(joining) },
+        { name: labels.members.old, set: filterVoters(members) },
+        { name: labels.members.new, set: filterVoters(joining) },
       ]
-    : [{ name: "", set: canFailOver(membership) ? members : votersIn(members) }];
+    : [{ name: "", set: canFailOver(membership) ? members : filterVoters(members) }];
   return sets.flatMap(({ name, set }) => {
     const reaches = set.map(({ storeId }) => rows.find((row) => row.storeId === storeId)?.reach);
     const reached = reaches.filter((reach) => reach === "self" || reach === "up").length;
     const needed = majorityOf(set.length);
     if (reached >= needed || reaches.includes("unknown")) return [];
-    return [words.noMajority(reached, set.length, needed, name)];
+    return [labels.noMajority(reached, set.length, needed, name)];
   });
 }
 
 /** A warning that names the lagging members; undefined if all are up to date. */
-export function behindSentence(state: LiveState): string | undefined {
+export function laggingMembersWarning(state: LiveState): string | undefined {
   const names = memberRows(state)
     .filter(({ storeId }) =>
       state.status?.standings.some((each) => each.storeId === storeId && each.state === "catching up"),
     )
     .map(({ name }) => name);
-  return names.length === 0 ? undefined : words.behind(names.join(", "));
+  return names.length === 0 ? undefined : labels.behind(names.join(", "));
 }
 
 /** Describes the configuration in one sentence. */
-export function configurationSentence(membership: Membership): string {
+export function describeConfiguration(membership: Membership): string {
   const { epoch, joint, members } = membership;
-  if (joint) return words.members.joint(epoch);
-  const voters = votersIn(members).length;
-  const quorum = words.members.stable(epoch, voters, majorityOf(voters));
-  return canFailOver(membership) ? `${quorum} ${words.members.failover}` : quorum;
+  if (joint) return labels.members.joint(epoch);
+  const voters = filterVoters(members).length;
+  const quorum = labels.members.stable(epoch, voters, majorityOf(voters));
+  return canFailOver(membership) ? `${quorum} ${labels.members.failover}` : quorum;
 }
 
 /** Briefly describes an observed configuration. */
-export function seenSentence({ joint, members, joining }: SeenConfiguration): string {
+export function describeObservedConfiguration({ joint, members, joining }: SeenConfiguration): string {
   const names = (set: Membership["members"]): string =>
     set.map(({ name, role = "voter" }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
-  return joint ? words.change.jointOf(names(members), names(joining)) : words.change.stableOf(names(members));
+  return joint ? labels.change.jointOf(names(members), names(joining)) : labels.change.stableOf(names(members));
 }
 
 /** One phase of a change, in the order in which they come. */
@@ -138,11 +142,11 @@ export interface PhaseRow {
 
 /** The phases of a change. None is marked if the page does not recognize the current phase. */
 export function phaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
-  const phases = Object.keys(words.change.phases);
+  const phases = Object.keys(labels.change.phases);
   const current = phases.indexOf(phase);
   return phases.map((each, index) => ({
     phase: each,
-    text: words.change.phases[each] ?? each,
+    text: labels.change.phases[each] ?? each,
     state: index < current ? "done" : index === current ? "now" : "to-come",
   }));
 }
@@ -159,13 +163,13 @@ export interface RegisterRow {
   readonly kind: string;
   /** What garbage collection of a deleted key is waiting for. */
   readonly note: string | undefined;
-  readonly promised: BallotShown;
-  readonly accepted: BallotShown;
+  readonly promised: DisplayedBallot;
+  readonly accepted: DisplayedBallot;
   readonly version: string;
   readonly size: string;
 }
 
-export interface BallotShown {
+export interface DisplayedBallot {
   readonly text: string;
   /** The untruncated text. */
   readonly title: string;
@@ -176,20 +180,20 @@ export function registerRow(register: Register, status: NodeStatus | undefined):
   const { key, kind, promised, accepted, version, bytes, collection } = register;
   return {
     key,
-    kind: words.registers.kinds[kind] ?? kind,
-    note: collection === null ? undefined : noteOf(collection, status?.collection.blockedBy ?? []),
-    promised: ballotShown(promised),
-    accepted: accepted === null ? { text: words.registers.nothing, title: "" } : ballotShown(accepted),
-    version: version === null ? words.registers.nothing : String(version),
-    size: kind === "promise" ? words.registers.nothing : size(bytes),
+    kind: labels.registers.kinds[kind] ?? kind,
+    note: collection === null ? undefined : describeCollectionState(collection, status?.collection.blockedBy ?? []),
+    promised: abbreviateBallot(promised),
+    accepted: accepted === null ? { text: labels.registers.nothing, title: "" } : abbreviateBallot(accepted),
+    version: version === null ? labels.registers.nothing : String(version),
+    size: kind === "promise" ? labels.registers.nothing : formatBytes(bytes),
   };
 }
 
-function noteOf(collection: string, blockedBy: readonly string[]): string {
-  if (collection === "waiting" && blockedBy.length > 0) return words.registers.waitsFor(blockedBy.join(", "));
-  return words.registers.collections[collection] ?? collection;
+function describeCollectionState(collection: string, blockedBy: readonly string[]): string {
+  if (collection === "waiting" && blockedBy.length > 0) return labels.registers.waitsFor(blockedBy.join(", "));
+  return labels.registers.collections[collection] ?? collection;
 }
 
-function ballotShown(ballot: string): BallotShown {
+function abbreviateBallot(ballot: string): DisplayedBallot {
   return { text: shortBallot(ballot), title: ballot };
 }

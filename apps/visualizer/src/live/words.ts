@@ -1,16 +1,16 @@
-import { span, timeOfDay } from "./format.ts";
+import { formatElapsed, timeOfDay } from "./format.ts";
 import type { FailureAction, Instance, WorkFailure } from "./machine-api.ts";
 import type { MemberInSets } from "./state.ts";
 
 /** The UI strings of the live page. */
-export const words = {
+export const labels = {
   title: "Live cluster",
   titleOf: (name: string): string => `Live: ${name}`,
   waiting: "Connecting to the node…",
   viewpoint: "This page shows the cluster as seen by this node.",
   otherNodes: "Every node serves this page at /ui/ on its --listen-http-url.",
   silent: (sinceMs: number, nowMs: number): string =>
-    `No response from this node since ${timeOfDay(sinceMs)} (${span(nowMs - sinceMs)}).`,
+    `No response from this node since ${timeOfDay(sinceMs)} (${formatElapsed(nowMs - sinceMs)}).`,
   silentBefore: "The data below is from its last response.",
   stranger: "This page is not served by a quorate node.",
   strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/#live",

@@ -2,7 +2,7 @@ import { unreachable } from "@quorate/synod";
 import type { Action } from "../world/index.ts";
 
 /** Encodes an action as a letter for its kind followed by numbers. Equal strings mean equal actions. */
-export function textOfAction(action: Action): string {
+export function encodeAction(action: Action): string {
   switch (action.kind) {
     case "start":
       return `s${action.general}`;
@@ -32,7 +32,7 @@ export function textOfAction(action: Action): string {
 }
 
 /** Decodes an action; undefined if the text is invalid. Does not check that the general or message exists. */
-export function actionOfText(text: string): Action | undefined {
+export function decodeAction(text: string): Action | undefined {
   const moved = /^m(\d{1,9})<(\d{0,9})$/.exec(text);
   if (moved !== null) {
     const before = moved[2] === "" ? undefined : Number(moved[2]);
@@ -40,10 +40,10 @@ export function actionOfText(text: string): Action | undefined {
   }
   if (!/^[a-zA-Z]\d{1,9}$/.test(text)) return undefined;
   const number = Number(text.slice(1));
-  return makers[text[0] as string]?.(number);
+  return decoders[text[0] as string]?.(number);
 }
 
-const makers: Readonly<Record<string, ((number: number) => Action) | undefined>> = {
+const decoders: Readonly<Record<string, ((number: number) => Action) | undefined>> = {
   s: (general) => ({ kind: "start", general }),
   n: (general) => ({ kind: "step", general }),
   g: (general) => ({ kind: "give-up", general }),

@@ -1,9 +1,9 @@
-import { type Happening, type Stage, type World, apply, startOf } from "../world/index.ts";
+import { type WorldEvent, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
 import type { Moment, Run } from "./types.ts";
 
 /** The number of actions between two checkpoints, which are states cached for the lifetime of the run. */
-const anchorEvery = 25;
+const checkpointInterval = 25;
 /** The number of additional cached states: the most recently used ones and those replayed to reach them. */
 const recentMax = 200;
 
@@ -11,17 +11,17 @@ const recentMax = 200;
  * Computes the simulation state at any point of a run by replaying actions from the nearest cached state. The cache is
  * keyed by `Moment` object, so one cache serves all runs derived from the same run, as well as unrelated ones.
  */
-export class Film {
-  readonly #stage: Stage;
+export class ReplayCache {
+  readonly #compiled: CompiledScenario;
   readonly #start: World;
-  readonly #anchors = new WeakMap<Moment, World>();
+  readonly #checkpoints = new WeakMap<Moment, World>();
   readonly #recent = new Map<Moment, World>();
-  readonly #happenings = new WeakMap<Moment, readonly Happening[]>();
+  readonly #events = new WeakMap<Moment, readonly WorldEvent[]>();
 
   /** Creates a cache for the runs of one compiled scenario. */
-  constructor(stage: Stage) {
-    this.#stage = stage;
-    this.#start = startOf(stage);
+  constructor(compiled: CompiledScenario) {
+    this.#compiled = compiled;
+    this.#start = initialWorld(compiled);
   }
 
   /**
@@ -32,14 +32,14 @@ export class Film {
     const missing: Moment[] = [];
     let world = this.#start;
     for (let moment = momentOf(run, id); moment.parent !== undefined; moment = momentOf(run, moment.parent)) {
-      const known = this.#known(moment);
-      if (known !== undefined) {
-        world = known;
+      const cached = this.#cached(moment);
+      if (cached !== undefined) {
+        world = cached;
         break;
       }
       missing.push(moment);
     }
-    for (const moment of missing.toReversed()) world = this.#shown(moment, world);
+    for (const moment of missing.toReversed()) world = this.#replayAction(moment, world);
     return world;
   }
 
@@ -47,18 +47,18 @@ export class Film {
    * The events caused by the action with this id; empty for the start. Throws an ImpossibleMomentError as `worldAt`
    * does.
    */
-  happeningsAt(run: Pick<Run, "moments">, id: number): readonly Happening[] {
+  eventsAt(run: Pick<Run, "moments">, id: number): readonly WorldEvent[] {
     const moment = momentOf(run, id);
     if (moment.parent === undefined) return [];
-    const known = this.#happenings.get(moment);
-    if (known !== undefined) return known;
+    const cached = this.#events.get(moment);
+    if (cached !== undefined) return cached;
     this.worldAt(run, id);
-    return this.#happenings.get(moment) ?? [];
+    return this.#events.get(moment) ?? [];
   }
 
-  #known(moment: Moment): World | undefined {
-    const anchor = this.#anchors.get(moment);
-    if (anchor !== undefined) return anchor;
+  #cached(moment: Moment): World | undefined {
+    const checkpoint = this.#checkpoints.get(moment);
+    if (checkpoint !== undefined) return checkpoint;
     const recent = this.#recent.get(moment);
     if (recent === undefined) return undefined;
     // Reinsert the entry, so that the least recently used one is evicted first.
@@ -67,18 +67,18 @@ export class Film {
     return recent;
   }
 
-  #shown(moment: Moment, before: World): World {
+  #replayAction(moment: Moment, before: World): World {
     if (moment.action === undefined) throw new ImpossibleMomentError(moment.id, "it has no action");
-    const applied = apply(this.#stage, before, moment.action);
+    const applied = apply(this.#compiled, before, moment.action);
     if (applied.kind === "impossible") throw new ImpossibleMomentError(moment.id, applied.why);
-    const { world, happenings } = applied;
-    this.#happenings.set(moment, happenings);
-    if (world.moment % anchorEvery === 0) this.#anchors.set(moment, world);
-    else this.#remember(moment, world);
+    const { world, events } = applied;
+    this.#events.set(moment, events);
+    if (world.moment % checkpointInterval === 0) this.#checkpoints.set(moment, world);
+    else this.#cacheRecent(moment, world);
     return world;
   }
 
-  #remember(moment: Moment, world: World): void {
+  #cacheRecent(moment: Moment, world: World): void {
     this.#recent.set(moment, world);
     if (this.#recent.size <= recentMax) return;
     const [oldest] = this.#recent.keys();

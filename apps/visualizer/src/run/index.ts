@@ -1,6 +1,6 @@
 export { ImpossibleMomentError, RunLinkError, RunTooLongError } from "./errors.ts";
-export { Film } from "./film.ts";
+export { ReplayCache } from "./film.ts";
 export { decodeRun, encodeRun } from "./link.ts";
 export { type RunDiagram, rowAt, spaceTimeOf } from "./space-time.ts";
-export { branch, branches, extended, extendedByAll, moved, newRun, pathTo } from "./tree.ts";
+export { currentBranch, listBranches, appendAction, appendActions, withCursorAt, newRun, pathTo } from "./tree.ts";
 export type { Run } from "./types.ts";

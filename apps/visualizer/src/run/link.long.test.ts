@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { Action } from "../world/index.ts";
 import { RunLinkError } from "./errors.ts";
 import { decodeRun, encodeRun } from "./link.ts";
-import { packed, packedMax, unpackedMax } from "../ui/packing.ts";
-import { extended, extendedByAll, momentsMax, moved, newRun } from "./tree.ts";
+import { pack, packedMax, unpackedMax } from "../ui/packing.ts";
+import { appendAction, appendActions, momentsMax, withCursorAt, newRun } from "./tree.ts";
 import type { Run } from "./types.ts";
 
 const presets = [
@@ -40,17 +40,17 @@ const anyRun: fc.Arbitrary<Run> = fc
   .map(({ engine, machine, steps, cursor }) => {
     let run = newRun({ texts: { engine, machine }, generals: 2, acceptors: 4 });
     for (const { action, times, back } of steps) {
-      if (back < run.moments.length) run = moved(run, back);
-      for (let left = times; left > 0; left--) run = extended(run, action);
+      if (back < run.moments.length) run = withCursorAt(run, back);
+      for (let left = times; left > 0; left--) run = appendAction(run, action);
     }
-    return moved(run, cursor % run.moments.length);
+    return withCursorAt(run, cursor % run.moments.length);
   });
 
 function linkOf(fields: unknown): Promise<string> {
-  return packed(typeof fields === "string" ? fields : JSON.stringify(fields));
+  return pack(typeof fields === "string" ? fields : JSON.stringify(fields));
 }
 
-const right: readonly unknown[] = [1, texts.engine, texts.machine, 2, 3, "s0 n0*3 @1 d4", 5, []];
+const validPayload: readonly unknown[] = [1, texts.engine, texts.machine, 2, 3, "s0 n0*3 @1 d4", 5, []];
 
 describe("link to a run", () => {
   it("round-trips the source, all branches, the current branch and the cursor", async () => {
@@ -65,7 +65,7 @@ describe("link to a run", () => {
   });
 
   it("stays short by referring to presets by name and run-length encoding repeated steps", async () => {
-    const long = extendedByAll(start, [
+    const long = appendActions(start, [
       ...Array.from({ length: 6_000 }, (): Action => ({ kind: "step", general: 0 })),
       { kind: "deliver", message: 7 },
     ]);
@@ -73,7 +73,7 @@ describe("link to a run", () => {
   });
 
   it("decodes a hand-written payload into the expected run tree", async () => {
-    const run = await decodeRun(await linkOf(right), presets);
+    const run = await decodeRun(await linkOf(validPayload), presets);
     expect(run.moments.map(({ parent }) => parent)).toEqual([undefined, 0, 1, 2, 3, 1]);
     expect(run.moments.at(-1)?.action).toEqual({ kind: "deliver", message: 4 });
     expect(run.heads).toEqual([1, 5, 3, 4, -1, -1]);
@@ -95,29 +95,29 @@ describe("link to a run", () => {
     ["an object instead of an array", { version: 1 }, "link is damaged"],
     ["an unsupported version", [2], "version 1, got 2"],
     ["no version", [], "version 1, got none"],
-    ["too few fields", right.slice(0, 7), "the number of fields is 7"],
-    ["an unknown preset", right.with(1, { preset: "third", sum: 1 }), 'unknown example, "third"'],
+    ["too few fields", validPayload.slice(0, 7), "the number of fields is 7"],
+    ["an unknown preset", validPayload.with(1, { preset: "third", sum: 1 }), 'unknown example, "third"'],
     [
       "a preset with a different checksum",
-      right.with(2, { preset: "first", sum: 1 }),
+      validPayload.with(2, { preset: "first", sum: 1 }),
       'different version of the example "first"',
     ],
-    ["a number as the source code", right.with(1, 5), "the engine code is 5"],
-    ["too many proposers", right.with(3, 4), "the number of generals is 4; expected 1 to 3"],
-    ["a fractional number of acceptors", right.with(4, 3.5), "the number of acceptors is 3.5; expected 3 to 5"],
-    ["an array instead of the steps string", right.with(5, []), "the list of steps is []"],
-    ["an unknown step", right.with(5, "s0 x1"), 'a step is "x1"'],
-    ["a step repeated zero times", right.with(5, "n0*0"), 'a step is "n0*0"'],
-    ["a name of a built-in property as a step", right.with(5, "constructor"), 'a step is "constructor"'],
-    ["a fork from a later step", right.with(5, "s0 @9 n0"), 'a fork is "@9"'],
-    ["a proposer index out of range", right.with(5, "s2"), "the general of a step is 2; expected 0 to 1"],
-    ["an acceptor index out of range", right.with(5, "C3"), "the acceptor of a step is 3; expected 0 to 2"],
-    ["too many steps", right.with(5, `n0*${momentsMax}`), "exceeds the size limit"],
-    ["a huge repeat count", right.with(5, "n0*999999999"), "exceeds the size limit"],
-    ["a cursor out of range", right.with(6, 6), "the current event is 6; expected 0 to 5"],
-    ["a branch whose child has another parent", right.with(7, [[1, 4]]), "a branch is [1,4]"],
-    ["a branch that is not a pair", right.with(7, [7]), "a branch is 7"],
-    ["an object instead of the list of branches", right.with(7, {}), "the list of branches is {}"],
+    ["a number as the source code", validPayload.with(1, 5), "the engine code is 5"],
+    ["too many proposers", validPayload.with(3, 4), "the number of generals is 4; expected 1 to 3"],
+    ["a fractional number of acceptors", validPayload.with(4, 3.5), "the number of acceptors is 3.5; expected 3 to 5"],
+    ["an array instead of the steps string", validPayload.with(5, []), "the list of steps is []"],
+    ["an unknown step", validPayload.with(5, "s0 x1"), 'a step is "x1"'],
+    ["a step repeated zero times", validPayload.with(5, "n0*0"), 'a step is "n0*0"'],
+    ["a name of a built-in property as a step", validPayload.with(5, "constructor"), 'a step is "constructor"'],
+    ["a fork from a later step", validPayload.with(5, "s0 @9 n0"), 'a fork is "@9"'],
+    ["a proposer index out of range", validPayload.with(5, "s2"), "the general of a step is 2; expected 0 to 1"],
+    ["an acceptor index out of range", validPayload.with(5, "C3"), "the acceptor of a step is 3; expected 0 to 2"],
+    ["too many steps", validPayload.with(5, `n0*${momentsMax}`), "exceeds the size limit"],
+    ["a huge repeat count", validPayload.with(5, "n0*999999999"), "exceeds the size limit"],
+    ["a cursor out of range", validPayload.with(6, 6), "the current event is 6; expected 0 to 5"],
+    ["a branch whose child has another parent", validPayload.with(7, [[1, 4]]), "a branch is [1,4]"],
+    ["a branch that is not a pair", validPayload.with(7, [7]), "a branch is 7"],
+    ["an object instead of the list of branches", validPayload.with(7, {}), "the list of branches is {}"],
   ])("is rejected if it contains %s", async (_, fields, message) => {
     const link = await linkOf(fields);
     await expect(decodeRun(link, presets)).rejects.toThrow(RunLinkError);
@@ -125,13 +125,13 @@ describe("link to a run", () => {
   });
 
   it("is rejected if it decompresses beyond the size limit", async () => {
-    const bomb = await packed("a".repeat(unpackedMax * 50));
+    const bomb = await pack("a".repeat(unpackedMax * 50));
     expect(bomb.length).toBeLessThan(packedMax);
     await expect(decodeRun(bomb, presets)).rejects.toThrow("exceeds the size limit");
   });
 
   it("either decodes or throws a RunLinkError when a character is corrupted", async () => {
-    const link = await encodeRun(extendedByAll(start, [{ kind: "start", general: 1 }]), presets);
+    const link = await encodeRun(appendActions(start, [{ kind: "start", general: 1 }]), presets);
     const anyDamage = fc.record({ at: fc.nat(link.length), with: fc.constantFrom("", "A", "_", "Zz", "/") });
     await fc.assert(
       fc.asyncProperty(anyDamage, async ({ at, with: characters }) => {

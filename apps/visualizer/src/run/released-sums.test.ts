@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { presets } from "../texts/presets.ts";
-import { packed } from "../ui/packing.ts";
+import { pack } from "../ui/packing.ts";
 import { decodeRun } from "./link.ts";
 
 /** The checksums that links of 0.2.0 contain, as [example, engine, machine]. */
@@ -15,7 +15,7 @@ const released = [
 
 it.each(released)("opens a link that 0.2.0 made for the example %s", async (id, engineSum, machineSum) => {
   const link = [1, { preset: id, sum: engineSum }, { preset: id, sum: machineSum }, 2, 3, "s0", 1, []];
-  const { scenario } = await decodeRun(await packed(JSON.stringify(link)));
+  const { scenario } = await decodeRun(await pack(JSON.stringify(link)));
   const { engine, machine } = presets.find((preset) => preset.id === id) ?? expect.unreachable();
   expect(scenario.texts).toEqual({ engine, machine });
 });

@@ -1,41 +1,54 @@
 import { type Preset, presetOf } from "../texts/presets.ts";
-import { type Action, type Happening, type Scenario, type Stage, apply, choices, stageOf } from "../world/index.ts";
-import { Film } from "./film.ts";
-import { extended, newRun } from "./tree.ts";
+import {
+  type Action,
+  type WorldEvent,
+  type Scenario,
+  type CompiledScenario,
+  apply,
+  possibleActions,
+  compileScenario,
+} from "../world/index.ts";
+import { ReplayCache } from "./film.ts";
+import { appendAction, newRun } from "./tree.ts";
 import type { Run } from "./types.ts";
 
 /** The scenario of a preset. */
-export function scenarioFor(id: string, change: Partial<Scenario> = {}): Scenario {
+export function scenarioFor(id: string, overrides: Partial<Scenario> = {}): Scenario {
   const preset: Preset | undefined = presetOf(id);
   if (preset === undefined) throw new Error(`there is no preset ${id}`);
   const { engine, machine, generals, acceptors } = preset;
-  return { texts: { engine, machine }, generals, acceptors, ...change };
+  return { texts: { engine, machine }, generals, acceptors, ...overrides };
 }
 
 /** Compiles the scenario of a preset. */
-export function stageFor(id: string, change: Partial<Scenario> = {}): Stage {
-  const staged = stageOf(scenarioFor(id, change));
-  if (staged.kind === "problems") throw new Error(JSON.stringify(staged.problems));
-  return staged.stage;
+export function compilePreset(id: string, overrides: Partial<Scenario> = {}): CompiledScenario {
+  const compileResult = compileScenario(scenarioFor(id, overrides));
+  if (compileResult.kind === "problems") throw new Error(JSON.stringify(compileResult.problems));
+  return compileResult.compiled;
 }
 
 /** A seeded random run, biased towards actions that let the proposers make progress. */
-export function randomRun(stage: Stage, seed: number, count: number, from: Run = newRun(stage.scenario)): { run: Run } {
-  const random = randomFrom(seed);
-  const film = new Film(stage);
+export function randomRun(
+  compiled: CompiledScenario,
+  seed: number,
+  count: number,
+  from: Run = newRun(compiled.scenario),
+): { run: Run } {
+  const random = seededRandom(seed);
+  const replayCache = new ReplayCache(compiled);
   let run = from;
   for (let left = count; left > 0; left--) {
-    const possible = choices(film.worldAt(run, run.cursor));
+    const possible = possibleActions(replayCache.worldAt(run, run.cursor));
     const usual = possible.filter(({ kind }) => !/crash|duplicate|give-up|lose/.test(kind));
     const among = usual.length > 0 && random() < 0.9 ? usual : possible;
     const action = among[Math.floor(random() * among.length)];
-    if (action !== undefined) run = extended(run, action);
+    if (action !== undefined) run = appendAction(run, action);
   }
   return { run };
 }
 
 /** A seeded generator of numbers from 0 to 1. */
-function randomFrom(seed: number): () => number {
+function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -46,40 +59,40 @@ function randomFrom(seed: number): () => number {
 }
 
 /** Applies actions as a user would, selecting messages by their content rather than by id. */
-export class Player {
+export class RunBuilder {
   run: Run;
-  readonly #film: Film;
-  readonly #stage: Stage;
+  readonly #replayCache: ReplayCache;
+  readonly #compiled: CompiledScenario;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
-    this.#film = new Film(stage);
-    this.run = newRun(stage.scenario);
+  constructor(compiled: CompiledScenario) {
+    this.#compiled = compiled;
+    this.#replayCache = new ReplayCache(compiled);
+    this.run = newRun(compiled.scenario);
   }
 
-  take(action: Action): readonly Happening[] {
-    const applied = apply(this.#stage, this.#film.worldAt(this.run, this.run.cursor), action);
+  perform(action: Action): readonly WorldEvent[] {
+    const applied = apply(this.#compiled, this.#replayCache.worldAt(this.run, this.run.cursor), action);
     if (applied.kind === "impossible") throw new Error(applied.why);
-    this.run = extended(this.run, action);
-    return applied.happenings;
+    this.run = appendAction(this.run, action);
+    return applied.events;
   }
 
   /** Steps a general until it waits or ends. */
-  go(general: number): this {
-    while (this.world.generals[general]?.phase === "ready") this.take({ kind: "step", general });
+  runUntilBlocked(general: number): this {
+    while (this.world.generals[general]?.phase === "ready") this.perform({ kind: "step", general });
     return this;
   }
 
   start(general: number): this {
-    this.take({ kind: "start", general });
-    return this.go(general);
+    this.perform({ kind: "start", general });
+    return this.runUntilBlocked(general);
   }
 
   /** Delivers the oldest message from one process to another. */
   deliver(from: string, to: string): this {
-    this.take({ kind: "deliver", message: this.message(from, to) });
+    this.perform({ kind: "deliver", message: this.message(from, to) });
     const receiver = this.world.generals.findIndex(({ name }) => name === to);
-    return receiver < 0 ? this : this.go(receiver);
+    return receiver < 0 ? this : this.runUntilBlocked(receiver);
   }
 
   /** Delivers a proposer's oldest request to each of the acceptors, and their responses to the proposer. */
@@ -96,6 +109,6 @@ export class Player {
   }
 
   get world() {
-    return this.#film.worldAt(this.run, this.run.cursor);
+    return this.#replayCache.worldAt(this.run, this.run.cursor);
   }
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { layoutOf, rowsOf } from "../ui/space-time/model.ts";
-import { Film } from "./film.ts";
-import { Player, randomRun, stageFor } from "./runs.test-support.ts";
+import { layoutOf, rowCountOf } from "../ui/space-time/model.ts";
+import { ReplayCache } from "./film.ts";
+import { RunBuilder, randomRun, compilePreset } from "./runs.test-support.ts";
 import { type RunDiagram, rowAt, spaceTimeOf } from "./space-time.ts";
-import { branch, extended, moved } from "./tree.ts";
+import { currentBranch, appendAction, withCursorAt } from "./tree.ts";
 import type { Run } from "./types.ts";
 
-const stage = stageFor("launch");
+const compiled = compilePreset("launch");
 
 function diagramOf(run: Run): RunDiagram {
-  return spaceTimeOf(run, new Film(stage), branch(run));
+  return spaceTimeOf(run, new ReplayCache(compiled), currentBranch(run));
 }
 
 function marksOf(run: Run): readonly string[] {
@@ -18,14 +18,14 @@ function marksOf(run: Run): readonly string[] {
 
 describe("the space-time diagram of a run", () => {
   it("has a line for every proposer and every acceptor", () => {
-    const { diagram } = diagramOf(new Player(stage).run);
+    const { diagram } = diagramOf(new RunBuilder(compiled).run);
     expect(diagram.processes.map(({ label }) => label)).toEqual(["Lee", "Ross", "A0", "A1", "A2"]);
     expect(diagram.marks).toEqual([]);
-    expect(rowsOf(diagram)).toBe(0);
+    expect(rowCountOf(diagram)).toBe(0);
   });
 
   it("marks the call, disk writes, quorums and result of a complete round", () => {
-    const player = new Player(stage).start(0).exchange("Lee", ["A0", "A2"]);
+    const player = new RunBuilder(compiled).start(0).exchange("Lee", ["A0", "A2"]);
     player.deliver("Lee", "A1").exchange("Lee", ["A0", "A2"]);
     expect(marksOf(player.run)).toEqual([
       "Lee started: starts",
@@ -45,9 +45,9 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("draws an arrow for each delivered, lost, in-flight and duplicated message", () => {
-    const player = new Player(stage).start(0).deliver("Lee", "A0").deliver("A0", "Lee");
-    player.take({ kind: "lose", message: player.message("Lee", "A1") });
-    player.take({ kind: "duplicate", message: player.message("Lee", "A2") });
+    const player = new RunBuilder(compiled).start(0).deliver("Lee", "A0").deliver("A0", "Lee");
+    player.perform({ kind: "lose", message: player.message("Lee", "A1") });
+    player.perform({ kind: "duplicate", message: player.message("Lee", "A2") });
     const { diagram } = diagramOf(player.run);
     const arrows = diagram.arrows.map(({ from, fromAt, to, toAt, label, state }) => [
       from,
@@ -68,7 +68,7 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("marks late responses and rejections", () => {
-    const player = new Player(stage).start(0).start(1);
+    const player = new RunBuilder(compiled).start(0).start(1);
     player.deliver("Ross", "A0").deliver("Lee", "A0").deliver("A0", "Lee");
     player.exchange("Lee", ["A1", "A2"]).deliver("Ross", "A1").deliver("A0", "Ross").deliver("A1", "Ross");
     player.deliver("Ross", "A2");
@@ -83,24 +83,25 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("omits rows for steps without events, and maps between rows and steps", () => {
-    const player = new Player(stage).start(0);
+    const player = new RunBuilder(compiled).start(0);
     const found = diagramOf(player.run);
     const { moments, diagram } = found;
-    expect(rowsOf(diagram)).toBe(moments.length);
+    expect(rowCountOf(diagram)).toBe(moments.length);
     expect(moments.length).toBeLessThan(player.run.moments.length);
     expect(moments[0]).toBe(0);
-    for (const [row, moment] of moments.entries()) expect(rowAt(found, branch(player.run).indexOf(moment))).toBe(row);
+    for (const [row, moment] of moments.entries())
+      expect(rowAt(found, currentBranch(player.run).indexOf(moment))).toBe(row);
     const last = player.run.moments.length - 1;
     expect(rowAt(found, last)).toBe(moments.length - 1);
     expect(rowAt(found, last - 1)).toBe(moments.length - 2);
   });
 
   it("marks crashes and restarts", () => {
-    const player = new Player(stage).start(0);
-    player.take({ kind: "crash-general", general: 0 });
-    player.take({ kind: "restart-general", general: 0 });
-    player.take({ kind: "crash-acceptor", acceptor: 1 });
-    player.take({ kind: "restart-acceptor", acceptor: 1, disk: "wiped" });
+    const player = new RunBuilder(compiled).start(0);
+    player.perform({ kind: "crash-general", general: 0 });
+    player.perform({ kind: "restart-general", general: 0 });
+    player.perform({ kind: "crash-acceptor", acceptor: 1 });
+    player.perform({ kind: "restart-acceptor", acceptor: 1, disk: "wiped" });
     expect(marksOf(player.run).slice(-4)).toEqual([
       "Lee crashed: crashes",
       "Lee restarted: restarts",
@@ -110,8 +111,8 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("ends before the first action that cannot be replayed, and reports it", () => {
-    const { run } = new Player(stage).start(0);
-    const broken = extended(extended(run, { kind: "deliver", message: 99 }), { kind: "step", general: 0 });
+    const { run } = new RunBuilder(compiled).start(0);
+    const broken = appendAction(appendAction(run, { kind: "deliver", message: 99 }), { kind: "step", general: 0 });
     const found = diagramOf(broken);
     expect(found.impossible?.message).toBe(
       `event ${run.moments.length} of this run cannot be replayed: message 99 is not in flight`,
@@ -122,11 +123,11 @@ describe("the space-time diagram of a run", () => {
   });
 
   it("shows only the current branch, with marks sorted by row", () => {
-    const { run } = randomRun(stage, 11, 300);
-    const other = randomRun(stage, 12, 200, moved(run, 150)).run;
-    for (const shown of [other, moved(other, 300)]) {
+    const { run } = randomRun(compiled, 11, 300);
+    const other = randomRun(compiled, 12, 200, withCursorAt(run, 150)).run;
+    for (const shown of [other, withCursorAt(other, 300)]) {
       const { diagram, moments } = diagramOf(shown);
-      expect(moments.every((moment) => branch(shown).includes(moment))).toBe(true);
+      expect(moments.every((moment) => currentBranch(shown).includes(moment))).toBe(true);
       expect(diagram.marks.map(({ at }) => at)).toEqual(diagram.marks.map(({ at }) => at).toSorted((a, b) => a - b));
       const window = layoutOf(diagram, { widthPx: 600, rowPx: 20 }, { first: 0, last: 50 });
       expect(window.marks.length).toBeGreaterThan(0);

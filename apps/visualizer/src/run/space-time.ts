@@ -1,10 +1,10 @@
 import { unreachable } from "@quorate/synod";
 import type { Arrow, Diagram, Mark, Process } from "../ui/space-time/model.ts";
-import type { Happening, Message, Operation, World } from "../world/index.ts";
+import type { WorldEvent, Message, Operation, World } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
-import type { Film } from "./film.ts";
+import type { ReplayCache } from "./film.ts";
 import type { Run } from "./types.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** The space-time diagram of a branch: one row for the start, and one for each action that caused an event. */
 export interface RunDiagram {
@@ -18,18 +18,18 @@ export interface RunDiagram {
 }
 
 /** The diagram of one branch of a run. `branch` holds the ids of its actions from the start. */
-export function spaceTimeOf(run: Run, film: Film, branch: readonly number[]): RunDiagram {
+export function spaceTimeOf(run: Run, replayCache: ReplayCache, branch: readonly number[]): RunDiagram {
   const moments: number[] = [0];
   const rows: number[] = [];
-  const happenings: (readonly Happening[])[] = [[]];
+  const events: (readonly WorldEvent[])[] = [[]];
   let impossible: ImpossibleMomentError | undefined;
   let last = 0;
   try {
     for (const id of branch) {
-      const found = film.happeningsAt(run, id);
+      const found = replayCache.eventsAt(run, id);
       if (found.length > 0) {
         moments.push(id);
-        happenings.push(found);
+        events.push(found);
       }
       rows.push(moments.length - 1);
       last = id;
@@ -38,26 +38,26 @@ export function spaceTimeOf(run: Run, film: Film, branch: readonly number[]): Ru
     if (!(error instanceof ImpossibleMomentError)) throw error;
     impossible = error;
   }
-  const drawing = new Drawing(film.worldAt(run, last));
-  for (const [row, found] of happenings.entries()) for (const happening of found) drawing.add(row, happening);
+  const drawing = new Drawing(replayCache.worldAt(run, last));
+  for (const [row, found] of events.entries()) for (const event of found) drawing.add(row, event);
   return { diagram: drawing.diagram(), moments, rows, impossible };
 }
 
 /** The row for an index of the branch. */
-export function rowAt({ rows }: RunDiagram, place: number): number {
-  return rows[Math.min(place, rows.length - 1)] ?? 0;
+export function rowAt({ rows }: RunDiagram, index: number): number {
+  return rows[Math.min(index, rows.length - 1)] ?? 0;
 }
 
 /** An arrow whose end is not known yet. */
-type Open = { -readonly [Field in keyof Arrow]: Arrow[Field] };
+type OpenArrow = { -readonly [Field in keyof Arrow]: Arrow[Field] };
 
 class Drawing {
   readonly #processes: readonly Process[];
   readonly #names: readonly string[];
   readonly #operations: readonly Operation[];
   readonly #marks: Mark[] = [];
-  readonly #arrows: Open[] = [];
-  readonly #open = new Map<number, Open>();
+  readonly #arrows: OpenArrow[] = [];
+  readonly #open = new Map<number, OpenArrow>();
 
   /** Takes the last drawn state, because it contains all operations. */
   constructor({ generals, acceptors, operations }: World) {
@@ -74,53 +74,53 @@ class Drawing {
   }
 
   /** Draws one event into a row. */
-  add(at: number, happening: Happening): void {
-    switch (happening.kind) {
+  add(at: number, event: WorldEvent): void {
+    switch (event.kind) {
       case "sent":
-        return this.#leave(happening.message, at, "waiting");
+        return this.#startArrow(event.message, at, "waiting");
       case "delivered":
-        return this.#arrive(happening.message, at, happening.counted);
+        return this.#endArrow(event.message, at, event.counted);
       case "lost":
-        return this.#lose(happening.message);
+        return this.#markLost(event.message);
       case "duplicated":
-        return this.#leave(happening.copy, this.#open.get(happening.message.id)?.fromAt ?? at, "duplicate");
+        return this.#startArrow(event.copy, this.#open.get(event.message.id)?.fromAt ?? at, "duplicate");
       case "called":
       case "returned": {
-        const operation = this.#operations[happening.operation];
-        if (operation !== undefined) this.#markGeneral(happening, at, words[happening.kind](operation));
+        const operation = this.#operations[event.operation];
+        if (operation !== undefined) this.#markGeneral(event, at, labels[event.kind](operation));
         return;
       }
       case "decided": {
-        const { as, handler, names } = happening;
-        const process = this.#names[happening.general] ?? "";
-        const label = words.decided[as](handler, names);
+        const { as, handler, names } = event;
+        const process = this.#names[event.general] ?? "";
+        const label = labels.decided[as](handler, names);
         this.#marks.push({ process, at, kind: `decided-${as}`, label, isQuorum: as === "quorum" });
         return;
       }
       case "wrote":
         this.#marks.push({
-          process: happening.process,
+          process: event.process,
           at,
           kind: "wrote",
-          label: words.wrote(happening.key, happening.slot),
+          label: labels.wrote(event.key, event.slot),
         });
         return;
       case "crashed":
-        this.#marks.push({ process: happening.process, at, kind: "crashed", label: words.crashed });
+        this.#marks.push({ process: event.process, at, kind: "crashed", label: labels.crashed });
         return;
       case "restarted": {
-        const label = words.restarted[happening.disk ?? "process"];
-        this.#marks.push({ process: happening.process, at, kind: "restarted", label });
+        const label = labels.restarted[event.disk ?? "process"];
+        this.#marks.push({ process: event.process, at, kind: "restarted", label });
         return;
       }
       case "failed":
-        this.#marks.push({ process: happening.process, at, kind: "failed", label: words.failed(happening.message) });
+        this.#marks.push({ process: event.process, at, kind: "failed", label: labels.failed(event.message) });
         return;
       case "started":
       case "ended":
-        return this.#markGeneral(happening, at, words[happening.kind]);
+        return this.#markGeneral(event, at, labels[event.kind]);
       default:
-        return unreachable(happening);
+        return unreachable(event);
     }
   }
 
@@ -132,14 +132,14 @@ class Drawing {
     this.#marks.push({ process: this.#names[general] ?? "", at, kind, label });
   }
 
-  #leave(message: Message, fromAt: number, state: "waiting" | "duplicate"): void {
+  #startArrow(message: Message, fromAt: number, state: "waiting" | "duplicate"): void {
     const { id, from, to, kind } = message;
-    const arrow: Open = { from, fromAt, to, toAt: undefined, label: words.message(message), kind, state };
+    const arrow: OpenArrow = { from, fromAt, to, toAt: undefined, label: labels.message(message), kind, state };
     this.#arrows.push(arrow);
     this.#open.set(id, arrow);
   }
 
-  #arrive({ id }: Message, at: number, counted: boolean): void {
+  #endArrow({ id }: Message, at: number, counted: boolean): void {
     const arrow = this.#open.get(id);
     if (arrow === undefined) return;
     arrow.toAt = at;
@@ -147,7 +147,7 @@ class Drawing {
     if (!counted) arrow.kind = "late-answer";
   }
 
-  #lose({ id }: Message): void {
+  #markLost({ id }: Message): void {
     const arrow = this.#open.get(id);
     if (arrow !== undefined) arrow.state = "lost";
   }

@@ -2,7 +2,17 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Action } from "../world/index.ts";
 import { RunTooLongError } from "./errors.ts";
-import { branch, branches, branchesAt, extended, extendedByAll, momentsMax, moved, newRun, pathTo } from "./tree.ts";
+import {
+  currentBranch,
+  listBranches,
+  childrenOf,
+  appendAction,
+  appendActions,
+  momentsMax,
+  withCursorAt,
+  newRun,
+  pathTo,
+} from "./tree.ts";
 import type { Run } from "./types.ts";
 
 const scenario = { texts: { engine: "e", machine: "m" }, generals: 2, acceptors: 3 };
@@ -17,12 +27,12 @@ describe("run tree", () => {
       cursor: 0,
       heads: [-1],
     });
-    expect(branch(start)).toEqual([0]);
-    expect(branches(start)).toEqual([{ leaf: 0, forkedAt: 0, isCurrent: true }]);
+    expect(currentBranch(start)).toEqual([0]);
+    expect(listBranches(start)).toEqual([{ leaf: 0, forkedAt: 0, isCurrent: true }]);
   });
 
   it("appends actions at the cursor without modifying the original run", () => {
-    const run = extendedByAll(start, [step(0), step(1), step(0)]);
+    const run = appendActions(start, [step(0), step(1), step(0)]);
     expect(run.moments.map(({ parent, action }) => [parent, action])).toEqual([
       [undefined, undefined],
       [0, step(0)],
@@ -34,29 +44,29 @@ describe("run tree", () => {
   });
 
   it("keeps the old branch when a different action is appended at an earlier node", () => {
-    const first = extendedByAll(start, [step(0), step(0), step(0)]);
-    const both = extended(moved(first, 1), step(1));
-    expect(branch(both)).toEqual([0, 1, 4]);
-    expect(branchesAt(both, 1)).toEqual([2, 4]);
-    expect(branches(both)).toEqual([
+    const first = appendActions(start, [step(0), step(0), step(0)]);
+    const both = appendAction(withCursorAt(first, 1), step(1));
+    expect(currentBranch(both)).toEqual([0, 1, 4]);
+    expect(childrenOf(both, 1)).toEqual([2, 4]);
+    expect(listBranches(both)).toEqual([
       { leaf: 3, forkedAt: 1, isCurrent: false },
       { leaf: 4, forkedAt: 1, isCurrent: true },
     ]);
-    expect(branch(moved(both, 3))).toEqual([0, 1, 2, 3]);
+    expect(currentBranch(withCursorAt(both, 3))).toEqual([0, 1, 2, 3]);
   });
 
   it("follows the most recently visited branch forward from the cursor", () => {
-    const both = extended(moved(extendedByAll(start, [step(0), step(0), step(0)]), 1), step(1));
-    expect(branch(moved(both, 0))).toEqual([0, 1, 4]);
-    expect(branch(moved(moved(both, 2), 0))).toEqual([0, 1, 2, 3]);
+    const both = appendAction(withCursorAt(appendActions(start, [step(0), step(0), step(0)]), 1), step(1));
+    expect(currentBranch(withCursorAt(both, 0))).toEqual([0, 1, 4]);
+    expect(currentBranch(withCursorAt(withCursorAt(both, 2), 0))).toEqual([0, 1, 2, 3]);
   });
 
   it("reuses an existing child for an equal action, even if it is not the newest child", () => {
-    const both = extended(moved(extendedByAll(start, [step(0), step(0)]), 1), step(1));
-    const again = extended(moved(both, 1), step(0));
+    const both = appendAction(withCursorAt(appendActions(start, [step(0), step(0)]), 1), step(1));
+    const again = appendAction(withCursorAt(both, 1), step(0));
     expect(again.moments).toHaveLength(4);
     expect(again.cursor).toBe(2);
-    expect(branch(again)).toEqual([0, 1, 2]);
+    expect(currentBranch(again)).toEqual([0, 1, 2]);
   });
 
   it("throws a RunTooLongError at the size limit", () => {
@@ -67,13 +77,13 @@ describe("run tree", () => {
     }));
     const full: Run = { scenario, moments, cursor: momentsMax - 1, heads: moments.map(({ id }) => id + 1) };
     const ended: Run = { ...full, heads: full.heads.with(momentsMax - 1, -1) };
-    expect(() => extended(ended, step(1))).toThrow(RunTooLongError);
-    expect(() => extended(ended, step(1))).toThrow("limit of 20000 events");
-    expect(extended(moved(ended, 5), step(0)).cursor).toBe(6);
+    expect(() => appendAction(ended, step(1))).toThrow(RunTooLongError);
+    expect(() => appendAction(ended, step(1))).toThrow("limit of 20000 events");
+    expect(appendAction(withCursorAt(ended, 5), step(0)).cursor).toBe(6);
   });
 
   it("throws a RangeError for a node id that does not exist", () => {
-    expect(() => moved(start, 1)).toThrow("event 1 does not exist; the last event is 0");
+    expect(() => withCursorAt(start, 1)).toThrow("event 1 does not exist; the last event is 0");
     expect(() => pathTo(start, -1)).toThrow(RangeError);
   });
 
@@ -83,16 +93,16 @@ describe("run tree", () => {
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
         let run = start;
         for (const { general, back } of steps) {
-          if (back !== undefined) run = moved(run, back % run.moments.length);
-          run = extended(run, step(general));
-          const current = branch(run);
+          if (back !== undefined) run = withCursorAt(run, back % run.moments.length);
+          run = appendAction(run, step(general));
+          const current = currentBranch(run);
           expect(current).toContain(run.cursor);
           expect(pathTo(run, run.cursor)).toEqual(current.slice(0, current.indexOf(run.cursor) + 1));
-          expect(branches(run).filter(({ isCurrent }) => isCurrent)).toEqual([
+          expect(listBranches(run).filter(({ isCurrent }) => isCurrent)).toEqual([
             expect.objectContaining({ leaf: current.at(-1) }),
           ]);
           for (const { id } of run.moments) {
-            const children = branchesAt(run, id);
+            const children = childrenOf(run, id);
             const actions = children.map((child) => JSON.stringify(run.moments[child]?.action));
             expect(new Set(actions).size).toBe(actions.length);
             expect(children.length === 0 ? [-1] : children).toContain(run.heads[id]);

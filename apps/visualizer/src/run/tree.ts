@@ -1,5 +1,5 @@
 import type { Action, Scenario } from "../world/index.ts";
-import { textOfAction } from "./action-text.ts";
+import { encodeAction } from "./action-text.ts";
 import { RunTooLongError } from "./errors.ts";
 import type { Branch, Moment, Run } from "./types.ts";
 
@@ -15,9 +15,9 @@ export function newRun(scenario: Scenario): Run {
  * Appends an action at the cursor and advances the cursor. Existing children are kept: an equal action reuses its node,
  * and a different one starts a branch. Throws a RunTooLongError at the limit.
  */
-export function extended(run: Run, action: Action): Run {
-  const known = childWith(run, action);
-  if (known !== undefined) return moved(run, known.id);
+export function appendAction(run: Run, action: Action): Run {
+  const known = findChildWithAction(run, action);
+  if (known !== undefined) return withCursorAt(run, known.id);
   const id = run.moments.length;
   if (id >= momentsMax) {
     throw new RunTooLongError(`this run has reached the limit of ${momentsMax} events; start a new run`);
@@ -28,21 +28,21 @@ export function extended(run: Run, action: Action): Run {
 }
 
 /** Applies several actions in order. Throws a RunTooLongError at the limit. */
-export function extendedByAll(run: Run, actions: readonly Action[]): Run {
-  return actions.reduce(extended, run);
+export function appendActions(run: Run, actions: readonly Action[]): Run {
+  return actions.reduce(appendAction, run);
 }
 
-function childWith(run: Run, action: Action): Moment | undefined {
+function findChildWithAction(run: Run, action: Action): Moment | undefined {
   const head = run.heads[run.cursor] ?? -1;
   if (head < 0) return undefined;
-  const wanted = textOfAction(action);
+  const wanted = encodeAction(action);
   return run.moments.find(
-    (moment) => moment.parent === run.cursor && moment.action !== undefined && textOfAction(moment.action) === wanted,
+    (moment) => moment.parent === run.cursor && moment.action !== undefined && encodeAction(moment.action) === wanted,
   );
 }
 
 /** Moves the cursor to a node and makes its branch the current one. Throws a RangeError if there is no such node. */
-export function moved(run: Run, id: number): Run {
+export function withCursorAt(run: Run, id: number): Run {
   const path = pathTo(run, id);
   let heads: number[] | undefined;
   for (let index = 1; index < path.length; index++) {
@@ -67,19 +67,19 @@ export function pathTo({ moments }: Pick<Run, "moments">, id: number): readonly 
 }
 
 /** The ids from the root, through the cursor, to the end of the current branch. */
-export function branch(run: Run): readonly number[] {
+export function currentBranch(run: Run): readonly number[] {
   const path = [...pathTo(run, run.cursor)];
   for (let next = run.heads[run.cursor] ?? -1; next >= 0; next = run.heads[next] ?? -1) path.push(next);
   return path;
 }
 
 /** The ids of a node's children. A fork has more than one. */
-export function branchesAt({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
+export function childrenOf({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
   return moments.filter(({ parent }) => parent === id).map((moment) => moment.id);
 }
 
 /** All branches of a run, ordered by their leaf, oldest first. */
-export function branches(run: Run): readonly Branch[] {
+export function listBranches(run: Run): readonly Branch[] {
   const { moments } = run;
   const children = new Int32Array(moments.length);
   // Parents precede their children, so each entry is computed before it is needed.
@@ -88,7 +88,7 @@ export function branches(run: Run): readonly Branch[] {
   for (const { id, parent } of moments) {
     if (parent !== undefined) forks[id] = (children[parent] as number) > 1 ? parent : (forks[parent] as number);
   }
-  const current = branch(run).at(-1);
+  const current = currentBranch(run).at(-1);
   return moments
     .filter(({ id }) => children[id] === 0)
     .map(({ id }) => ({ leaf: id, forkedAt: forks[id] as number, isCurrent: id === current }));

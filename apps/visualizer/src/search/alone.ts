@@ -1,7 +1,7 @@
 import type { Model } from "@quorate/linearizability";
 import { type Program, type Value, callFunction, copyValue, isFunctionValue, valueKey } from "../language/index.ts";
-import { type Operation, dataOf } from "../world/index.ts";
-import { words } from "./words.ts";
+import { type Operation, tryCopyData } from "../world/index.ts";
+import { labels } from "./words.ts";
 
 /**
  * An operation, by its index in the world, or the end-of-history marker, which only observes the preceding operations.
@@ -15,7 +15,7 @@ export interface Output {
 }
 
 /** An operation's linearization point: a time between its call and its return. */
-export interface Placement {
+export interface LinearizationPoint {
   readonly index: number;
   readonly at: number;
 }
@@ -26,12 +26,12 @@ interface State {
   readonly last: Path | undefined;
 }
 
-interface Path extends Placement {
+interface Path extends LinearizationPoint {
   readonly before: Path | undefined;
 }
 
 /** The sequential specification of the state machine, as a model for the checker. */
-export class Alone {
+export class SequentialModel {
   readonly #program: Program;
   #last: Path | undefined;
   /** The first error from applying an action to a state. A failed action has no effect. */
@@ -51,10 +51,10 @@ export class Alone {
   }
 
   /** The linearization of the last history that was found to be linearizable. */
-  placements(): readonly Placement[] {
-    const placements: Placement[] = [];
-    for (let path = this.#last; path !== undefined; path = path.before) placements.push(path);
-    return placements.toReversed();
+  linearization(): readonly LinearizationPoint[] {
+    const linearization: LinearizationPoint[] = [];
+    for (let path = this.#last; path !== undefined; path = path.before) linearization.push(path);
+    return linearization.toReversed();
   }
 
   #step(state: State, input: Input, output: Output | undefined): readonly State[] {
@@ -63,24 +63,24 @@ export class Alone {
       return [state];
     }
     const { index, operation } = input;
-    const after = this.#applied(operation, state.value);
+    const after = this.#applyOperation(operation, state.value);
     if (after === undefined) return [];
     if (output !== undefined && valueKey(after.value) !== valueKey(output.result)) return [];
     const at = Math.max(operation.called, state.last?.at ?? 0);
     return [{ value: after.value, last: { index, at, before: state.last } }];
   }
 
-  #applied({ action, actionValue, message }: Operation, value: Value): { readonly value: Value } | undefined {
+  #applyOperation({ action, actionValue, message }: Operation, value: Value): { readonly value: Value } | undefined {
     if (!isFunctionValue(actionValue)) {
-      this.problem ??= words.undecided.noFunction(action);
+      this.problem ??= labels.undecided.noFunction(action);
       return undefined;
     }
     // Actions must be pure. Copying prevents an impure one from changing the results of other operations.
     const ended = callFunction(this.#program, actionValue, [copyValue(value), copyValue(message)]);
     const after =
-      ended.kind === "returned" ? dataOf(ended.value) : { kind: "problem" as const, message: ended.message };
+      ended.kind === "returned" ? tryCopyData(ended.value) : { kind: "problem" as const, message: ended.message };
     if (after.kind === "data") return after;
-    this.problem ??= words.undecided.failed(action, after.message);
+    this.problem ??= labels.undecided.failed(action, after.message);
     return undefined;
   }
 }

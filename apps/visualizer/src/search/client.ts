@@ -1,8 +1,8 @@
 import type { Scenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
-import type { SearchOrder, SearchReport } from "./protocol.ts";
+import type { SearchRequest, SearchReport } from "./protocol.ts";
 import type { Progress, SearchResult } from "./result.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** A search that runs in a worker. */
 export interface Search {
@@ -19,16 +19,16 @@ export class SearchError extends Error {
 
 /** The part of a worker that a search needs. */
 export interface SearchWorker extends EventTarget {
-  postMessage(order: SearchOrder, transfer: Transferable[]): void;
+  postMessage(request: SearchRequest, transfer: Transferable[]): void;
   terminate(): void;
 }
 
 /** Searches for a violation in a dedicated worker. */
-export function find(
+export function startSearch(
   scenario: Scenario,
   options: Partial<SearchOptions>,
   onProgress: (progress: Progress) => void,
-  makeWorker: () => SearchWorker = browserWorker,
+  makeWorker: () => SearchWorker = createBrowserWorker,
 ): Search {
   const { promise, resolve, reject } = Promise.withResolvers<SearchResult>();
   let worker: SearchWorker;
@@ -36,28 +36,28 @@ export function find(
     worker = makeWorker();
   } catch (error) {
     // The page is not allowed to start workers.
-    reject(new SearchError(words.search.died(error instanceof Error ? error.message : String(error))));
+    reject(new SearchError(labels.search.died(error instanceof Error ? error.message : String(error))));
     return { result: promise, cancel: () => undefined };
   }
-  const end = (message: string): void => {
+  const failSearch = (message: string): void => {
     worker.terminate();
     reject(new SearchError(message));
   };
   worker.addEventListener("message", (event) => {
     const { data } = event as MessageEvent<SearchReport>;
     if (data.kind === "progress") return onProgress(data.progress);
-    if (data.kind === "problem") return end(data.message);
+    if (data.kind === "problem") return failSearch(data.message);
     worker.terminate();
     resolve(data.result);
   });
   worker.addEventListener("error", (event) =>
-    end(words.search.died((event as Partial<ErrorEvent>).message || words.search.notLoaded)),
+    failSearch(labels.search.died((event as Partial<ErrorEvent>).message || labels.search.notLoaded)),
   );
-  worker.addEventListener("messageerror", () => end(words.search.died(words.search.unreadable)));
+  worker.addEventListener("messageerror", () => failSearch(labels.search.died(labels.search.unreadable)));
   worker.postMessage({ scenario, options }, []);
-  return { result: promise, cancel: () => end(words.search.cancelled) };
+  return { result: promise, cancel: () => failSearch(labels.search.cancelled) };
 }
 
-function browserWorker(): SearchWorker {
+function createBrowserWorker(): SearchWorker {
   return new Worker(new URL("./worker.ts", import.meta.url), { type: "module" });
 }

@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
-import { stageFor } from "../run/runs.test-support.ts";
-import { type Action, type Stage, apply, startOf, titleOf } from "../world/index.ts";
+import { compilePreset } from "../run/runs.test-support.ts";
+import { type Action, type CompiledScenario, apply, initialWorld, messageTitle } from "../world/index.ts";
 import { firstDifference } from "./difference.ts";
 
 /** Builds actions from a script: a general's index runs it until it waits, and a title delivers that message. */
-function actionsOf(stage: Stage, script: readonly (number | string)[]): readonly Action[] {
+function actionsOf(compiled: CompiledScenario, script: readonly (number | string)[]): readonly Action[] {
   const actions: Action[] = [];
-  let world = startOf(stage);
+  let world = initialWorld(compiled);
   const act = (action: Action): void => {
-    const applied = apply(stage, world, action);
+    const applied = apply(compiled, world, action);
     if (applied.kind === "impossible") throw new Error(applied.why);
     world = applied.world;
     actions.push(action);
   };
   for (const each of script) {
     if (typeof each === "string") {
-      act({ kind: "deliver", message: world.network.find((message) => titleOf(message) === each)?.id ?? -1 });
+      act({ kind: "deliver", message: world.network.find((message) => messageTitle(message) === each)?.id ?? -1 });
       continue;
     }
     if (world.generals[each]?.phase === "idle") act({ kind: "start", general: each });
@@ -26,22 +26,22 @@ function actionsOf(stage: Stage, script: readonly (number | string)[]): readonly
 
 describe("first divergence from a correct engine", () => {
   it("is the single response that a broken engine treats as a quorum", () => {
-    const stage = stageFor("quorum-of-one");
-    const actions = actionsOf(stage, [0, "prepare 100 · Lee → A0", "promise 100 · A0 → Lee", 0]);
-    const place = firstDifference(stage, stageFor("launch"), actions) ?? -1;
+    const compiled = compilePreset("quorum-of-one");
+    const actions = actionsOf(compiled, [0, "prepare 100 · Lee → A0", "promise 100 · A0 → Lee", 0]);
+    const place = firstDifference(compiled, compilePreset("launch"), actions) ?? -1;
     expect(actions[place]?.kind).toBe("deliver");
     expect(actions.slice(place + 1).every(({ kind }) => kind === "step")).toBe(true);
   });
 
   it("is the prepare that a broken acceptor promises despite a higher promise", () => {
-    const stage = stageFor("no-comparison");
-    const actions = actionsOf(stage, [0, 1, "prepare 101 · Ross → A0", "prepare 100 · Lee → A0"]);
-    expect(firstDifference(stage, stageFor("launch"), actions)).toBe(actions.length - 1);
+    const compiled = compilePreset("no-comparison");
+    const actions = actionsOf(compiled, [0, 1, "prepare 101 · Ross → A0", "prepare 100 · Lee → A0"]);
+    expect(firstDifference(compiled, compilePreset("launch"), actions)).toBe(actions.length - 1);
   });
 
   it("is undefined for a run that does not trigger the bug", () => {
-    const stage = stageFor("no-comparison");
+    const compiled = compilePreset("no-comparison");
     const script = [0, "prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "promise 100 · A1 → Lee"];
-    expect(firstDifference(stage, stageFor("launch"), actionsOf(stage, script))).toBeUndefined();
+    expect(firstDifference(compiled, compilePreset("launch"), actionsOf(compiled, script))).toBeUndefined();
   });
 });

@@ -1,5 +1,13 @@
 import { valueKey } from "../language/index.ts";
-import { type Action, type Happening, type Message, type Stage, type World, apply, startOf } from "../world/index.ts";
+import {
+  type Action,
+  type WorldEvent,
+  type Message,
+  type CompiledScenario,
+  type World,
+  apply,
+  initialWorld,
+} from "../world/index.ts";
 
 /** An upper bound on the statements that a program executes between two messages. */
 const statementsMax = 500;
@@ -9,63 +17,79 @@ const statementsMax = 500;
  * return something else, or its acceptors write something else. Statements are not compared, because the sources
  * differ. Undefined if the engines behave the same.
  */
-export function firstDifference(stage: Stage, other: Stage, actions: readonly Action[]): number | undefined {
-  let mine = startOf(stage);
-  let theirs = startOf(other);
-  for (const [place, action] of actions.entries()) {
-    const applied = apply(stage, mine, action);
+export function firstDifference(
+  compiled: CompiledScenario,
+  other: CompiledScenario,
+  actions: readonly Action[],
+): number | undefined {
+  let mine = initialWorld(compiled);
+  let theirs = initialWorld(other);
+  for (const [index, action] of actions.entries()) {
+    const applied = apply(compiled, mine, action);
     if (applied.kind === "impossible") return undefined;
-    const seen = seenIn(applied.happenings, applied.world);
+    const effects = observableEffectsOf(applied.events, applied.world);
     const same =
-      action.kind === "step" ? stepped(other, theirs, action.general, seen) : done(other, theirs, action, mine);
-    if (same === undefined || same.seen !== seen) return place;
+      action.kind === "step"
+        ? stepUntilEffect(other, theirs, action.general, effects)
+        : applyEquivalentAction(other, theirs, action, mine);
+    if (same === undefined || same.effects !== effects) return index;
     mine = applied.world;
     theirs = same.world;
   }
   return undefined;
 }
 
-interface Done {
+interface Outcome {
   readonly world: World;
-  readonly seen: string;
+  readonly effects: string;
 }
 
 /** Steps the same general in the other engine until it also has an observable effect. */
-function stepped(stage: Stage, world: World, general: number, wanted: string): Done | undefined {
-  if (wanted === "") return { world, seen: "" };
+function stepUntilEffect(
+  compiled: CompiledScenario,
+  world: World,
+  general: number,
+  wanted: string,
+): Outcome | undefined {
+  if (wanted === "") return { world, effects: "" };
   let now = world;
   for (let count = 0; count < statementsMax; count++) {
-    const applied = apply(stage, now, { kind: "step", general });
+    const applied = apply(compiled, now, { kind: "step", general });
     if (applied.kind === "impossible") return undefined;
     now = applied.world;
-    const seen = seenIn(applied.happenings, now);
-    if (seen !== "") return { world: now, seen };
+    const effects = observableEffectsOf(applied.events, now);
+    if (effects !== "") return { world: now, effects };
   }
   return undefined;
 }
 
-function done(stage: Stage, world: World, action: Action, { network }: World): Done | undefined {
+function applyEquivalentAction(
+  compiled: CompiledScenario,
+  world: World,
+  action: Action,
+  { network }: World,
+): Outcome | undefined {
   let translated = action;
   if ("message" in action) {
     const wanted = network.find(({ id }) => id === action.message);
-    const message = wanted && world.network.find((each) => signOf(each) === signOf(wanted))?.id;
+    const message = wanted && world.network.find((each) => messageSignature(each) === messageSignature(wanted))?.id;
     if (message === undefined) return undefined;
     // The order of the message list is irrelevant.
     translated = action.kind === "move" ? { kind: "move", message, before: undefined } : { ...action, message };
   }
-  const applied = apply(stage, world, translated);
+  const applied = apply(compiled, world, translated);
   return applied.kind === "impossible"
     ? undefined
-    : { world: applied.world, seen: seenIn(applied.happenings, applied.world) };
+    : { world: applied.world, effects: observableEffectsOf(applied.events, applied.world) };
 }
 
 /** Serializes the externally observable effects of events for comparison. */
-function seenIn(happenings: readonly Happening[], { operations }: World): string {
-  return happenings
+function observableEffectsOf(events: readonly WorldEvent[], { operations }: World): string {
+  return events
     .flatMap((each): readonly string[] => {
       switch (each.kind) {
         case "sent":
-          return [signOf(each.message)];
+          return [messageSignature(each.message)];
         case "wrote":
           return [`${each.process} ${each.key} ${valueKey(each.slot)}`];
         case "decided":
@@ -79,6 +103,6 @@ function seenIn(happenings: readonly Happening[], { operations }: World): string
     .join("\n");
 }
 
-function signOf({ kind, from, to, about, attempt, body }: Message): string {
+function messageSignature({ kind, from, to, about, attempt, body }: Message): string {
   return `${kind} ${from} ${to} ${about} ${attempt} ${valueKey(body)}`;
 }

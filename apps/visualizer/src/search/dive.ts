@@ -1,11 +1,11 @@
 import type { Choice } from "./system/choice.ts";
-import type { SearchState, StageSystem } from "./system/system.ts";
+import type { SearchState, SearchSystem } from "./system/system.ts";
 
 /** The maximum length of a random walk. */
 const choicesMax = 60;
 
 /** A random run that ends in a violation or failure. */
-export interface Found {
+export interface Counterexample {
   readonly reason: string;
   readonly choices: readonly Choice[];
 }
@@ -14,8 +14,8 @@ export interface Found {
  * Repeats random walks from the start until one finds a problem or `isOver`, checked before each walk, returns true.
  * The walks are deterministic, and reach depths that breadth-first search cannot.
  */
-export function dive(system: StageSystem, isOver: () => boolean): Found | undefined {
-  const random = randomNumbers(1);
+export function searchByRandomWalks(system: SearchSystem, isOver: () => boolean): Counterexample | undefined {
+  const random = seededRandom(1);
   while (!isOver()) {
     const labels: (string | (() => string))[] = [];
     let state = system.initial[0] as SearchState;
@@ -23,9 +23,9 @@ export function dive(system: StageSystem, isOver: () => boolean): Found | undefi
       const next: { readonly state: SearchState; readonly label: string | (() => string); readonly broken?: string }[] =
         [];
       system.expand(state, (after, label, broken) => next.push({ state: after, label, ...(broken && { broken }) }));
-      const telling = next.filter((each) => !system.isSilent(each.state));
-      const among = telling.length > 0 && random(8) > 0 ? telling : next;
-      const taken = among[random(among.length)];
+      const withResponse = next.filter((each) => !system.isSilent(each.state));
+      const candidates = withResponse.length > 0 && random(8) > 0 ? withResponse : next;
+      const taken = candidates[random(candidates.length)];
       if (taken === undefined) break;
       labels.push(taken.label);
       state = taken.state;
@@ -38,7 +38,7 @@ export function dive(system: StageSystem, isOver: () => boolean): Found | undefi
 }
 
 /** A seeded generator of integers below a bound. */
-function randomNumbers(seed: number): (bound: number) => number {
+function seededRandom(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {
     state = (state + 0x6d2b79f5) | 0;

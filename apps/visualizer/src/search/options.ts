@@ -1,5 +1,5 @@
 import type { SearchOptions } from "./bounds.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** The default search options. */
 const defaultOptions: SearchOptions = {
@@ -16,11 +16,11 @@ const defaultOptions: SearchOptions = {
 };
 
 /** Fills in the defaults. Throws a RangeError that names the first invalid option. */
-export function optionsOf(given: Partial<SearchOptions>): SearchOptions {
+export function resolveOptions(given: Partial<SearchOptions>): SearchOptions {
   const options = { ...defaultOptions, ...given };
   for (const [name, value] of Object.entries(options)) {
     const least = ["runs", "counterMax", "statesMax", "depthMax", "deadlineMs"].includes(name) ? 1 : 0;
-    if (!Number.isSafeInteger(value) || value < least) throw new RangeError(words.search.bound(name, value, least));
+    if (!Number.isSafeInteger(value) || value < least) throw new RangeError(labels.search.bound(name, value, least));
   }
   return options;
 }

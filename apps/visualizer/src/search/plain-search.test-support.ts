@@ -1,13 +1,21 @@
 import { valueKey } from "../language/index.ts";
-import { type Action, type General, type Stage, type World, apply, keyOfWorld, startOf } from "../world/index.ts";
+import {
+  type Action,
+  type General,
+  type CompiledScenario,
+  type World,
+  apply,
+  keyOfWorld,
+  initialWorld,
+} from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
-import { optionsOf } from "./options.ts";
+import { resolveOptions } from "./options.ts";
 import { actionsOf } from "./replay.ts";
 import type { Choice } from "./system/choice.ts";
-import { StageSystem } from "./system/system.ts";
+import { SearchSystem } from "./system/system.ts";
 
 /** The generals' memory and results, if all of them are waiting or have ended. */
-function shown(generals: readonly General[]): string | undefined {
+function observationOf(generals: readonly General[]): string | undefined {
   if (generals.some(({ phase }) => phase === "ready")) return undefined;
   return generals
     .map(({ name, phase, memory, result }) => `${name} ${phase} ${valueKey(memory)} ${valueKey(result)}`)
@@ -18,74 +26,80 @@ function shown(generals: readonly General[]): string | undefined {
  * The client states that the reduced search reaches. Each is obtained by replaying the search's choices in the full
  * simulation.
  */
-export function seenBySearch(stage: Stage, given: Partial<SearchOptions>): ReadonlySet<string> {
+export function observeWithReductions(compiled: CompiledScenario, given: Partial<SearchOptions>): ReadonlySet<string> {
   const seen = new Set<string>();
-  const system = new StageSystem(stage, optionsOf(given));
-  const look = (way: readonly Choice[]): void => {
-    const world = actionsOf(stage, way).reduce((before, action) => applied(stage, before, action), startOf(stage));
-    const found = shown(world.generals);
+  const system = new SearchSystem(compiled, resolveOptions(given));
+  const recordObservation = (path: readonly Choice[]): void => {
+    const world = actionsOf(compiled, path).reduce(
+      (before, action) => applyOrThrow(compiled, before, action),
+      initialWorld(compiled),
+    );
+    const found = observationOf(world.generals);
     if (found !== undefined) seen.add(found);
   };
-  look([]);
-  const ways = new Map(system.initial.map((state) => [state.join(), [] as readonly Choice[]]));
-  const looked = new Set<string>();
+  recordObservation([]);
+  const paths = new Map(system.initial.map((state) => [state.join(), [] as readonly Choice[]]));
+  const visited = new Set<string>();
   const next = [...system.initial];
   for (let state = next.pop(); state !== undefined; state = next.pop()) {
-    const way = ways.get(state.join()) ?? [];
+    const path = paths.get(state.join()) ?? [];
     system.expand(state, (after, label) => {
-      if (ways.has(after.join())) return;
-      const longer = [...way, system.choiceOf(typeof label === "string" ? label : label())];
-      ways.set(after.join(), longer);
+      if (paths.has(after.join())) return;
+      const longer = [...path, system.choiceOf(typeof label === "string" ? label : label())];
+      paths.set(after.join(), longer);
       next.push(after);
-      const generals = after.slice(0, stage.scenario.generals).join();
-      if (!looked.has(generals)) look(longer);
-      looked.add(generals);
+      const generals = after.slice(0, compiled.scenario.generals).join();
+      if (!visited.has(generals)) recordObservation(longer);
+      visited.add(generals);
     });
   }
   return seen;
 }
 
 /** The client states that are reachable by delivering any message at any time. */
-export function plainlySeen(stage: Stage, given: Partial<SearchOptions>): ReadonlySet<string> {
-  const { giveUps, counterMax } = optionsOf(given);
+export function observeWithoutReductions(
+  compiled: CompiledScenario,
+  given: Partial<SearchOptions>,
+): ReadonlySet<string> {
+  const { giveUps, counterMax } = resolveOptions(given);
   const seen = new Set<string>();
   const known = new Set<string>();
-  const next: { readonly world: World; readonly patience: readonly number[] }[] = [
-    { world: startOf(stage), patience: startOf(stage).generals.map(() => giveUps) },
+  const next: { readonly world: World; readonly timeoutsLeft: readonly number[] }[] = [
+    { world: initialWorld(compiled), timeoutsLeft: initialWorld(compiled).generals.map(() => giveUps) },
   ];
   for (let state = next.pop(); state !== undefined; state = next.pop()) {
-    const { world, patience } = state;
-    const key = `${patience.join()} ${keyOfWorld(world)}`;
+    const { world, timeoutsLeft } = state;
+    const key = `${timeoutsLeft.join()} ${keyOfWorld(world)}`;
     if (known.has(key)) continue;
     known.add(key);
-    const found = shown(world.generals);
+    const found = observationOf(world.generals);
     if (found !== undefined) seen.add(found);
-    const take = (action: Action, left = patience): void => {
-      const after = settled(stage, applied(stage, world, action));
+    const enqueue = (action: Action, left = timeoutsLeft): void => {
+      const after = runUntilBlocked(compiled, applyOrThrow(compiled, world, action));
       // A running general with this counter would be pruned, but one that has ended is not.
-      const isCut = after.generals.some(
+      const isPruned = after.generals.some(
         ({ memory, phase }) => phase === "waiting" && Number(Object(memory)["counter"]) > counterMax,
       );
-      if (!isCut) next.push({ world: after, patience: left });
+      if (!isPruned) next.push({ world: after, timeoutsLeft: left });
     };
     for (const [general, { phase, thread, result }] of world.generals.entries()) {
-      if (phase === "idle" && thread === undefined && result === undefined) take({ kind: "start", general });
-      const left = patience[general] ?? 0;
-      if (phase === "waiting" && left > 0) take({ kind: "give-up", general }, patience.with(general, left - 1));
+      if (phase === "idle" && thread === undefined && result === undefined) enqueue({ kind: "start", general });
+      const left = timeoutsLeft[general] ?? 0;
+      if (phase === "waiting" && left > 0) enqueue({ kind: "give-up", general }, timeoutsLeft.with(general, left - 1));
     }
-    for (const { id } of world.network) take({ kind: "deliver", message: id });
+    for (const { id } of world.network) enqueue({ kind: "deliver", message: id });
   }
   return seen;
 }
 
-function applied(stage: Stage, world: World, action: Action): World {
-  const after = apply(stage, world, action);
+function applyOrThrow(compiled: CompiledScenario, world: World, action: Action): World {
+  const after = apply(compiled, world, action);
   if (after.kind === "impossible") throw new Error(after.why);
   return after.world;
 }
 
 /** Steps the generals until none can do anything but wait. */
-function settled(stage: Stage, world: World): World {
+function runUntilBlocked(compiled: CompiledScenario, world: World): World {
   const general = world.generals.findIndex(({ phase }) => phase === "ready");
-  return general < 0 ? world : settled(stage, applied(stage, world, { kind: "step", general }));
+  return general < 0 ? world : runUntilBlocked(compiled, applyOrThrow(compiled, world, { kind: "step", general }));
 }

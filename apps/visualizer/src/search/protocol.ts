@@ -3,7 +3,7 @@ import type { SearchOptions } from "./bounds.ts";
 import type { Progress, SearchResult } from "./result.ts";
 
 /** The single request sent to the worker. */
-export interface SearchOrder {
+export interface SearchRequest {
   readonly scenario: Scenario;
   readonly options: Partial<SearchOptions>;
 }

@@ -1,27 +1,27 @@
 import { valueKey } from "../language/index.ts";
-import type { Action, Happening, Message, Stage, World } from "../world/index.ts";
-import { apply, startOf } from "../world/index.ts";
+import type { Action, WorldEvent, Message, CompiledScenario, World } from "../world/index.ts";
+import { apply, initialWorld } from "../world/index.ts";
 import type { Choice } from "./system/choice.ts";
 import { statementsMax } from "./system/generals.ts";
-import { verdictOf } from "./verdict.ts";
-import { words } from "./words.ts";
+import { checkLinearizability } from "./verdict.ts";
+import { labels } from "./words.ts";
 
 /** Expands choices into the individual actions that a user would take. Throws an Error if one is not possible. */
-export function actionsOf(stage: Stage, choices: readonly Choice[]): readonly Action[] {
-  const actions = possibleActionsOf(stage, choices);
-  if (actions === undefined) throw new Error(words.search.notReplayed);
+export function actionsOf(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] {
+  const actions = possibleActionsOf(compiled, choices);
+  if (actions === undefined) throw new Error(labels.search.notReplayed);
   return actions;
 }
 
 /** Removes the choices that the final violation does not depend on. Keeps all if there is no violation. */
-export function shortened(stage: Stage, choices: readonly Choice[]): readonly Choice[] {
+export function shrinkChoices(compiled: CompiledScenario, choices: readonly Choice[]): readonly Choice[] {
   let kept = choices;
   for (let isShorter = true; isShorter; ) {
     isShorter = false;
     for (let index = kept.length - 1; index >= 0; index--) {
       const shorter = kept.toSpliced(index, 1);
-      const actions = possibleActionsOf(stage, shorter);
-      if (actions === undefined || violationOf(stage, actions) === undefined) continue;
+      const actions = possibleActionsOf(compiled, shorter);
+      if (actions === undefined || violationOf(compiled, actions) === undefined) continue;
       kept = shorter;
       isShorter = true;
     }
@@ -33,59 +33,59 @@ export function shortened(stage: Stage, choices: readonly Choice[]): readonly Ch
  * Removes the steps that the final violation does not depend on, and describes the violation. Throws an Error if there
  * is none, which means that the search and the world disagree.
  */
-export function trimmed(
-  stage: Stage,
+export function shrinkSteps(
+  compiled: CompiledScenario,
   actions: readonly Action[],
 ): { readonly kept: readonly Action[]; readonly verdict: string } {
-  let verdict = violationOf(stage, actions);
-  if (verdict === undefined) throw new Error(words.search.notReplayed);
+  let verdict = violationOf(compiled, actions);
+  if (verdict === undefined) throw new Error(labels.search.notReplayed);
   let kept = actions;
   for (let index = actions.length - 1; index >= 0; index--) {
     if (actions[index]?.kind !== "step") continue;
     const shorter = kept.toSpliced(index, 1);
-    const found = violationOf(stage, shorter);
+    const found = violationOf(compiled, shorter);
     if (found === undefined) continue;
     [kept, verdict] = [shorter, found];
   }
   return { kept, verdict };
 }
 
-function possibleActionsOf(stage: Stage, choices: readonly Choice[]): readonly Action[] | undefined {
-  const script = new Script(stage);
-  return choices.every((choice) => script.take(choice)) ? script.actions : undefined;
+function possibleActionsOf(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] | undefined {
+  const script = new Script(compiled);
+  return choices.every((choice) => script.applyChoice(choice)) ? script.actions : undefined;
 }
 
 /** Describes the violation after these actions; undefined if there is none or an action is not possible. */
-function violationOf(stage: Stage, actions: readonly Action[]): string | undefined {
-  let world = startOf(stage);
+function violationOf(compiled: CompiledScenario, actions: readonly Action[]): string | undefined {
+  let world = initialWorld(compiled);
   for (const action of actions) {
-    const applied = apply(stage, world, action);
+    const applied = apply(compiled, world, action);
     if (applied.kind === "impossible") return undefined;
     world = applied.world;
   }
-  const verdict = verdictOf(stage, world);
+  const verdict = checkLinearizability(compiled, world);
   return verdict.kind === "violation" ? verdict.words : undefined;
 }
 
 class Script {
   readonly actions: Action[] = [];
-  readonly #stage: Stage;
+  readonly #compiled: CompiledScenario;
   #world: World;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
-    this.#world = startOf(stage);
+  constructor(compiled: CompiledScenario) {
+    this.#compiled = compiled;
+    this.#world = initialWorld(compiled);
   }
 
   /** Applies a choice. Returns false if it is not possible in the current state. */
-  take(choice: Choice): boolean {
+  applyChoice(choice: Choice): boolean {
     switch (choice.kind) {
       case "start":
       case "give-up":
         if (this.#apply({ kind: choice.kind, general: choice.general }) === undefined) return false;
-        return this.#goOn(choice.general, choice.kind === "start");
+        return this.#runUntilBlocked(choice.general, choice.kind === "start");
       case "call":
-        return this.#goOn(choice.general, true);
+        return this.#runUntilBlocked(choice.general, true);
       case "restart": {
         const { general } = choice;
         const isDown = this.#apply({ kind: "crash-general", general }) !== undefined;
@@ -102,16 +102,16 @@ class Script {
   }
 
   #deliver(choice: Choice & { readonly kind: "deliver" }): boolean {
-    const message = this.#requestOf(choice)?.id;
+    const message = this.#findRequest(choice)?.id;
     if (message === undefined) return false;
     if (choice.isCopied) this.#apply({ kind: "duplicate", message });
-    const answer = this.#apply({ kind: "deliver", message })?.find(({ kind }) => kind === "sent");
-    if (!choice.isAnswered || answer?.kind !== "sent") return true;
-    this.#apply({ kind: "deliver", message: answer.message.id });
-    return this.#goOn(choice.general, false);
+    const response = this.#apply({ kind: "deliver", message })?.find(({ kind }) => kind === "sent");
+    if (!choice.isAnswered || response?.kind !== "sent") return true;
+    this.#apply({ kind: "deliver", message: response.message.id });
+    return this.#runUntilBlocked(choice.general, false);
   }
 
-  #requestOf({
+  #findRequest({
     acceptor,
     message: { handler, body },
     general,
@@ -123,18 +123,18 @@ class Script {
         message.kind === "request" && message.to === acceptors[acceptor]?.name && message.handler === handler;
       if (!isSame || valueKey(message.body) !== wanted) return false;
       const sender = generals.findIndex(({ name }) => name === message.from);
-      const isCounted = generals[sender]?.question?.attempt === message.attempt;
+      const isCounted = generals[sender]?.pendingRequest?.attempt === message.attempt;
       return (isCounted ? sender : -1) === general;
     });
   }
 
   /** Steps a general until it waits, ends or is about to call an operation. `mayCall` allows one call first. */
-  #goOn(index: number, mayCall: boolean): true {
+  #runUntilBlocked(index: number, mayCall: boolean): true {
     let isCallLeft = mayCall;
     for (let count = 0; this.#world.generals[index]?.phase === "ready" && count < statementsMax; count++) {
-      const applied = apply(this.#stage, this.#world, { kind: "step", general: index });
+      const applied = apply(this.#compiled, this.#world, { kind: "step", general: index });
       if (applied.kind === "impossible") break;
-      if (applied.happenings.some(({ kind }) => kind === "called")) {
+      if (applied.events.some(({ kind }) => kind === "called")) {
         if (!isCallLeft) break;
         isCallLeft = false;
       }
@@ -144,11 +144,11 @@ class Script {
     return true;
   }
 
-  #apply(action: Action): readonly Happening[] | undefined {
-    const applied = apply(this.#stage, this.#world, action);
+  #apply(action: Action): readonly WorldEvent[] | undefined {
+    const applied = apply(this.#compiled, this.#world, action);
     if (applied.kind === "impossible") return undefined;
     this.#world = applied.world;
     this.actions.push(action);
-    return applied.happenings;
+    return applied.events;
   }
 }

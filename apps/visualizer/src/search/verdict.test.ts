@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { type Value, functionValue } from "../language/index.ts";
-import { Player, stageFor } from "../run/runs.test-support.ts";
-import type { Operation, Stage } from "../world/index.ts";
-import { type Verdict, verdictOf } from "./verdict.ts";
+import { type Value, getFunction } from "../language/index.ts";
+import { RunBuilder, compilePreset } from "../run/runs.test-support.ts";
+import type { Operation, CompiledScenario } from "../world/index.ts";
+import { type Verdict, checkLinearizability } from "./verdict.ts";
 
-const stage = stageFor("launch");
+const compiled = compilePreset("launch");
 const generals = [{ name: "Lee" }, { name: "Ross" }, { name: "Grant" }];
 
 interface Call {
@@ -16,10 +16,10 @@ interface Call {
   readonly action?: string;
 }
 
-function judged(calls: readonly Call[], on: Stage = stage): Verdict {
+function checkCalls(calls: readonly Call[], on: CompiledScenario = compiled): Verdict {
   const operations = calls.map(({ by, at, told, message, key = "launch", action = "sign" }): Operation => {
     const [called, returned] = at;
-    const actionValue = functionValue(on.program, action);
+    const actionValue = getFunction(on.program, action);
     return {
       general: by,
       key,
@@ -31,7 +31,7 @@ function judged(calls: readonly Call[], on: Stage = stage): Verdict {
       result: told,
     };
   });
-  return verdictOf(on, { generals, operations });
+  return checkLinearizability(on, { generals, operations });
 }
 
 function signed(...names: string[]): Value {
@@ -40,18 +40,21 @@ function signed(...names: string[]): Value {
 
 describe("linearizability verdict", () => {
   it("is too-few until an operation returns a definite result", () => {
-    expect(judged([])).toEqual({ kind: "too-few" });
-    expect(judged([{ by: 0, at: [1] }])).toEqual({ kind: "too-few" });
-    expect(judged([{ by: 0, at: [1, 2], told: "unknown" }])).toEqual({ kind: "too-few" });
+    expect(checkCalls([])).toEqual({ kind: "too-few" });
+    expect(checkCalls([{ by: 0, at: [1] }])).toEqual({ kind: "too-few" });
+    expect(checkCalls([{ by: 0, at: [1, 2], told: "unknown" }])).toEqual({ kind: "too-few" });
   });
 
   it("finds the order that explains the returned results", () => {
     const lee: Call = { by: 0, at: [1, 9], told: signed("Ross", "Lee") };
-    expect(judged([lee, { by: 1, at: [2, 5], told: signed("Ross") }])).toEqual({ kind: "linearizable", order: [1, 0] });
+    expect(checkCalls([lee, { by: 1, at: [2, 5], told: signed("Ross") }])).toEqual({
+      kind: "linearizable",
+      order: [1, 0],
+    });
   });
 
   it("merges operations on several keys into one order", () => {
-    const verdict = judged([
+    const verdict = checkCalls([
       { by: 0, at: [1, 2], told: signed("Lee"), key: "b" },
       { by: 1, at: [3, 10], told: signed("Grant", "Ross"), key: "a" },
       { by: 2, at: [4, 6], told: signed("Grant"), key: "a" },
@@ -61,7 +64,7 @@ describe("linearizability verdict", () => {
   });
 
   it("names the two conflicting operations and the acknowledged write that was lost", () => {
-    const verdict = judged([
+    const verdict = checkCalls([
       { by: 0, at: [1, 4], told: signed("Lee") },
       { by: 1, at: [2, 6], told: signed("Ross") },
     ]);
@@ -79,7 +82,7 @@ describe("linearizability verdict", () => {
     const orders = [[0, 1] as const, [1, 0] as const];
     for (const [first, last] of orders) {
       const names = [generals[first]?.name ?? "", generals[last]?.name ?? ""] as const;
-      const verdict = judged([
+      const verdict = checkCalls([
         { by: first, at: [1, 3], told: signed(names[1], names[0]) },
         { by: last, at: [2, 4], told: signed(names[0], names[1]) },
       ]);
@@ -89,7 +92,7 @@ describe("linearizability verdict", () => {
   });
 
   it("excludes operations that are consistent with both from the conflicting pair", () => {
-    const verdict = judged([
+    const verdict = checkCalls([
       { by: 2, at: [1, 2], told: signed("Grant") },
       { by: 0, at: [3, 4], told: signed("Grant", "Lee") },
       { by: 1, at: [5, 6], told: signed("Grant", "Ross") },
@@ -105,13 +108,13 @@ describe("linearizability verdict", () => {
       { by: 0, at: [1] },
       { by: 0, at: [1, 2], told: "unknown" },
     ] as const) {
-      expect(judged([lee, ross])).toEqual({ kind: "linearizable", order: [0, 1] });
-      expect(judged([lee, alone])).toEqual({ kind: "linearizable", order: [1] });
+      expect(checkCalls([lee, ross])).toEqual({ kind: "linearizable", order: [0, 1] });
+      expect(checkCalls([lee, alone])).toEqual({ kind: "linearizable", order: [1] });
       const late = { by: 0, at: [8, 9], told: signed("Ross", "Lee") } as const;
-      expect(judged([lee, alone, late])).toEqual({ kind: "linearizable", order: [1, 2] });
+      expect(checkCalls([lee, alone, late])).toEqual({ kind: "linearizable", order: [1, 2] });
     }
     expect(
-      judged([
+      checkCalls([
         { ...ross, at: [1, 2] },
         { by: 0, at: [3] },
       ]),
@@ -119,7 +122,7 @@ describe("linearizability verdict", () => {
   });
 
   it("reports a single result that no order can explain", () => {
-    expect(judged([{ by: 0, at: [1, 2], told: signed("Ross") }])).toMatchObject({
+    expect(checkCalls([{ by: 0, at: [1, 2], told: signed("Ross") }])).toMatchObject({
       kind: "violation",
       pair: [0, 0],
       part: [0],
@@ -128,39 +131,39 @@ describe("linearizability verdict", () => {
   });
 
   it("is undecided if a transition function throws or loops, unless an order without it exists", () => {
-    const { texts } = stage.scenario;
+    const { texts } = compiled.scenario;
     const machine = `${texts.machine}
       function bad(state, name) { return state.signed.foo.bar; }
       function endless(state, name) { while (true) { state = state; } }`;
-    const on = stageFor("launch", { texts: { ...texts, machine } });
+    const on = compilePreset("launch", { texts: { ...texts, machine } });
     const lee: Call = { by: 0, at: [1, 2], told: signed("Lee") };
-    expect(judged([{ ...lee, action: "bad" }], on)).toMatchObject({
+    expect(checkCalls([{ ...lee, action: "bad" }], on)).toMatchObject({
       kind: "undecided",
       words: expect.stringContaining("No verdict: bad failed when the checker replayed it: "),
     });
-    expect(judged([{ ...lee, action: "endless" }], on)).toMatchObject({ kind: "undecided" });
-    expect(judged([lee, { by: 1, at: [3], action: "bad" }], on)).toEqual({ kind: "linearizable", order: [0] });
+    expect(checkCalls([{ ...lee, action: "endless" }], on)).toMatchObject({ kind: "undecided" });
+    expect(checkCalls([lee, { by: 1, at: [3], action: "bad" }], on)).toEqual({ kind: "linearizable", order: [0] });
   });
 
   it("is linearizable for a simulated run of the correct engine", () => {
-    const player = new Player(stage).start(0).exchange("Lee", ["A0", "A1"]).exchange("Lee", ["A0", "A1"]);
-    expect(verdictOf(stage, player.world)).toEqual({ kind: "linearizable", order: [0] });
+    const player = new RunBuilder(compiled).start(0).exchange("Lee", ["A0", "A1"]).exchange("Lee", ["A0", "A1"]);
+    expect(checkLinearizability(compiled, player.world)).toEqual({ kind: "linearizable", order: [0] });
     player.start(1).exchange("Ross", ["A1", "A2"]);
-    expect(verdictOf(stage, player.world)).toEqual({ kind: "linearizable", order: [0] });
+    expect(checkLinearizability(compiled, player.world)).toEqual({ kind: "linearizable", order: [0] });
   });
 
   it("is undecided if a transition function returns something other than plain data", () => {
-    const { texts } = stage.scenario;
+    const { texts } = compiled.scenario;
     const machine = `${texts.machine}
       function bad() { return () => 1; }
       function ring() { const made = []; made.push(made); return made; }`;
-    const on = stageFor("launch", { texts: { ...texts, machine } });
+    const on = compilePreset("launch", { texts: { ...texts, machine } });
     for (const action of ["bad", "ring"]) {
       const calls: readonly Call[] = [
         { by: 0, at: [1], action },
         { by: 1, at: [2, 3], told: signed("Grant") },
       ];
-      expect(judged(calls, on)).toEqual({ kind: "undecided", words: expect.stringContaining(`${action} failed`) });
+      expect(checkCalls(calls, on)).toEqual({ kind: "undecided", words: expect.stringContaining(`${action} failed`) });
     }
   });
 });

@@ -1,7 +1,7 @@
 import { type Operation as Recorded, type Violation, checkHistory } from "@quorate/linearizability";
-import type { General, Operation, Stage } from "../world/index.ts";
-import { Alone, type Input, type Output, type Placement } from "./alone.ts";
-import { words } from "./words.ts";
+import type { General, Operation, CompiledScenario } from "../world/index.ts";
+import { SequentialModel, type Input, type Output, type LinearizationPoint } from "./alone.ts";
+import { labels } from "./words.ts";
 
 /** Whether the clients' operation history is linearizable. Numbers are operation indexes. */
 export type Verdict =
@@ -23,7 +23,7 @@ export type Verdict =
   | { readonly kind: "undecided"; readonly words: string };
 
 /** The input of a verdict. */
-export interface Judged {
+export interface VerdictInput {
   readonly generals: readonly Pick<General, "name">[];
   readonly operations: readonly Operation[];
 }
@@ -35,26 +35,26 @@ const statesMax = 100_000;
  * Checks a world's operations against the sequential machine, key by key. An operation that never returned, or returned
  * "unknown", may have taken effect at any time after its call, or never.
  */
-export function verdictOf(stage: Stage, world: Judged): Verdict {
+export function checkLinearizability(compiled: CompiledScenario, world: VerdictInput): Verdict {
   const { operations } = world;
-  if (!operations.some(isTold)) return { kind: "too-few" };
-  const alone = new Alone(stage.program);
-  const order: Placement[] = [];
+  if (!operations.some(hasDefiniteResult)) return { kind: "too-few" };
+  const sequential = new SequentialModel(compiled.program);
+  const order: LinearizationPoint[] = [];
   for (const key of new Set(operations.map((operation) => operation.key))) {
     const history = historyOf(operations, key);
-    const verdict = checkHistory(alone.model(), history, { statesMax });
+    const verdict = checkHistory(sequential.model(), history, { statesMax });
     // A failed action has no effect. That can explain a history but cannot prove a violation, because it may fail only
     // here.
-    if (verdict.kind === "violation" && alone.problem === undefined) return explained(world, verdict);
-    if (verdict.kind === "violation") return { kind: "undecided", words: alone.problem ?? "" };
-    if (verdict.kind === "undecided") return { kind: "undecided", words: words.undecided.tooMany(verdict.reason) };
-    order.push(...alone.placements());
+    if (verdict.kind === "violation" && sequential.problem === undefined) return describeViolation(world, verdict);
+    if (verdict.kind === "violation") return { kind: "undecided", words: sequential.problem ?? "" };
+    if (verdict.kind === "undecided") return { kind: "undecided", words: labels.undecided.tooMany(verdict.reason) };
+    order.push(...sequential.linearization());
   }
   // Each key has its own order. Linearization points merge them into one.
   return { kind: "linearizable", order: order.toSorted((a, b) => a.at - b.at).map(({ index }) => index) };
 }
 
-function isTold({ returned, result }: Operation): boolean {
+function hasDefiniteResult({ returned, result }: Operation): boolean {
   return returned !== undefined && result !== "unknown";
 }
 
@@ -79,15 +79,19 @@ function historyOf(operations: readonly Operation[], key: string): readonly Reco
   return [...history, { ...last, call: end + 1, return: end + 2 }];
 }
 
-function explained({ generals, operations }: Judged, { part }: Violation<unknown, Input, Output>): Verdict {
+function describeViolation(
+  { generals, operations }: VerdictInput,
+  { part }: Violation<unknown, Input, Output>,
+): Verdict {
   const indexes = part.flatMap(({ input }) => (input.kind === "operation" ? [input.index] : []));
   // The subset is minimal: it would be linearizable if any one outcome were unknown. The last to return comes first.
   const latest = indexes.toSorted((a, b) => (operations[b]?.returned ?? 0) - (operations[a]?.returned ?? 0));
   const [missing = 0, lost] = latest;
-  const told = (index: number) => {
+  const summarize = (index: number) => {
     const { general, action, result } = operations[index] as Operation;
     return { name: generals[general]?.name ?? "", action, result };
   };
-  const text = lost === undefined ? words.unexplained(told(missing)) : words.lost(told(missing), told(lost));
+  const text =
+    lost === undefined ? labels.unexplained(summarize(missing)) : labels.lost(summarize(missing), summarize(lost));
   return { kind: "violation", pair: [missing, lost ?? missing], part: indexes, words: text };
 }

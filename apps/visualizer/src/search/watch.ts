@@ -1,16 +1,16 @@
 import type { System } from "@quorate/simulator/explorer";
 import type { Progress, SearchPorts } from "./result.ts";
-import type { SearchState, StageSystem } from "./system/system.ts";
+import type { SearchState, SearchSystem } from "./system/system.ts";
 
 const progressEveryMs = 200;
 /** The number of states explored between clock checks. */
-const clockEvery = 256;
+const statesPerClockCheck = 256;
 
 /** The search has exceeded its time limit. */
 export class DeadlineError extends Error {}
 
 /** Tracks and reports the progress of a search, and ends it at its deadline. */
-export class Watch {
+export class ProgressTracker {
   readonly #ports: SearchPorts;
   readonly #startMs: number;
   #reportMs: number;
@@ -30,7 +30,7 @@ export class Watch {
    * Resets the counts and wraps the system so that it throws a DeadlineError `deadlineMs` after the start of the
    * search.
    */
-  watched(system: StageSystem, deadlineMs: number): System<SearchState> {
+  instrument(system: SearchSystem, deadlineMs: number): System<SearchState> {
     [this.#states, this.#expanded, this.#transitions, this.#depth] = [0, 0, 0, 0];
     const { initial, key } = system;
     return {
@@ -41,7 +41,7 @@ export class Watch {
         return system.invariant(state);
       },
       expand: (state, emit) => {
-        if (this.#expanded++ % clockEvery === 0 && this.isOver(deadlineMs)) throw new DeadlineError();
+        if (this.#expanded++ % statesPerClockCheck === 0 && this.isPastDeadline(deadlineMs)) throw new DeadlineError();
         system.expand(state, (...step) => {
           this.#transitions++;
           emit(...step);
@@ -51,12 +51,12 @@ export class Watch {
   }
 
   /** Records the number of random runs started. */
-  walk(walks: number): void {
+  setWalkCount(walks: number): void {
     this.#walks = walks;
   }
 
   /** Records the current search depth. */
-  descend(depth: number): void {
+  setDepth(depth: number): void {
     this.#depth = depth;
   }
 
@@ -68,7 +68,7 @@ export class Watch {
   }
 
   /** Whether `deadlineMs` has passed since the search began. Also reports progress. */
-  isOver(deadlineMs: number): boolean {
+  isPastDeadline(deadlineMs: number): boolean {
     const now = this.#ports.nowMs();
     if (now >= this.#reportMs) {
       this.#reportMs = now + progressEveryMs;

@@ -5,13 +5,13 @@ import type { SearchOptions } from "./bounds.ts";
 const valueLength = 80;
 
 /** The UI strings for the verdict and the search. */
-export const words = {
+export const labels = {
   value: (value: Value): string => describeValue(value, valueLength),
-  lost: (told: Told, before: Told): string =>
-    `${told.name} received ${words.value(told.result)} after ${before.name} had received ` +
-    `${words.value(before.result)}: ${before.name}'s acknowledged ${before.action} is lost.`,
-  unexplained: (told: Told): string =>
-    `${told.name} received ${words.value(told.result)}, which no order of the operations explains.`,
+  lost: (operation: OperationSummary, before: OperationSummary): string =>
+    `${operation.name} received ${labels.value(operation.result)} after ${before.name} had received ` +
+    `${labels.value(before.result)}: ${before.name}'s acknowledged ${before.action} is lost.`,
+  unexplained: (operation: OperationSummary): string =>
+    `${operation.name} received ${labels.value(operation.result)}, which no order of the operations explains.`,
   undecided: {
     failed: (action: string, message: string): string =>
       `No verdict: ${action} failed when the checker replayed it: ${message}`,
@@ -28,35 +28,35 @@ export const words = {
     problems: "fix the errors in the code before searching",
     bound: (name: string, value: unknown, least: number): string =>
       `${name} must be an integer of at least ${least}, got ${String(value)}`,
-    scope: ({ generals, acceptors }: Cast, options: SearchOptions, cuts: number): string => {
+    scope: ({ generals, acceptors }: ProcessCounts, options: SearchOptions, prunedCount: number): string => {
       const { runs, giveUps, duplicates, restarts, wipes, counterMax } = options;
       const parts = [
-        `${count(generals, "general")} and ${count(acceptors, "acceptor")}`,
-        `each general starts ${times(runs)} and times out at most ${times(giveUps)}`,
+        `${pluralize(generals, "general")} and ${pluralize(acceptors, "acceptor")}`,
+        `each general starts ${formatTimes(runs)} and times out at most ${formatTimes(giveUps)}`,
         "messages may be reordered or dropped",
         "a response arrives immediately or never",
-        ...(duplicates > 0 ? [`at most ${count(duplicates, "request")} delivered twice`] : []),
-        ...(restarts > 0 ? [`at most ${count(restarts, "restart")} of a general`] : []),
-        ...(wipes > 0 ? [`at most ${count(wipes, "disk")} lost`] : []),
-        `ballot counters up to ${counterMax}${cuts > 0 ? ` (${count(cuts, "path")} cut off at that limit)` : ""}`,
+        ...(duplicates > 0 ? [`at most ${pluralize(duplicates, "request")} delivered twice`] : []),
+        ...(restarts > 0 ? [`at most ${pluralize(restarts, "restart")} of a general`] : []),
+        ...(wipes > 0 ? [`at most ${pluralize(wipes, "disk")} lost`] : []),
+        `ballot counters up to ${counterMax}${prunedCount > 0 ? ` (${pluralize(prunedCount, "path")} cut off at that limit)` : ""}`,
       ];
       return `${parts.join("; ")}.`;
     },
   },
 } as const;
 
-function count(number: number, noun: string): string {
+function pluralize(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
-function times(number: number): string {
+function formatTimes(number: number): string {
   return number === 1 ? "once" : `${number} times`;
 }
 
 /** The numbers of generals and acceptors. */
-type Cast = Pick<Scenario, "generals" | "acceptors">;
+type ProcessCounts = Pick<Scenario, "generals" | "acceptors">;
 
-interface Told {
+interface OperationSummary {
   readonly name: string;
   readonly action: string;
   readonly result: Value;

@@ -1,9 +1,9 @@
-import type { SearchOrder } from "./protocol.ts";
-import { serve } from "./serve.ts";
+import type { SearchRequest } from "./protocol.ts";
+import { handleSearchRequest } from "./serve.ts";
 
 // The entry point of the search worker, which keeps the page responsive during a search.
-self.addEventListener("message", ({ data }: MessageEvent<SearchOrder>) =>
-  serve(
+self.addEventListener("message", ({ data }: MessageEvent<SearchRequest>) =>
+  handleSearchRequest(
     data,
     () => performance.now(),
     (report) => self.postMessage(report, { transfer: [] }),

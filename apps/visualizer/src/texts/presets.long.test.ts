@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { stageOf } from "../world/index.ts";
-import { edited, presets } from "./presets.ts";
+import { compileScenario } from "../world/index.ts";
+import { replaceOnce, presets } from "./presets.ts";
 
 const shown = fileURLToPath(new URL("./shown", import.meta.url));
 const compiler = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript/package.json")));
@@ -32,7 +32,7 @@ describe("example programs", () => {
   });
 
   it.each(presets)("$id compiles", ({ engine, machine, generals, acceptors }) => {
-    expect(stageOf({ texts: { engine, machine }, generals, acceptors }).kind).toBe("stage");
+    expect(compileScenario({ texts: { engine, machine }, generals, acceptors }).kind).toBe("stage");
   });
 
   it.each(
@@ -42,6 +42,6 @@ describe("example programs", () => {
   });
 
   it("reject a source edit whose search text is not unique", () => {
-    expect(() => edited("a b a", "a", "c")).toThrow('the text has 2 places "a", not one');
+    expect(() => replaceOnce("a b a", "a", "c")).toThrow('the text has 2 places "a", not one');
   });
 });

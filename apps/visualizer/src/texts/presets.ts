@@ -24,7 +24,7 @@ export interface Preset {
 }
 
 /** Replaces `from` with `to`. Throws an Error unless `from` occurs exactly once. */
-export function edited(text: string, from: string, to: string): string {
+export function replaceOnce(text: string, from: string, to: string): string {
   const parts = text.split(from);
   if (parts.length !== 2) throw new Error(`the text has ${parts.length - 1} places ${JSON.stringify(from)}, not one`);
   return parts.join(to);
@@ -54,14 +54,14 @@ export const presets: readonly Preset[] = [
     id: "no-comparison",
     title: "Broken: a missing comparison",
     words: "Acceptors promise any ballot, even one lower than an earlier promise, as in a listing published in 2016.",
-    engine: edited(engine, "  if (ballot <= slot.promised) return { refused: slot.promised };\n", ""),
+    engine: replaceOnce(engine, "  if (ballot <= slot.promised) return { refused: slot.promised };\n", ""),
   },
   {
     ...launch,
     id: "quorum-of-one",
     title: "Broken: a quorum of one",
     words: "A single response counts as a quorum, so two quorums may have no acceptor in common.",
-    engine: edited(engine, "2 * names.length > acceptors.length", "names.length >= 1"),
+    engine: replaceOnce(engine, "2 * names.length > acceptors.length", "names.length >= 1"),
   },
   {
     id: "orders",
@@ -77,7 +77,7 @@ export const presets: readonly Preset[] = [
     id: "ballot-reused",
     title: "Broken: a reused ballot",
     words: "A proposer keeps its promised ballot after a failed accept and reuses it for a different value.",
-    engine: edited(engine, "  delete self.ready[key];\n", ""),
+    engine: replaceOnce(engine, "  delete self.ready[key];\n", ""),
     rightEngine: engine,
     machine: orders,
     generals: 2,
@@ -98,7 +98,7 @@ export const presets: readonly Preset[] = [
     title: "Broken: ballots without epochs",
     words:
       "Ross replaces A0 with A3, but ballots omit the epoch, so a ballot from an old epoch can outrank a newer one.",
-    engine: edited(members, "10000 * epoch + ", ""),
+    engine: replaceOnce(members, "10000 * epoch + ", ""),
     rightEngine: members,
     machine: operator,
     generals: 3,
@@ -110,7 +110,7 @@ export const presets: readonly Preset[] = [
     words: "Ross adds two acceptors. During the change, a write needs a majority of both the old and the new set.",
     engine: members,
     rightEngine: members,
-    machine: edited(operator, '["A1", "A2", "A3"]', '["A0", "A1", "A2", "A3", "A4"]'),
+    machine: replaceOnce(operator, '["A1", "A2", "A3"]', '["A0", "A1", "A2", "A3", "A4"]'),
     generals: 2,
     acceptors: 5,
   },

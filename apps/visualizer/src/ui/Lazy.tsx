@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** A page that is loaded on first display. `load` must keep its identity across renders. */
 export interface LazyProps<Props> {
@@ -23,6 +23,6 @@ export function Lazy<Props extends object>({ load, props }: LazyProps<Props>): J
       isWanted = false;
     };
   }, [load]);
-  if (problem !== undefined) return <p class="notice bad">{words.loadFailed(problem)}</p>;
-  return Loaded === undefined ? <p class="notice">{words.loading}</p> : <Loaded {...props} />;
+  if (problem !== undefined) return <p class="notice bad">{labels.loadFailed(problem)}</p>;
+  return Loaded === undefined ? <p class="notice">{labels.loading}</p> : <Loaded {...props} />;
 }

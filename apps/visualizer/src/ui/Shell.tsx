@@ -4,8 +4,8 @@ import { announced, toast } from "./announce.ts";
 import { Button } from "./controls.tsx";
 import { keyTable } from "./keys.ts";
 import { type Route, hashOf } from "./routes.ts";
-import { showTheme, theme, themes } from "./theme.ts";
-import { words } from "./words.ts";
+import { applyTheme, theme, themes } from "./theme.ts";
+import { labels } from "./words.ts";
 import "./shell.css";
 
 /** The features of the top bar besides the section links. */
@@ -24,9 +24,9 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
     <>
       <header class="bar">
         <a class="bar-name" href="#">
-          <strong>{words.name}</strong> <span>{words.tagline}</span>
+          <strong>{labels.name}</strong> <span>{labels.tagline}</span>
         </a>
-        <nav aria-label={words.sections}>
+        <nav aria-label={labels.sections}>
           {sections.map(({ label, kinds, to }) => (
             <a key={label} href={hashOf(to)} aria-current={kinds.includes(route.kind) ? "page" : undefined}>
               {label}
@@ -34,14 +34,14 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
           ))}
           {hasLive && (
             <a href="#live" aria-current={["live", "start"].includes(route.kind) ? "page" : undefined}>
-              {words.live}
+              {labels.live}
             </a>
           )}
         </nav>
         <div class="bar-tools">
-          <Button label={words.share} onPress={onShare} />
+          <Button label={labels.share} onPress={onShare} />
           <ThemeChoice />
-          <Button label={words.help} title="?" onPress={onHelp} />
+          <Button label={labels.help} title="?" onPress={onHelp} />
         </div>
       </header>
       {children}
@@ -58,23 +58,23 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
 }
 
 const sections: readonly { readonly label: string; readonly kinds: readonly Route["kind"][]; readonly to: Route }[] = [
-  { label: words.code, kinds: ["code", "run"], to: { kind: "code" } },
-  { label: words.lessons, kinds: ["lessons", "lesson"], to: { kind: "lessons" } },
-  { label: words.cluster, kinds: ["cluster"], to: { kind: "cluster", state: "" } },
-  { label: words.trace, kinds: ["trace"], to: { kind: "trace" } },
+  { label: labels.code, kinds: ["code", "run"], to: { kind: "code" } },
+  { label: labels.lessons, kinds: ["lessons", "lesson"], to: { kind: "lessons" } },
+  { label: labels.cluster, kinds: ["cluster"], to: { kind: "cluster", state: "" } },
+  { label: labels.trace, kinds: ["trace"], to: { kind: "trace" } },
 ];
 
 function ThemeChoice(): JSX.Element {
   return (
     <label class="field">
-      <span class="visually-hidden">{words.theme}</span>
+      <span class="visually-hidden">{labels.theme}</span>
       <select
         value={theme.value}
-        onChange={(event) => showTheme(themes.find((name) => name === event.currentTarget.value) ?? "system")}
+        onChange={(event) => applyTheme(themes.find((name) => name === event.currentTarget.value) ?? "system")}
       >
         {themes.map((name) => (
           <option key={name} value={name}>
-            {words.themes[name]}
+            {labels.themes[name]}
           </option>
         ))}
       </select>
@@ -98,21 +98,21 @@ export function HelpSheet({
   return (
     <dialog ref={dialog} class="help" aria-labelledby="help-title" onClose={onClose}>
       <header class="help-head">
-        <h2 id="help-title">{words.helpTitle}</h2>
-        <Button label={words.close} onPress={onClose} />
+        <h2 id="help-title">{labels.helpTitle}</h2>
+        <Button label={labels.close} onPress={onClose} />
       </header>
-      <p>{words.helpHow}</p>
+      <p>{labels.helpHow}</p>
       <dl class="help-keys">
-        {keyTable.map(({ command, shown }) => (
+        {keyTable.map(({ command, label }) => (
           <div key={command}>
             <dt>
-              <kbd>{shown}</kbd>
+              <kbd>{label}</kbd>
             </dt>
-            <dd>{words.keys[command]}</dd>
+            <dd>{labels.keys[command]}</dd>
           </div>
         ))}
       </dl>
-      <p class="help-note">{words.helpNote}</p>
+      <p class="help-note">{labels.helpNote}</p>
     </dialog>
   );
 }

@@ -8,7 +8,7 @@ export const toast: Signal<string> = signal("");
 
 const toastMs = 3000;
 const toastMsPerLetter = 50;
-let hides: ReturnType<typeof setTimeout> | undefined;
+let hideTimer: ReturnType<typeof setTimeout> | undefined;
 
 /** Announces a message to screen readers. */
 export function announce(text: string): void {
@@ -16,9 +16,9 @@ export function announce(text: string): void {
 }
 
 /** Shows a message to all users for a few seconds. */
-export function tell(text: string): void {
+export function showToast(text: string): void {
   announced.value = text;
   toast.value = text;
-  clearTimeout(hides);
-  hides = setTimeout(() => (toast.value = ""), toastMs + toastMsPerLetter * text.length);
+  clearTimeout(hideTimer);
+  hideTimer = setTimeout(() => (toast.value = ""), toastMs + toastMsPerLetter * text.length);
 }

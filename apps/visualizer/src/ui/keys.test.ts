@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type KeyPress, commandOf, keyOf, keyTable } from "./keys.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 function press(key: string, held: Partial<KeyPress> = {}): KeyPress {
   return { key, shiftKey: false, altKey: false, ctrlKey: false, metaKey: false, ...held };
@@ -13,7 +13,7 @@ describe("keyboard shortcuts", () => {
   });
 
   it("have a help text for every command, and a key for every help text", () => {
-    expect(keyTable.map(({ command }) => command).toSorted()).toEqual(Object.keys(words.keys).toSorted());
+    expect(keyTable.map(({ command }) => command).toSorted()).toEqual(Object.keys(labels.keys).toSorted());
   });
 
   it("distinguish a plain key from the same key with Shift or Alt", () => {

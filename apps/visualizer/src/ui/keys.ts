@@ -1,7 +1,7 @@
-import type { words } from "./words.ts";
+import type { labels } from "./words.ts";
 
 /** A keyboard command of the code page. */
-export type KeyCommand = keyof typeof words.keys;
+export type KeyCommand = keyof typeof labels.keys;
 
 /** A keyboard shortcut, used by both the key handler and the help dialog that `?` opens. */
 export interface KeyBinding {
@@ -9,37 +9,37 @@ export interface KeyBinding {
   /** The bound keys, in the format of `keyOf`. */
   readonly keys: readonly string[];
   /** The key label in the help dialog. */
-  readonly shown: string;
+  readonly label: string;
 }
 
 /** Every shortcut of the code page. */
 export const keyTable: readonly KeyBinding[] = [
-  { command: "selectFirst", keys: ["1"], shown: "1" },
-  { command: "selectSecond", keys: ["2"], shown: "2" },
-  { command: "selectThird", keys: ["3"], shown: "3" },
-  { command: "start", keys: ["s"], shown: "S" },
-  { command: "step", keys: ["ArrowRight", "."], shown: "→ or ." },
-  { command: "stepOver", keys: ["Shift+ArrowRight"], shown: "Shift + →" },
-  { command: "toNextMessage", keys: ["n"], shown: "N" },
-  { command: "finishCall", keys: ["e"], shown: "E" },
-  { command: "runGeneral", keys: ["r"], shown: "R" },
-  { command: "giveUp", keys: ["g"], shown: "G" },
-  { command: "crash", keys: ["c"], shown: "C" },
-  { command: "restart", keys: ["Shift+R"], shown: "Shift + R" },
-  { command: "nextMessage", keys: ["j"], shown: "J" },
-  { command: "previousMessage", keys: ["k"], shown: "K" },
-  { command: "deliver", keys: ["d"], shown: "D" },
-  { command: "lose", keys: ["l"], shown: "L" },
-  { command: "duplicate", keys: ["u"], shown: "U" },
-  { command: "moveUp", keys: ["Alt+ArrowUp"], shown: "Alt + ↑" },
-  { command: "moveDown", keys: ["Alt+ArrowDown"], shown: "Alt + ↓" },
-  { command: "back", keys: ["ArrowLeft", ","], shown: "← or ," },
-  { command: "forward", keys: ["f"], shown: "F" },
-  { command: "toStart", keys: ["Home"], shown: "Home" },
-  { command: "toEnd", keys: ["End"], shown: "End" },
-  { command: "autoRun", keys: [" "], shown: "Space" },
-  { command: "findViolation", keys: ["v"], shown: "V" },
-  { command: "help", keys: ["?"], shown: "?" },
+  { command: "selectFirst", keys: ["1"], label: "1" },
+  { command: "selectSecond", keys: ["2"], label: "2" },
+  { command: "selectThird", keys: ["3"], label: "3" },
+  { command: "start", keys: ["s"], label: "S" },
+  { command: "step", keys: ["ArrowRight", "."], label: "→ or ." },
+  { command: "stepOver", keys: ["Shift+ArrowRight"], label: "Shift + →" },
+  { command: "toNextMessage", keys: ["n"], label: "N" },
+  { command: "finishCall", keys: ["e"], label: "E" },
+  { command: "runGeneral", keys: ["r"], label: "R" },
+  { command: "giveUp", keys: ["g"], label: "G" },
+  { command: "crash", keys: ["c"], label: "C" },
+  { command: "restart", keys: ["Shift+R"], label: "Shift + R" },
+  { command: "nextMessage", keys: ["j"], label: "J" },
+  { command: "previousMessage", keys: ["k"], label: "K" },
+  { command: "deliver", keys: ["d"], label: "D" },
+  { command: "lose", keys: ["l"], label: "L" },
+  { command: "duplicate", keys: ["u"], label: "U" },
+  { command: "moveUp", keys: ["Alt+ArrowUp"], label: "Alt + ↑" },
+  { command: "moveDown", keys: ["Alt+ArrowDown"], label: "Alt + ↓" },
+  { command: "back", keys: ["ArrowLeft", ","], label: "← or ," },
+  { command: "forward", keys: ["f"], label: "F" },
+  { command: "toStart", keys: ["Home"], label: "Home" },
+  { command: "toEnd", keys: ["End"], label: "End" },
+  { command: "autoRun", keys: [" "], label: "Space" },
+  { command: "findViolation", keys: ["v"], label: "V" },
+  { command: "help", keys: ["?"], label: "?" },
 ];
 
 /** The fields of a keyboard event that identify the key. */
@@ -66,7 +66,7 @@ export function commandOf(press: KeyPress): KeyCommand | undefined {
 }
 
 /** Whether the focused element handles the key itself, so that no shortcut may fire. */
-export function isTaken(target: EventTarget | null, key: string): boolean {
+export function isHandledByTarget(target: EventTarget | null, key: string): boolean {
   if (!(target instanceof Element)) return false;
   if (target.closest("input:not([type=range]):not([type=checkbox]), textarea, select, [contenteditable=true], dialog"))
     return true;

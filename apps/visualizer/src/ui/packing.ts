@@ -1,4 +1,4 @@
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 
 /** Packed text is invalid or too large. The message refers to the link that contains it. */
 export class PackingError extends Error {
@@ -10,7 +10,7 @@ export const packedMax = 200_000;
 export const unpackedMax = 1_000_000;
 
 /** Encodes text as a URL-safe string: UTF-8, deflate, base64url. */
-export async function packed(text: string): Promise<string> {
+export async function pack(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
   let binary = "";
@@ -19,20 +19,20 @@ export async function packed(text: string): Promise<string> {
 }
 
 /** Decodes packed text. Throws a PackingError if it is invalid or too large. */
-export async function unpacked(text: string): Promise<string> {
-  if (text.length > packedMax) throw new PackingError(words.link.tooLong(text.length));
-  if (!/^[\w-]+$/.test(text)) throw new PackingError(text === "" ? words.link.empty : words.link.damaged);
+export async function unpack(text: string): Promise<string> {
+  if (text.length > packedMax) throw new PackingError(labels.link.tooLong(text.length));
+  if (!/^[\w-]+$/.test(text)) throw new PackingError(text === "" ? labels.link.empty : labels.link.damaged);
   try {
     const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
     const bytes = Uint8Array.from(binary, (character) => character.charCodeAt(0));
-    return await inflated(new Blob([bytes]));
+    return await inflate(new Blob([bytes]));
   } catch (cause) {
     if (cause instanceof PackingError) throw cause;
-    throw new PackingError(words.link.damaged, { cause });
+    throw new PackingError(labels.link.damaged, { cause });
   }
 }
 
-async function inflated(deflated: Blob): Promise<string> {
+async function inflate(deflated: Blob): Promise<string> {
   const decoder = new TextDecoder("utf-8", { fatal: true });
   const reader = deflated.stream().pipeThrough(new DecompressionStream("deflate-raw")).getReader();
   let text = "";
@@ -41,7 +41,7 @@ async function inflated(deflated: Blob): Promise<string> {
     size += part.value.length;
     if (size > unpackedMax) {
       await reader.cancel();
-      throw new PackingError(words.link.tooLarge);
+      throw new PackingError(labels.link.tooLarge);
     }
     text += decoder.decode(part.value, { stream: true });
   }

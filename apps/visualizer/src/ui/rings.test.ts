@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
-import { type Point, labelPlace, onCircle, ringPath } from "./rings.ts";
+import { type Point, labelPosition, pointsOnCircle, ringPath } from "./rings.ts";
 
 /** The end points of a path's lines and arcs. */
-function placesOf(path: string): readonly Point[] {
+function pointsOfPath(path: string): readonly Point[] {
   return [...path.matchAll(/(?:M|L|A[\d.]+ [\d.]+ 0 0 1 )(-?[\d.]+) (-?[\d.]+)/g)].map(([, x, y]) => ({
     x: Number(x),
     y: Number(y),
   }));
 }
 
-function distanceToNearest(place: Point, places: readonly Point[]): number {
-  return Math.min(...places.map(({ x, y }) => Math.hypot(x - place.x, y - place.y)));
+function distanceToNearest(point: Point, points: readonly Point[]): number {
+  return Math.min(...points.map(({ x, y }) => Math.hypot(x - point.x, y - point.y)));
 }
 
 describe("outlines around node sets", () => {
   it("space points evenly on a circle, clockwise from the top", () => {
-    const [top, right, bottom, left] = onCircle(4, { x: 10, y: 10 }, 5);
+    const [top, right, bottom, left] = pointsOnCircle(4, { x: 10, y: 10 }, 5);
     expect(top?.x).toBeCloseTo(10);
     expect(top?.y).toBeCloseTo(5);
     expect(right?.x).toBeCloseTo(15);
@@ -41,10 +41,10 @@ describe("outlines around node sets", () => {
 
   it("keep the given distance from the points and run clockwise", () => {
     for (const count of [3, 4, 5, 7]) {
-      const all = onCircle(7, { x: 0, y: 0 }, 100).slice(0, count);
-      const path = placesOf(ringPath(all.toReversed(), 12));
+      const all = pointsOnCircle(7, { x: 0, y: 0 }, 100).slice(0, count);
+      const path = pointsOfPath(ringPath(all.toReversed(), 12));
       expect(path.length).toBe(2 * count + 1);
-      for (const place of path) expect(distanceToNearest(place, all)).toBeCloseTo(12, 1);
+      for (const point of path) expect(distanceToNearest(point, all)).toBeCloseTo(12, 1);
       const centre = {
         x: all.reduce((sum, { x }) => sum + x, 0) / count,
         y: all.reduce((sum, { y }) => sum + y, 0) / count,
@@ -70,7 +70,7 @@ describe("outlines around node sets", () => {
 
   it("position the label above the highest point", () => {
     expect(
-      labelPlace(
+      labelPosition(
         [
           { x: 3, y: 9 },
           { x: 5, y: 2 },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Route, hashOf, routeOf } from "./routes.ts";
+import { type Route, hashOf, parseRoute } from "./routes.ts";
 
 describe("routes", () => {
   const routes: readonly Route[] = [
@@ -15,11 +15,11 @@ describe("routes", () => {
   ];
 
   it("round-trip through the URL hash", () => {
-    for (const route of routes) expect(routeOf(hashOf(route))).toEqual(route);
+    for (const route of routes) expect(parseRoute(hashOf(route))).toEqual(route);
   });
 
   it("default to the landing page for an empty hash, and to code mode for an unknown one", () => {
-    for (const hash of ["", "#", "#="]) expect(routeOf(hash)).toEqual({ kind: "start" });
-    for (const hash of ["#nothing", "#rr=1"]) expect(routeOf(hash)).toEqual({ kind: "code" });
+    for (const hash of ["", "#", "#="]) expect(parseRoute(hash)).toEqual({ kind: "start" });
+    for (const hash of ["#nothing", "#rr=1"]) expect(parseRoute(hash)).toEqual({ kind: "code" });
   });
 });

@@ -11,7 +11,7 @@ export type Route =
   | { readonly kind: "live" };
 
 /** Parses a hash, with or without `#`. An unknown hash selects code mode, and an empty one the landing page. */
-export function routeOf(hash: string): Route {
+export function parseRoute(hash: string): Route {
   const [name = "", rest = ""] = splitOnce(hash.replace(/^#/, ""));
   switch (name) {
     case "":
@@ -52,7 +52,7 @@ export function hashOf(route: Route): string {
 }
 
 /** Updates the URL hash without navigating. */
-export function showHash(hash: string): void {
+export function replaceHash(hash: string): void {
   history.replaceState(null, "", hash === "#" ? location.pathname + location.search : hash);
 }
 

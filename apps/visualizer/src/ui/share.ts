@@ -1,8 +1,8 @@
-import { tell } from "./announce.ts";
-import { words } from "./words.ts";
+import { showToast } from "./announce.ts";
+import { labels } from "./words.ts";
 
 /** Many programs truncate longer links. */
-const lettersMax = 8000;
+const linkLengthMax = 8000;
 
 /**
  * Copies the URL with this hash to the clipboard and shows a confirmation with `note`. If copying is blocked, the URL
@@ -13,8 +13,8 @@ export async function share(hash: string, note = ""): Promise<void> {
   const { href } = location;
   try {
     await navigator.clipboard.writeText(href);
-    tell((href.length > lettersMax ? words.sharedTooLong(href.length) : words.shared(href.length)) + note);
+    showToast((href.length > linkLengthMax ? labels.sharedTooLong(href.length) : labels.shared(href.length)) + note);
   } catch {
-    tell(words.sharedInBar + note);
+    showToast(labels.sharedInBar + note);
   }
 }

@@ -1,5 +1,5 @@
 /** The UI strings of the shell: top bar, dialogs and keyboard help. */
-export const words = {
+export const labels = {
   name: "quorate",
   tagline: "step through Paxos",
   sections: "Sections",

@@ -1,29 +1,29 @@
 import { crashGeneral, restartGeneral, startGeneral, stepGeneral } from "./generals.ts";
-import { crashAcceptor, deliver, duplicate, lose, move, restartAcceptor } from "./network.ts";
-import { giveUp } from "./questions.ts";
-import type { Action, Applied, Stage, World } from "./types.ts";
+import { crashAcceptor, deliver, duplicateMessage, dropMessage, moveMessage, restartAcceptor } from "./network.ts";
+import { timeOutRequest } from "./questions.ts";
+import type { Action, ActionResult, CompiledScenario, World } from "./types.ts";
 
 /** Applies an action and returns the new simulation state. The input state is not modified. */
-export function apply(stage: Stage, world: World, action: Action): Applied {
+export function apply(compiled: CompiledScenario, world: World, action: Action): ActionResult {
   switch (action.kind) {
     case "start":
-      return startGeneral(stage, world, action.general);
+      return startGeneral(compiled, world, action.general);
     case "step":
-      return stepGeneral(stage, world, action.general);
+      return stepGeneral(compiled, world, action.general);
     case "give-up":
-      return giveUp(stage, world, action.general);
+      return timeOutRequest(compiled, world, action.general);
     case "crash-general":
-      return crashGeneral(stage, world, action.general);
+      return crashGeneral(compiled, world, action.general);
     case "restart-general":
-      return restartGeneral(stage, world, action.general);
+      return restartGeneral(compiled, world, action.general);
     case "deliver":
-      return deliver(stage, world, action.message);
+      return deliver(compiled, world, action.message);
     case "lose":
-      return lose(world, action.message);
+      return dropMessage(world, action.message);
     case "duplicate":
-      return duplicate(world, action.message);
+      return duplicateMessage(world, action.message);
     case "move":
-      return move(world, action.message, action.before);
+      return moveMessage(world, action.message, action.before);
     case "crash-acceptor":
       return crashAcceptor(world, action.acceptor);
     case "restart-acceptor":
@@ -32,7 +32,7 @@ export function apply(stage: Stage, world: World, action: Action): Applied {
 }
 
 /** All currently possible actions, except reordering the message list. */
-export function choices({ generals, acceptors, network }: World): readonly Action[] {
+export function possibleActions({ generals, acceptors, network }: World): readonly Action[] {
   return [
     ...generals.flatMap(({ phase }, general): Action[] => {
       if (phase === "crashed") return [{ kind: "restart-general", general }];

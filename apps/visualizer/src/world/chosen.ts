@@ -1,6 +1,6 @@
 import { type Value, fieldsOf } from "../language/index.ts";
-import { startOf } from "./stage.ts";
-import type { Happening, Stage } from "./types.ts";
+import { initialWorld } from "./stage.ts";
+import type { WorldEvent, CompiledScenario } from "./types.ts";
 
 /** A value that a majority has accepted at one ballot. */
 export interface Chosen {
@@ -17,21 +17,21 @@ type Sets = readonly (readonly string[])[];
  * The latest chosen value of each key, whether or not any process knows it. It is computed independently of the engine,
  * so a broken engine with too small a quorum cannot affect it. `events` are all events since the start of the run.
  */
-export function chosenIn(stage: Stage, happenings: Iterable<Happening>): readonly Chosen[] {
+export function findChosenValues(compiled: CompiledScenario, events: Iterable<WorldEvent>): readonly Chosen[] {
   const chosen = new Map<string, Chosen>();
   const holders = new Map<string, Set<string>>();
-  const members = new Members(stage);
-  for (const happening of happenings) {
-    if (happening.kind === "sent") members.hear(fieldsOf(happening.message.body));
-    if (happening.kind !== "wrote") continue;
-    const { process, key, slot } = happening;
+  const members = new Members(compiled);
+  for (const event of events) {
+    if (event.kind === "sent") members.observeMessage(fieldsOf(event.message.body));
+    if (event.kind !== "wrote") continue;
+    const { process, key, slot } = event;
     const { accepted, value } = fieldsOf(slot);
     if (typeof accepted !== "number" || accepted === 0) continue;
     const name = `${accepted} ${key}`;
     const names = holders.get(name) ?? new Set();
-    const isEnough = members.isMajority(names, accepted);
+    const wasChosen = members.isMajority(names, accepted);
     holders.set(name, names.add(process));
-    if (isEnough || !members.isMajority(names, accepted)) continue;
+    if (wasChosen || !members.isMajority(names, accepted)) continue;
     chosen.set(key, { key, ballot: accepted, value, names: [...names].toSorted() });
   }
   return [...chosen.values()];
@@ -43,13 +43,13 @@ class Members {
   readonly #sets = new Map<Value, Sets>();
   readonly #epochs = new Map<Value, Value>();
 
-  constructor(stage: Stage) {
-    this.#all = [stage.acceptors];
-    this.hear(fieldsOf(fieldsOf(startOf(stage).generals[0]?.memory)["members"]));
+  constructor(compiled: CompiledScenario) {
+    this.#all = [compiled.acceptors];
+    this.observeMessage(fieldsOf(fieldsOf(initialWorld(compiled).generals[0]?.memory)["members"]));
   }
 
   /** Learns from a sent message the epoch of a ballot and the members of an epoch. */
-  hear({ epoch, sets, ballot }: Readonly<Record<string, Value>>): void {
+  observeMessage({ epoch, sets, ballot }: Readonly<Record<string, Value>>): void {
     if (epoch === undefined) return;
     if (ballot !== undefined) this.#epochs.set(ballot, epoch);
     if (Array.isArray(sets)) this.#sets.set(epoch, sets as Sets);

@@ -6,7 +6,7 @@ export type Data =
   | { readonly kind: "problem"; readonly message: string };
 
 /** Copies a value that a program stores or sends. */
-export function dataOf(value: Value): Data {
+export function tryCopyData(value: Value): Data {
   try {
     return { kind: "data", value: copyValue(value) };
   } catch (error) {

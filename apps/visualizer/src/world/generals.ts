@@ -1,81 +1,88 @@
 import { type Value, cloneThread, copyValue, globalOf, start, step } from "../language/index.ts";
-import { dataOf } from "./data.ts";
-import { type Draft, draftOf, fail, finished, impossible } from "./draft.ts";
-import { watchOf } from "./operations.ts";
-import { ask } from "./questions.ts";
-import { idle } from "./stage.ts";
-import type { Applied, Stage, World } from "./types.ts";
+import { tryCopyData } from "./data.ts";
+import { type Draft, draftOf, fail, commitDraft, impossible } from "./draft.ts";
+import { operationRecorder } from "./operations.ts";
+import { broadcastRequest } from "./questions.ts";
+import { newGeneral } from "./stage.ts";
+import type { ActionResult, CompiledScenario, World } from "./types.ts";
 
 /** Starts the client program of a general that is not already running it. */
-export function startGeneral(stage: Stage, world: World, index: number): Applied {
-  const draft = draftOf(stage, world, index);
+export function startGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
+  const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { general } = draft;
   const { name, phase, memory } = general;
   if (phase === "crashed") return impossible(`${name} has crashed and must be restarted first`);
   if (phase === "ready" || phase === "waiting") return impossible(`${name} is already running`);
-  const globals = { self: copyValue(memory), acceptors: stage.acceptors };
-  const thread = start(stage.program, "general", [name], globals);
+  const globals = { self: copyValue(memory), acceptors: compiled.acceptors };
+  const thread = start(compiled.program, "general", [name], globals);
   draft.general = { ...general, phase: "ready", thread, result: undefined, failure: undefined, open: undefined };
-  draft.happenings.push({ kind: "started", general: index });
-  return finished(draft);
+  draft.events.push({ kind: "started", general: index });
+  return commitDraft(draft);
 }
 
 /** Executes one statement of a general's program. */
-export function stepGeneral(stage: Stage, world: World, index: number): Applied {
-  const draft = draftOf(stage, world, index);
+export function stepGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
+  const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { name, phase, thread: before } = draft.general;
   if (phase === "waiting") return impossible(`${name} is waiting for messages`);
   if (phase !== "ready" || before === undefined) return impossible(`${name} is not running; press Start`);
   const thread = cloneThread(before);
-  draft.general = { ...draft.general, thread, memory: globalOf(stage.program, thread, "self") };
-  const result = step(stage.program, thread, watchOf(draft));
+  draft.general = { ...draft.general, thread, memory: globalOf(compiled.program, thread, "self") };
+  const result = step(compiled.program, thread, operationRecorder(draft));
   switch (result.kind) {
     case "paused":
       break;
     case "waiting":
-      ask(draft, thread, result.args);
+      broadcastRequest(draft, thread, result.args);
       break;
     case "returned":
-      end(draft, result.value);
+      finishProgram(draft, result.value);
       break;
     case "failed":
       fail(draft, result);
       break;
   }
-  return finished(draft);
+  return commitDraft(draft);
 }
 
 /** Ends a program that returned. The state that it leaves for the next run must be plain data. */
-function end(draft: Draft, result: Value): void {
+function finishProgram(draft: Draft, result: Value): void {
   const { general, index } = draft;
-  const memory = dataOf(general.memory);
+  const memory = tryCopyData(general.memory);
   if (memory.kind === "problem") return fail(draft, { message: `\`self\`: ${memory.message}`, position: undefined });
   draft.general = { ...general, phase: "ended", memory: memory.value, thread: undefined, result };
-  draft.happenings.push({ kind: "ended", general: index });
+  draft.events.push({ kind: "ended", general: index });
 }
 
 /** Crashes a general's process, discarding its program, memory and pending request. */
-export function crashGeneral(stage: Stage, world: World, index: number): Applied {
-  const draft = draftOf(stage, world, index);
+export function crashGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
+  const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { general } = draft;
   if (general.phase === "crashed") return impossible(`${general.name} has already crashed`);
-  draft.general = { ...general, phase: "crashed", thread: undefined, question: undefined, memory: {}, open: undefined };
-  draft.happenings.push({ kind: "crashed", process: general.name });
-  return finished(draft);
+  draft.general = {
+    ...general,
+    phase: "crashed",
+    thread: undefined,
+    pendingRequest: undefined,
+    memory: {},
+    open: undefined,
+  };
+  draft.events.push({ kind: "crashed", process: general.name });
+  return commitDraft(draft);
 }
 
 /** Restarts a crashed general as a new process with a new proposer id (R1). */
-export function restartGeneral(stage: Stage, world: World, index: number): Applied {
-  const draft = draftOf(stage, world, index);
+export function restartGeneral(compiled: CompiledScenario, world: World, index: number): ActionResult {
+  const draft = draftOf(compiled, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { name, phase, attempts } = draft.general;
   if (phase !== "crashed") return impossible(`${name} has not crashed`);
   // The attempt counter continues, so that a response to the old process is never mistaken for one to the new process.
-  draft.general = { ...idle(stage.program, name, world.nextProposer), attempts };
+  draft.general = { ...newGeneral(compiled.program, name, world.nextProposer), attempts };
   draft.world = { ...world, nextProposer: world.nextProposer + 1 };
-  draft.happenings.push({ kind: "restarted", process: name });
-  return finished(draft);
+  draft.events.push({ kind: "restarted", process: name });
+  return commitDraft(draft);
 }

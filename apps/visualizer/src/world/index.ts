@@ -1,25 +1,25 @@
-export { apply, choices } from "./apply.ts";
-export { type Chosen, chosenIn } from "./chosen.ts";
-export { dataOf } from "./data.ts";
+export { apply, possibleActions } from "./apply.ts";
+export { type Chosen, findChosenValues } from "./chosen.ts";
+export { tryCopyData } from "./data.ts";
 export { keyOfHistory, keyOfWorld } from "./key.ts";
 export { slotsOf } from "./network.ts";
-export { type Staged, bounds, engineSource, machineSource, stageOf, startOf } from "./stage.ts";
+export { type CompileResult, bounds, engineSource, machineSource, compileScenario, initialWorld } from "./stage.ts";
 export type {
   Acceptor,
   Action,
-  Applied,
+  ActionResult,
   Failure,
   General,
-  Happening,
+  WorldEvent,
   Message,
   Operation,
   Phase,
-  Question,
+  PendingRequest,
   Scenario,
-  Stage,
+  CompiledScenario,
   Texts,
   World,
 } from "./types.ts";
-export { isRefusal } from "./questions.ts";
-export { agreed, answerTo, questionOf, slotInWords } from "./paper.ts";
-export { framesOfGeneral, gistOf, positionOfGeneral, titleOf } from "./views.ts";
+export { isRejectionBody } from "./questions.ts";
+export { agreementVerb, responseNameOf, requestNameOf, describeSlot } from "./paper.ts";
+export { framesOfGeneral, summarizeMessage, positionOfGeneral, messageTitle } from "./views.ts";

@@ -1,4 +1,4 @@
-import { graphKey, keyOf, valueKey } from "../language/index.ts";
+import { graphKey, threadKey, valueKey } from "../language/index.ts";
 import type { Acceptor, General, Message, Operation, World } from "./types.ts";
 
 // Successive states share most of their parts, so most keys are already cached.
@@ -6,7 +6,7 @@ const generalKeys = new WeakMap<General, string>();
 const acceptorKeys = new WeakMap<Acceptor, string>();
 const messageKeys = new WeakMap<Message, string>();
 
-function remembered<Part extends object>(keys: WeakMap<Part, string>, part: Part, make: (part: Part) => string) {
+function cachedKey<Part extends object>(keys: WeakMap<Part, string>, part: Part, make: (part: Part) => string) {
   let key = keys.get(part);
   if (key === undefined) keys.set(part, (key = make(part)));
   return key;
@@ -18,17 +18,17 @@ function remembered<Part extends object>(keys: WeakMap<Part, string>, part: Part
  */
 export function keyOfWorld(world: World): string {
   return [
-    ...world.generals.map((general) => remembered(generalKeys, general, keyOfGeneral)),
-    ...world.acceptors.map((acceptor) => remembered(acceptorKeys, acceptor, keyOfAcceptor)),
+    ...world.generals.map((general) => cachedKey(generalKeys, general, keyOfGeneral)),
+    ...world.acceptors.map((acceptor) => cachedKey(acceptorKeys, acceptor, keyOfAcceptor)),
     // The order of the list does not affect what can happen.
-    ...world.network.map((message) => remembered(messageKeys, message, keyOfMessage)).toSorted(),
+    ...world.network.map((message) => cachedKey(messageKeys, message, keyOfMessage)).toSorted(),
     keyOfHistory(world.operations),
   ].join("\n");
 }
 
-function keyOfGeneral({ phase, proposer, memory, thread, question, attempts }: General): string {
-  const answers = question?.answers.map(({ from, body }) => `${from}${valueKey(body)}`) ?? [];
-  return `${phase} ${proposer} ${attempts} ${thread ? keyOf(thread) : valueKey(memory)} ${answers.join()}`;
+function keyOfGeneral({ phase, proposer, memory, thread, pendingRequest, attempts }: General): string {
+  const responses = pendingRequest?.answers.map(({ from, body }) => `${from}${valueKey(body)}`) ?? [];
+  return `${phase} ${proposer} ${attempts} ${thread ? threadKey(thread) : valueKey(memory)} ${responses.join()}`;
 }
 
 function keyOfAcceptor({ isUp, disk }: Acceptor): string {

@@ -1,44 +1,44 @@
 import { type CallResult, type Value, callFunction, copyValue, valueKey } from "../language/index.ts";
-import { type Data, dataOf } from "./data.ts";
+import { type Data, tryCopyData } from "./data.ts";
 import { impossible } from "./draft.ts";
-import { answer } from "./questions.ts";
-import { blank } from "./stage.ts";
-import type { Acceptor, Applied, Failure, Happening, Message, Stage, World } from "./types.ts";
+import { deliverResponse } from "./questions.ts";
+import { newAcceptor } from "./stage.ts";
+import type { Acceptor, ActionResult, Failure, WorldEvent, Message, CompiledScenario, World } from "./types.ts";
 
 /** Delivers an in-flight message. An acceptor serves it immediately, and a crashed process drops it. */
-export function deliver(stage: Stage, world: World, id: number): Applied {
+export function deliver(compiled: CompiledScenario, world: World, id: number): ActionResult {
   const message = world.network.find((each) => each.id === id);
   if (message === undefined) return impossible(`message ${id} is not in flight`);
   const rest = { ...world, network: world.network.filter((each) => each !== message) };
   const acceptor = rest.acceptors.findIndex(({ name }) => name === message.to);
-  if (acceptor >= 0) return serve(stage, rest, acceptor, message);
+  if (acceptor >= 0) return serveRequest(compiled, rest, acceptor, message);
   const general = rest.generals.findIndex(({ name }) => name === message.to);
-  if (rest.generals[general]?.phase === "crashed") return lost(rest, message, "down");
-  return answer(stage, rest, general, message);
+  if (rest.generals[general]?.phase === "crashed") return messageLost(rest, message, "down");
+  return deliverResponse(compiled, rest, general, message);
 }
 
-function lost(world: World, message: Message, why: "chosen" | "down"): Applied {
+function messageLost(world: World, message: Message, why: "chosen" | "down"): ActionResult {
   return {
     kind: "applied",
     world: { ...world, moment: world.moment + 1 },
-    happenings: [{ kind: "lost", message, why }],
+    events: [{ kind: "lost", message, why }],
   };
 }
 
-function serve(stage: Stage, world: World, index: number, message: Message): Applied {
+function serveRequest(compiled: CompiledScenario, world: World, index: number, message: Message): ActionResult {
   const acceptor = world.acceptors[index] as Acceptor;
-  if (!acceptor.isUp) return lost(world, message, "down");
+  if (!acceptor.isUp) return messageLost(world, message, "down");
   const disk = copyValue(acceptor.disk);
-  const globals = { self: { name: acceptor.name }, acceptors: stage.acceptors };
-  const ended = callFunction(stage.program, message.handler, [disk, copyValue(message.body)], globals);
+  const globals = { self: { name: acceptor.name }, acceptors: compiled.acceptors };
+  const ended = callFunction(compiled.program, message.handler, [disk, copyValue(message.body)], globals);
   const { lines: ran } = ended;
-  const happenings: Happening[] = [{ kind: "delivered", message, counted: true }];
-  const written = dataOf(disk);
-  const body = dataOf(ended.kind === "returned" ? ended.value : undefined);
+  const events: WorldEvent[] = [{ kind: "delivered", message, counted: true }];
+  const written = tryCopyData(disk);
+  const body = tryCopyData(ended.kind === "returned" ? ended.value : undefined);
   if (ended.kind === "failed" || written.kind === "problem" || body.kind === "problem") {
     const failure = failureOf(message.handler, ended, written, body);
-    happenings.push({ kind: "failed", process: acceptor.name, message: failure.message });
-    return applied(world, index, { ...acceptor, ran, failure }, [], happenings);
+    events.push({ kind: "failed", process: acceptor.name, message: failure.message });
+    return withAcceptor(world, index, { ...acceptor, ran, failure }, [], events);
   }
   const reply: Message = {
     ...message,
@@ -49,9 +49,9 @@ function serve(stage: Stage, world: World, index: number, message: Message): App
     body: body.value,
     copyOf: undefined,
   };
-  happenings.push(...writesOf(acceptor, written.value), { kind: "sent", message: reply });
+  events.push(...writesOf(acceptor, written.value), { kind: "sent", message: reply });
   const served = { ...acceptor, disk: written.value, ran, failure: undefined };
-  return applied(world, index, served, [reply], happenings);
+  return withAcceptor(world, index, served, [reply], events);
 }
 
 /** Why a handler failed: it threw, or it stored or returned something other than plain data. */
@@ -62,13 +62,13 @@ function failureOf(handler: string, ended: CallResult, written: Data, body: Data
   return { message: `\`${handler}\` ${what}: ${why.kind === "problem" ? why.message : ""}`, position: undefined };
 }
 
-function applied(
+function withAcceptor(
   world: World,
   index: number,
   acceptor: Acceptor,
   sent: readonly Message[],
-  happenings: readonly Happening[],
-): Applied {
+  events: readonly WorldEvent[],
+): ActionResult {
   const next: World = {
     ...world,
     acceptors: world.acceptors.with(index, acceptor),
@@ -76,11 +76,11 @@ function applied(
     nextMessage: world.nextMessage + sent.length,
     moment: world.moment + 1,
   };
-  return { kind: "applied", world: next, happenings };
+  return { kind: "applied", world: next, events };
 }
 
 /** The slots that a handler changed. */
-function writesOf({ name, disk: before }: Acceptor, after: Value): readonly Happening[] {
+function writesOf({ name, disk: before }: Acceptor, after: Value): readonly WorldEvent[] {
   const slotsBefore = slotsOf(before);
   return Object.entries(slotsOf(after))
     .filter(([key, slot]) => !(key in slotsBefore) || valueKey(slotsBefore[key]) !== valueKey(slot))
@@ -93,14 +93,14 @@ export function slotsOf(disk: Value): Readonly<Record<string, Value>> {
 }
 
 /** Drops a message permanently. */
-export function lose(world: World, id: number): Applied {
+export function dropMessage(world: World, id: number): ActionResult {
   const message = world.network.find((each) => each.id === id);
   if (message === undefined) return impossible(`message ${id} is not in flight`);
-  return lost({ ...world, network: world.network.filter((each) => each !== message) }, message, "chosen");
+  return messageLost({ ...world, network: world.network.filter((each) => each !== message) }, message, "chosen");
 }
 
 /** Inserts a copy of a message directly after it. */
-export function duplicate(world: World, id: number): Applied {
+export function duplicateMessage(world: World, id: number): ActionResult {
   const index = world.network.findIndex((each) => each.id === id);
   const message = world.network[index];
   if (message === undefined) return impossible(`message ${id} is not in flight`);
@@ -109,36 +109,36 @@ export function duplicate(world: World, id: number): Applied {
   return {
     kind: "applied",
     world: { ...world, network, nextMessage: world.nextMessage + 1, moment: world.moment + 1 },
-    happenings: [{ kind: "duplicated", message, copy }],
+    events: [{ kind: "duplicated", message, copy }],
   };
 }
 
 /** Moves a message right before another one, or to the end. */
-export function move(world: World, id: number, before: number | undefined): Applied {
+export function moveMessage(world: World, id: number, before: number | undefined): ActionResult {
   const message = world.network.find((each) => each.id === id);
   if (message === undefined) return impossible(`message ${id} is not in flight`);
   const rest = world.network.filter((each) => each !== message);
   const index = before === undefined ? rest.length : rest.findIndex((each) => each.id === before);
   if (index < 0) return impossible(`message ${String(before)} must be a different message in flight`);
   const network = rest.toSpliced(index, 0, message);
-  return { kind: "applied", world: { ...world, network, moment: world.moment + 1 }, happenings: [] };
+  return { kind: "applied", world: { ...world, network, moment: world.moment + 1 }, events: [] };
 }
 
 /** Crashes an acceptor's process. Its disk is preserved. */
-export function crashAcceptor(world: World, index: number): Applied {
+export function crashAcceptor(world: World, index: number): ActionResult {
   const acceptor = world.acceptors[index];
   if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);
   if (!acceptor.isUp) return impossible(`${acceptor.name} has already crashed`);
   const crashed = { ...acceptor, isUp: false, ran: [], failure: undefined };
-  return applied(world, index, crashed, [], [{ kind: "crashed", process: acceptor.name }]);
+  return withAcceptor(world, index, crashed, [], [{ kind: "crashed", process: acceptor.name }]);
 }
 
 /** Restarts an acceptor with its existing disk or an empty one. */
-export function restartAcceptor(world: World, index: number, disk: "kept" | "wiped"): Applied {
+export function restartAcceptor(world: World, index: number, disk: "kept" | "wiped"): ActionResult {
   const acceptor = world.acceptors[index];
   if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);
   if (acceptor.isUp) return impossible(`${acceptor.name} is up; crash it first`);
   const { name } = acceptor;
-  const restarted = disk === "kept" ? { ...acceptor, isUp: true } : blank(name);
-  return applied(world, index, restarted, [], [{ kind: "restarted", process: name, disk }]);
+  const restarted = disk === "kept" ? { ...acceptor, isUp: true } : newAcceptor(name);
+  return withAcceptor(world, index, restarted, [], [{ kind: "restarted", process: name, disk }]);
 }

@@ -1,19 +1,19 @@
 import { type Value, type Watch, copyValue, describeValue, isFunctionValue } from "../language/index.ts";
-import { type Draft, nameOf } from "./draft.ts";
+import { type Draft, functionNameOf } from "./draft.ts";
 import type { Operation } from "./types.ts";
 
 /** Records the general's operations while its program runs. */
-export function watchOf(draft: Draft): Watch {
+export function operationRecorder(draft: Draft): Watch {
   return {
     functionName: "execute",
-    onCall: (args) => called(draft, args),
-    onEnd: (end) => returned(draft, end),
+    onCall: (args) => recordCall(draft, args),
+    onEnd: (end) => recordReturn(draft, end),
   };
 }
 
 /** Records the start of an operation, which is an outermost call of `execute`. */
-function called(draft: Draft, [key, action, message]: readonly Value[]): void {
-  const { world, general, index, stage } = draft;
+function recordCall(draft: Draft, [key, action, message]: readonly Value[]): void {
+  const { world, general, index, compiled } = draft;
   if (general.open !== undefined) {
     draft.general = { ...general, open: { ...general.open, depth: general.open.depth + 1 } };
     return;
@@ -21,7 +21,7 @@ function called(draft: Draft, [key, action, message]: readonly Value[]): void {
   const operation: Operation = {
     general: index,
     key: typeof key === "string" ? key : describeValue(key),
-    action: isFunctionValue(action) ? nameOf(stage.program, action) : describeValue(action),
+    action: isFunctionValue(action) ? functionNameOf(compiled.program, action) : describeValue(action),
     actionValue: action,
     message: copyValue(message),
     called: world.moment + 1,
@@ -30,11 +30,11 @@ function called(draft: Draft, [key, action, message]: readonly Value[]): void {
   };
   draft.world = { ...world, operations: [...world.operations, operation] };
   draft.general = { ...general, open: { operation: world.operations.length, depth: 1 } };
-  draft.happenings.push({ kind: "called", general: index, operation: world.operations.length });
+  draft.events.push({ kind: "called", general: index, operation: world.operations.length });
 }
 
 /** Records an operation's result. An operation that threw has no result. */
-function returned(draft: Draft, end: { readonly value: Value } | undefined): void {
+function recordReturn(draft: Draft, end: { readonly value: Value } | undefined): void {
   const { world, general, index } = draft;
   const { open } = general;
   if (open === undefined) return;
@@ -47,5 +47,5 @@ function returned(draft: Draft, end: { readonly value: Value } | undefined): voi
   const operation = world.operations[open.operation] as Operation;
   const ended = { ...operation, returned: world.moment + 1, result: copyValue(end.value) };
   draft.world = { ...world, operations: world.operations.with(open.operation, ended) };
-  draft.happenings.push({ kind: "returned", general: index, operation: open.operation });
+  draft.events.push({ kind: "returned", general: index, operation: open.operation });
 }

@@ -1,86 +1,87 @@
 import { presetOf } from "../texts/presets.ts";
-import { answerTo } from "./paper.ts";
+import { responseNameOf } from "./paper.ts";
 import {
   type Action,
-  type Happening,
-  type Stage,
+  type WorldEvent,
+  type CompiledScenario,
   type Texts,
   type World,
   apply,
-  stageOf,
-  startOf,
-  titleOf,
+  compileScenario,
+  initialWorld,
+  messageTitle,
 } from "./index.ts";
 
 /** Compiles the source of a preset, optionally with parts replaced. Throws if it does not compile. */
-export function stageWith(texts: Partial<Texts> = {}, generals = 2, preset = "launch"): Stage {
+export function compileWith(texts: Partial<Texts> = {}, generals = 2, preset = "launch"): CompiledScenario {
   const found = presetOf(preset);
   if (found === undefined) throw new Error(`there is no preset ${preset}`);
   const { engine, machine, acceptors } = found;
-  const staged = stageOf({ texts: { engine, machine, ...texts }, generals, acceptors });
-  if (staged.kind === "problems") throw new Error(staged.problems.map(({ message }) => message).join("; "));
-  return staged.stage;
+  const compileResult = compileScenario({ texts: { engine, machine, ...texts }, generals, acceptors });
+  if (compileResult.kind === "problems")
+    throw new Error(compileResult.problems.map(({ message }) => message).join("; "));
+  return compileResult.compiled;
 }
 
 /** A simulation that a test advances action by action, with the events so far. */
-export class Play {
-  readonly stage: Stage;
+export class TestRun {
+  readonly compiled: CompiledScenario;
   world: World;
-  happenings: Happening[] = [];
+  events: WorldEvent[] = [];
 
-  constructor(stage: Stage) {
-    this.stage = stage;
-    this.world = startOf(stage);
+  constructor(compiled: CompiledScenario) {
+    this.compiled = compiled;
+    this.world = initialWorld(compiled);
   }
 
   /** Applies actions. Throws if one is not possible. */
-  act(...actions: readonly Action[]): this {
+  perform(...actions: readonly Action[]): this {
     for (const action of actions) {
-      const applied = apply(this.stage, this.world, action);
+      const applied = apply(this.compiled, this.world, action);
       if (applied.kind === "impossible") throw new Error(applied.why);
       this.world = applied.world;
-      this.happenings.push(...applied.happenings);
+      this.events.push(...applied.events);
     }
     return this;
   }
 
   /** Why an action is not possible; undefined if it is. */
-  refusal(action: Action): string | undefined {
-    const applied = apply(this.stage, this.world, action);
+  rejectionReason(action: Action): string | undefined {
+    const applied = apply(this.compiled, this.world, action);
     return applied.kind === "impossible" ? applied.why : undefined;
   }
 
   /** Steps a general until it cannot step. */
   run(general: number): this {
-    while (this.world.generals[general]?.phase === "ready") this.act({ kind: "step", general });
+    while (this.world.generals[general]?.phase === "ready") this.perform({ kind: "step", general });
     return this;
   }
 
   /** Starts a general and runs it to its first wait. */
   start(general: number): this {
-    return this.act({ kind: "start", general }).run(general);
+    return this.perform({ kind: "start", general }).run(general);
   }
 
   /** The id of the first in-flight message with this title. */
   message(title: string): number {
-    const found = this.world.network.find((message) => titleOf(message) === title);
+    const found = this.world.network.find((message) => messageTitle(message) === title);
     if (found === undefined) throw new Error(`${title} is not in flight; there are ${this.titles.join("; ")}`);
     return found.id;
   }
 
   get titles(): readonly string[] {
-    return this.world.network.map(titleOf);
+    return this.world.network.map(messageTitle);
   }
 
   deliver(...titles: readonly string[]): this {
-    for (const title of titles) this.act({ kind: "deliver", message: this.message(title) });
+    for (const title of titles) this.perform({ kind: "deliver", message: this.message(title) });
     return this;
   }
 
   /** Delivers a request to the acceptors, and each response back. */
   exchange(about: string, general: string, ...acceptors: readonly string[]): this {
     for (const acceptor of acceptors) {
-      this.deliver(`${about} · ${general} → ${acceptor}`, `${answerTo(about)} · ${acceptor} → ${general}`);
+      this.deliver(`${about} · ${general} → ${acceptor}`, `${responseNameOf(about)} · ${acceptor} → ${general}`);
     }
     return this;
   }

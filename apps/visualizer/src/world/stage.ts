@@ -4,16 +4,16 @@ import {
   type Program,
   type Value,
   compile,
-  constant,
+  getConstant,
   copyValue,
   hasFunction,
 } from "../language/index.ts";
-import { dataOf } from "./data.ts";
-import type { Acceptor, General, Scenario, Stage, World } from "./types.ts";
+import { tryCopyData } from "./data.ts";
+import type { Acceptor, General, Scenario, CompiledScenario, World } from "./types.ts";
 
 /** A compiled scenario, or the errors in its source. */
-export type Staged =
-  | { readonly kind: "stage"; readonly stage: Stage }
+export type CompileResult =
+  | { readonly kind: "stage"; readonly compiled: CompiledScenario }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
 const generalNames = ["Lee", "Ross", "Grant"];
@@ -31,7 +31,7 @@ const required: readonly { readonly name: string; readonly source: string; reado
 ];
 
 /** Compiles the source of a scenario. Throws a RangeError if the number of generals or acceptors is out of range. */
-export function stageOf(scenario: Scenario): Staged {
+export function compileScenario(scenario: Scenario): CompileResult {
   for (const kind of ["generals", "acceptors"] as const) {
     const { least, most } = bounds[kind];
     const count = scenario[kind];
@@ -43,16 +43,16 @@ export function stageOf(scenario: Scenario): Staged {
     { name: engineSource, text: engine },
     { name: machineSource, text: machine },
   ];
-  const compiled = compile(sources, { awaitable: ["ask"], globals: ["self", "acceptors"] });
-  if (compiled.kind === "problems") return compiled;
-  const { program } = compiled;
+  const compilation = compile(sources, { awaitable: ["ask"], globals: ["self", "acceptors"] });
+  if (compilation.kind === "problems") return compilation;
+  const { program } = compilation;
   const missing = required
     .filter(({ name }) => !hasFunction(program, name))
     .map(({ name, source, use }) => problemAt(source, `the function \`${name}\` must be defined: ${use}`));
-  const memory = dataOf(constant(program, "proposer"));
+  const memory = tryCopyData(getConstant(program, "proposer"));
   if (memory.kind === "problem") missing.push(problemAt(engineSource, `invalid \`proposer\`: ${memory.message}`));
   if (missing.length > 0) return { kind: "problems", problems: missing };
-  return { kind: "stage", stage: { scenario, program, acceptors: namesOf(scenario) } };
+  return { kind: "stage", compiled: { scenario, program, acceptors: acceptorNamesOf(scenario) } };
 }
 
 function problemAt(source: string, message: string): Problem {
@@ -60,16 +60,16 @@ function problemAt(source: string, message: string): Problem {
   return { position, message };
 }
 
-function namesOf({ acceptors }: Scenario): readonly string[] {
+function acceptorNamesOf({ acceptors }: Scenario): readonly string[] {
   // The list is frozen because all states of a scenario share it.
   return Object.freeze(Array.from({ length: acceptors }, (_, index) => `A${index}`));
 }
 
 /** The initial simulation state. */
-export function startOf({ scenario, program, acceptors }: Stage): World {
+export function initialWorld({ scenario, program, acceptors }: CompiledScenario): World {
   return {
-    generals: generalNames.slice(0, scenario.generals).map((name, index) => idle(program, name, index)),
-    acceptors: acceptors.map(blank),
+    generals: generalNames.slice(0, scenario.generals).map((name, index) => newGeneral(program, name, index)),
+    acceptors: acceptors.map(newAcceptor),
     network: [],
     operations: [],
     moment: 0,
@@ -79,21 +79,21 @@ export function startOf({ scenario, program, acceptors }: Stage): World {
 }
 
 /** The initial memory of a process: the engine's initial values and a unique proposer id. */
-export function memoryOf(program: Program, proposer: number): Value {
-  const template = constant(program, "proposer");
+export function initialMemory(program: Program, proposer: number): Value {
+  const template = getConstant(program, "proposer");
   const fields = typeof template === "object" && template !== null && !Array.isArray(template) ? template : {};
   return { ...(copyValue(fields) as Record<string, Value>), id: proposer };
 }
 
 /** A general whose process just started. */
-export function idle(program: Program, name: string, proposer: number): General {
+export function newGeneral(program: Program, name: string, proposer: number): General {
   return {
     name,
     phase: "idle",
     proposer,
-    memory: memoryOf(program, proposer),
+    memory: initialMemory(program, proposer),
     thread: undefined,
-    question: undefined,
+    pendingRequest: undefined,
     result: undefined,
     failure: undefined,
     attempts: 0,
@@ -102,6 +102,6 @@ export function idle(program: Program, name: string, proposer: number): General 
 }
 
 /** An acceptor with an empty disk. */
-export function blank(name: string): Acceptor {
+export function newAcceptor(name: string): Acceptor {
   return { name, isUp: true, disk: {}, ran: [], failure: undefined };
 }

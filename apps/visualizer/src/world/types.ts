@@ -52,10 +52,10 @@ export interface Failure {
 }
 
 /** The request that a general is waiting on. */
-export interface Question {
+export interface PendingRequest {
   readonly attempt: number;
   readonly handler: string;
-  readonly asked: readonly string[];
+  readonly recipients: readonly string[];
   /** The program's quorum predicate over acceptor names. */
   readonly isQuorum: Value;
   readonly answers: readonly { readonly from: string; readonly body: Value; readonly isRefusal: boolean }[];
@@ -73,7 +73,7 @@ export interface General {
   /** The proposer's in-memory state, which the engine source accesses as `self`. */
   readonly memory: Value;
   readonly thread: Thread | undefined;
-  readonly question: Question | undefined;
+  readonly pendingRequest: PendingRequest | undefined;
   /** What the last program returned, once it ended. */
   readonly result: Value;
   readonly failure: Failure | undefined;
@@ -122,7 +122,7 @@ export interface World {
 }
 
 /** An event caused by an action, for the space-time diagram and the feed. Messages are referenced by id. */
-export type Happening =
+export type WorldEvent =
   | { readonly kind: "sent"; readonly message: Message }
   | { readonly kind: "delivered"; readonly message: Message; readonly counted: boolean }
   | { readonly kind: "lost"; readonly message: Message; readonly why: "chosen" | "down" }
@@ -142,12 +142,12 @@ export type Happening =
   | { readonly kind: "failed"; readonly process: string; readonly message: string };
 
 /** The state after an action and its events, or the reason why the action is not currently possible. */
-export type Applied =
-  | { readonly kind: "applied"; readonly world: World; readonly happenings: readonly Happening[] }
+export type ActionResult =
+  | { readonly kind: "applied"; readonly world: World; readonly events: readonly WorldEvent[] }
   | { readonly kind: "impossible"; readonly why: string };
 
 /** The immutable parts of a run: the scenario and its compiled program. */
-export interface Stage {
+export interface CompiledScenario {
   readonly scenario: Scenario;
   readonly program: Program;
   /** The acceptor names, as programs see them. */

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { edited, presetOf } from "../texts/presets.ts";
-import { choices, keyOfWorld, stageOf, startOf } from "./index.ts";
-import { Play, stageWith } from "./stage.test-support.ts";
+import { replaceOnce, presetOf } from "../texts/presets.ts";
+import { possibleActions, keyOfWorld, compileScenario, initialWorld } from "./index.ts";
+import { TestRun, compileWith } from "./stage.test-support.ts";
 
 const engine = presetOf("launch")?.engine ?? "";
 
 describe("simulated proposer", () => {
   it("sends requests to all acceptors, waits for a majority, and finishes with its program's result", () => {
-    const play = new Play(stageWith()).start(0);
+    const play = new TestRun(compileWith()).start(0);
     expect(play.titles).toStrictEqual(["prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "prepare 100 · Lee → A2"]);
-    expect(play.refusal({ kind: "step", general: 0 })).toBe("Lee is waiting for messages");
+    expect(play.rejectionReason({ kind: "step", general: 0 })).toBe("Lee is waiting for messages");
     play.exchange("prepare 100", "Lee", "A2");
     expect(play.world.generals[0]?.phase).toBe("waiting");
     play.exchange("prepare 100", "Lee", "A0");
@@ -25,13 +25,13 @@ describe("simulated proposer", () => {
   });
 
   it("fails the round once a quorum is impossible, and retries above the conflicting ballot", () => {
-    const play = new Play(stageWith()).start(0).start(1);
+    const play = new TestRun(compileWith()).start(0).start(1);
     play.exchange("prepare 101", "Ross", "A0", "A1").run(1);
     play.deliver("prepare 100 · Lee → A0", "refusal of prepare 100 · A0 → Lee");
     expect(play.world.generals[0]?.phase).toBe("waiting");
     play.deliver("prepare 100 · Lee → A1", "refusal of prepare 100 · A1 → Lee").run(0);
     expect(play.titles).toContain("prepare 200 · Lee → A0");
-    expect(play.happenings).toContainEqual({
+    expect(play.events).toContainEqual({
       kind: "decided",
       general: 0,
       handler: "promise",
@@ -41,18 +41,18 @@ describe("simulated proposer", () => {
   });
 
   it("ignores a response to an earlier request and a second response from the same acceptor", () => {
-    const play = new Play(stageWith()).start(0).act({ kind: "duplicate", message: 1 });
+    const play = new TestRun(compileWith()).start(0).perform({ kind: "duplicate", message: 1 });
     play.deliver("prepare 100 · Lee → A0", "prepare 100 · Lee → A0");
     play.deliver("promise 100 · A0 → Lee", "refusal of prepare 100 · A0 → Lee");
-    expect(play.happenings.at(-1)).toMatchObject({ kind: "delivered", counted: false });
-    play.act({ kind: "give-up", general: 0 }).run(0).deliver("prepare 100 · Lee → A1");
+    expect(play.events.at(-1)).toMatchObject({ kind: "delivered", counted: false });
+    play.perform({ kind: "give-up", general: 0 }).run(0).deliver("prepare 100 · Lee → A1");
     play.deliver("promise 100 · A1 → Lee");
-    expect(play.world.generals[0]?.question).toMatchObject({ attempt: 2, answers: [] });
+    expect(play.world.generals[0]?.pendingRequest).toMatchObject({ attempt: 2, answers: [] });
   });
 
   it("reports an unknown outcome when the accept phase times out", () => {
-    const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
-    play.exchange("accept 100", "Lee", "A0").act({ kind: "give-up", general: 0 }).run(0);
+    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
+    play.exchange("accept 100", "Lee", "A0").perform({ kind: "give-up", general: 0 }).run(0);
     expect(play.world.operations).toMatchObject([
       { general: 0, key: "launch", action: "sign", message: "Lee", result: "unknown" },
       { general: 0, returned: undefined },
@@ -60,25 +60,25 @@ describe("simulated proposer", () => {
   });
 
   it("loses its memory in a crash and restarts with a new proposer id (R1)", () => {
-    const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
-    play.act({ kind: "crash-general", general: 0 });
-    expect(play.refusal({ kind: "start", general: 0 })).toBe("Lee has crashed and must be restarted first");
+    const play = new TestRun(compileWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
+    play.perform({ kind: "crash-general", general: 0 });
+    expect(play.rejectionReason({ kind: "start", general: 0 })).toBe("Lee has crashed and must be restarted first");
     expect(play.world.operations).toMatchObject([{ returned: undefined }]);
-    play.act({ kind: "restart-general", general: 0 });
+    play.perform({ kind: "restart-general", general: 0 });
     expect(play.world.generals[0]).toMatchObject({ phase: "idle", memory: { id: 2, counter: 0, ready: {} } });
     play.start(0);
     expect(play.titles).toContain("prepare 102 · Lee → A0");
     // The new process does not receive responses to the old process's requests.
     play.deliver("accept 100 · Lee → A0", "accepted 100 · A0 → Lee");
-    expect(play.happenings.at(-1)).toMatchObject({ kind: "delivered", counted: false });
+    expect(play.events.at(-1)).toMatchObject({ kind: "delivered", counted: false });
   });
 
   it("reports the position of a runtime error and can be started again", () => {
     const machine = "const x = { y: undefined };\nasync function general(name: string) {\n  return x.y.z;\n}\n";
-    const play = new Play(stageWith({ machine })).start(0);
+    const play = new TestRun(compileWith({ machine })).start(0);
     expect(play.world.generals[0]?.failure?.position).toMatchObject({ source: "machine", line: 3 });
-    expect(play.happenings.at(-1)).toMatchObject({ kind: "failed", process: "Lee" });
-    expect(play.act({ kind: "start", general: 0 }).world.generals[0]?.phase).toBe("ready");
+    expect(play.events.at(-1)).toMatchObject({ kind: "failed", process: "Lee" });
+    expect(play.perform({ kind: "start", general: 0 }).world.generals[0]?.phase).toBe("ready");
   });
 
   it.each([
@@ -94,55 +94,61 @@ describe("simulated proposer", () => {
     ],
   ])("fails with a descriptive error for the invalid call %s", (call, message) => {
     const machine = `async function general(name: string) {\n  await ${call};\n}\n`;
-    const play = new Play(stageWith({ machine })).start(0);
+    const play = new TestRun(compileWith({ machine })).start(0);
     expect(play.world.generals[0]?.failure).toMatchObject({ message, position: { source: "machine", line: 2 } });
   });
 });
 
 describe("simulated acceptor", () => {
   it("keeps its disk across a crash unless it is wiped, and drops messages while it is down", () => {
-    const play = new Play(stageWith()).start(0).deliver("prepare 100 · Lee → A0", "prepare 100 · Lee → A1");
-    play.act({ kind: "crash-acceptor", acceptor: 0 }, { kind: "crash-acceptor", acceptor: 1 });
-    play.act({ kind: "crash-acceptor", acceptor: 2 }).deliver("prepare 100 · Lee → A2");
-    expect(play.happenings.at(-1)).toMatchObject({ kind: "lost", why: "down" });
-    play.act({ kind: "restart-acceptor", acceptor: 0, disk: "kept" });
-    play.act({ kind: "restart-acceptor", acceptor: 1, disk: "wiped" });
+    const play = new TestRun(compileWith()).start(0).deliver("prepare 100 · Lee → A0", "prepare 100 · Lee → A1");
+    play.perform({ kind: "crash-acceptor", acceptor: 0 }, { kind: "crash-acceptor", acceptor: 1 });
+    play.perform({ kind: "crash-acceptor", acceptor: 2 }).deliver("prepare 100 · Lee → A2");
+    expect(play.events.at(-1)).toMatchObject({ kind: "lost", why: "down" });
+    play.perform({ kind: "restart-acceptor", acceptor: 0, disk: "kept" });
+    play.perform({ kind: "restart-acceptor", acceptor: 1, disk: "wiped" });
     expect(play.world.acceptors[0]?.disk).toMatchObject({ launch: { promised: 100 } });
     expect(play.world.acceptors[1]?.disk).toStrictEqual({});
-    expect(play.refusal({ kind: "restart-acceptor", acceptor: 0, disk: "kept" })).toBe("A0 is up; crash it first");
+    expect(play.rejectionReason({ kind: "restart-acceptor", acceptor: 0, disk: "kept" })).toBe(
+      "A0 is up; crash it first",
+    );
   });
 
   it("sends no response, keeps its disk and reports the position if its handler throws", () => {
-    const broken = edited(
+    const broken = replaceOnce(
       engine,
       "  const slot = disk[key] ?? blank;\n  if (ballot <= slot",
       "  const slot = disk[key];\n  if (ballot <= slot",
     );
-    const play = new Play(stageWith({ engine: broken })).start(0).deliver("prepare 100 · Lee → A0");
+    const play = new TestRun(compileWith({ engine: broken })).start(0).deliver("prepare 100 · Lee → A0");
     expect(play.world.acceptors[0]?.failure?.position).toMatchObject({ source: "engine", line: 6 });
     expect(play.world.acceptors[0]?.disk).toStrictEqual({});
     expect(play.titles).not.toContain("promise 100 · A0 → Lee");
   });
 
   it("records the source lines that the last request executed", () => {
-    const play = new Play(stageWith()).start(0).deliver("prepare 100 · Lee → A0");
+    const play = new TestRun(compileWith()).start(0).deliver("prepare 100 · Lee → A0");
     expect(play.world.acceptors[0]?.ran.map(({ line }) => line)).toStrictEqual([5, 6, 7, 8]);
   });
 });
 
 describe("simulated network", () => {
   it("drops, duplicates and reorders messages on command", () => {
-    const play = new Play(stageWith()).start(0);
-    play.act({ kind: "lose", message: 1 }, { kind: "duplicate", message: 2 }, { kind: "move", message: 3, before: 2 });
+    const play = new TestRun(compileWith()).start(0);
+    play.perform(
+      { kind: "lose", message: 1 },
+      { kind: "duplicate", message: 2 },
+      { kind: "move", message: 3, before: 2 },
+    );
     expect(play.world.network.map(({ id, copyOf }) => [id, copyOf])).toStrictEqual([
       [3, undefined],
       [2, undefined],
       [4, 2],
     ]);
-    play.act({ kind: "move", message: 3, before: undefined });
+    play.perform({ kind: "move", message: 3, before: undefined });
     expect(play.world.network.map(({ id }) => id)).toStrictEqual([2, 4, 3]);
-    expect(play.refusal({ kind: "deliver", message: 1 })).toBe("message 1 is not in flight");
-    expect(play.refusal({ kind: "move", message: 2, before: 2 })).toBe(
+    expect(play.rejectionReason({ kind: "deliver", message: 1 })).toBe("message 1 is not in flight");
+    expect(play.rejectionReason({ kind: "move", message: 2, before: 2 })).toBe(
       "message 2 must be a different message in flight",
     );
   });
@@ -150,29 +156,31 @@ describe("simulated network", () => {
 
 describe("simulation state", () => {
   it("is deterministic and does not modify the initial state", () => {
-    const stage = stageWith();
-    const start = startOf(stage);
+    const compiled = compileWith();
+    const start = initialWorld(compiled);
     const text = JSON.stringify(start);
-    const worlds = [1, 2].map(() => new Play(stage).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0).world);
+    const worlds = [1, 2].map(
+      () => new TestRun(compiled).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0).world,
+    );
     expect(worlds[0]).toStrictEqual(worlds[1]);
-    expect(JSON.stringify(startOf(stage))).toBe(text);
+    expect(JSON.stringify(initialWorld(compiled))).toBe(text);
   });
 
   it("has the same key after reordering messages, and a different key after dropping one", () => {
-    const play = new Play(stageWith()).start(0);
+    const play = new TestRun(compileWith()).start(0);
     const key = keyOfWorld(play.world);
-    play.act({ kind: "move", message: 3, before: 1 });
+    play.perform({ kind: "move", message: 3, before: 1 });
     expect(keyOfWorld(play.world)).toBe(key);
-    play.act({ kind: "lose", message: 3 });
+    play.perform({ kind: "lose", message: 3 });
     expect(keyOfWorld(play.world)).not.toBe(key);
   });
 
   it("lists only actions that can be applied", () => {
-    const play = new Play(stageWith()).start(0).act({ kind: "crash-acceptor", acceptor: 1 });
+    const play = new TestRun(compileWith()).start(0).perform({ kind: "crash-acceptor", acceptor: 1 });
     play.deliver("prepare 100 · Lee → A0");
-    const possible = choices(play.world);
+    const possible = possibleActions(play.world);
     expect(possible.length).toBeGreaterThan(10);
-    for (const action of possible) expect(play.refusal(action)).toBeUndefined();
+    for (const action of possible) expect(play.rejectionReason(action)).toBeUndefined();
   });
 
   it.each([
@@ -180,14 +188,18 @@ describe("simulation state", () => {
     [{ acceptors: 2 }, "the number of acceptors must be from 3 to 5, got 2"],
     [{ generals: 1.5 }, "the number of generals must be from 1 to 3, got 1.5"],
   ])("cannot be created with the process counts %o", (counts, message) => {
-    const { texts } = stageWith().scenario;
-    expect(() => stageOf({ texts, generals: 2, acceptors: 3, ...counts })).toThrow(message);
+    const { texts } = compileWith().scenario;
+    expect(() => compileScenario({ texts, generals: 2, acceptors: 3, ...counts })).toThrow(message);
   });
 
   it("cannot be created if a required function is missing, and the error names it", () => {
-    const { texts } = stageWith().scenario;
-    const staged = stageOf({ texts: { ...texts, machine: "const nobody = 1;\n" }, generals: 2, acceptors: 3 });
-    expect(staged).toMatchObject({
+    const { texts } = compileWith().scenario;
+    const compileResult = compileScenario({
+      texts: { ...texts, machine: "const nobody = 1;\n" },
+      generals: 2,
+      acceptors: 3,
+    });
+    expect(compileResult).toMatchObject({
       kind: "problems",
       problems: [
         {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Action, type World, apply, keyOfHistory, stageOf } from "./index.ts";
-import { Play, stageWith } from "./stage.test-support.ts";
+import { type Action, type World, apply, keyOfHistory, compileScenario } from "./index.ts";
+import { TestRun, compileWith } from "./stage.test-support.ts";
 
 const helpers = `
 function echo(disk, request) { return request; }
@@ -13,8 +13,8 @@ function sign(state, name) { return name; }
 
 const machineOf = (body: string): string => `${helpers}async function general(name) {\n${body}\n}\n`;
 
-const playOf = (body: string, engine?: string): Play =>
-  new Play(stageWith({ machine: machineOf(body), ...(engine === undefined ? {} : { engine }) }, 1)).start(0);
+const startProgram = (body: string, engine?: string): TestRun =>
+  new TestRun(compileWith({ machine: machineOf(body), ...(engine === undefined ? {} : { engine }) }, 1)).start(0);
 
 /** A minimal engine with the given `execute` function. */
 const engineOf = (execute: string): string => `const proposer = { counter: 0 };\n${execute}\n`;
@@ -34,7 +34,7 @@ describe("invalid user program", () => {
     ["self.itself = self;", "`self`: This value is too deeply nested"],
     ["for (let i = 0; i < 60; i++) self.x = [self.x, self.x];", "`self`: This value is too large"],
   ])("fails its client with a descriptive error: %s", (body, message) => {
-    const play = playOf(body);
+    const play = startProgram(body);
     expect(play.world.generals[0]).toMatchObject({ phase: "failed" });
     expect(play.world.generals[0]?.failure?.message).toContain(message);
     // Leftover memory does not prevent it from starting again.
@@ -47,23 +47,23 @@ describe("invalid user program", () => {
     ["answerFunction", "`answerFunction` returned an invalid response: Cannot send or copy"],
     ["change", "Cannot modify a top-level constant"],
   ])("fails the acceptor without changing its disk when the handler is %s", (handler, message) => {
-    const play = playOf(`await ask(acceptors, ${handler}, {}, (names) => names.length > 1);`);
-    play.act({ kind: "duplicate", message: 1 }, { kind: "deliver", message: 1 }, { kind: "deliver", message: 4 });
+    const play = startProgram(`await ask(acceptors, ${handler}, {}, (names) => names.length > 1);`);
+    play.perform({ kind: "duplicate", message: 1 }, { kind: "deliver", message: 1 }, { kind: "deliver", message: 4 });
     expect(play.world.acceptors[0]?.failure?.message).toContain(message);
     expect(play.world.acceptors[0]?.disk).toStrictEqual({});
-    expect(play.stage.acceptors).toStrictEqual(["A0", "A1", "A2"]);
+    expect(play.compiled.acceptors).toStrictEqual(["A0", "A1", "A2"]);
   });
 
   it("is rejected at compile time if the initial proposer state is not plain data", () => {
     const engine = "const proposer = { f: () => 1 };\nasync function execute() {}\n";
-    const staged = stageOf({ texts: { engine, machine: machineOf("") }, generals: 1, acceptors: 3 });
-    expect(staged).toMatchObject({ kind: "problems", problems: [{ position: { source: "engine" } }] });
+    const compileResult = compileScenario({ texts: { engine, machine: machineOf("") }, generals: 1, acceptors: 3 });
+    expect(compileResult).toMatchObject({ kind: "problems", problems: [{ position: { source: "engine" } }] });
   });
 });
 
 describe("operation recording when a request is invalid", () => {
   const body = "for (const key of ['a', 'b']) { try { await execute(key, sign, name); } catch {} }";
-  const operationsOf = (execute: string) => playOf(body, engineOf(execute)).world.operations;
+  const operationsOf = (execute: string) => startProgram(body, engineOf(execute)).world.operations;
 
   it("records a return if `execute` catches the error", () => {
     expect(operationsOf("async function execute(key) { try { await ask(['A9']); } catch {} }")).toMatchObject([
@@ -83,7 +83,10 @@ describe("operation recording when a request is invalid", () => {
 describe("keyOfHistory", () => {
   it("distinguishes transition functions that differ only in their captured variables", () => {
     const body = "for (const n of [1, 2]) await execute('k', (state, m) => n, name);";
-    const { operations } = playOf(body, engineOf("async function execute(key, action) { return 'unknown'; }")).world;
+    const { operations } = startProgram(
+      body,
+      engineOf("async function execute(key, action) { return 'unknown'; }"),
+    ).world;
     const [first = expect.unreachable(), second = expect.unreachable()] = operations;
     const { called, returned } = first;
     expect(keyOfHistory([first])).toBe(keyOfHistory([{ ...first }]));
@@ -95,13 +98,13 @@ describe("quorum predicate with side effects", () => {
   it("does not modify earlier states, so applying an action twice gives the same result", () => {
     const predicate = "(names) => { seen.push(names.pop()); self.seen = seen; return names.length > 1; }";
     const body = `let seen = []; await ask(acceptors, echo, {}, ${predicate});`;
-    const stage = stageWith({ machine: machineOf(body) }, 1);
-    const play = new Play(stage).start(0).deliver("echo · Lee → A0");
+    const compiled = compileWith({ machine: machineOf(body) }, 1);
+    const play = new TestRun(compiled).start(0).deliver("echo · Lee → A0");
     const [answer] = play.world.network.filter(({ kind }) => kind === "answer");
     const action: Action = { kind: "deliver", message: answer?.id ?? 0 };
     const before: World = structuredClone(play.world);
-    const first = apply(stage, play.world, action);
+    const first = apply(compiled, play.world, action);
     expect(play.world).toStrictEqual(before);
-    expect(apply(stage, play.world, action)).toStrictEqual(first);
+    expect(apply(compiled, play.world, action)).toStrictEqual(first);
   });
 });

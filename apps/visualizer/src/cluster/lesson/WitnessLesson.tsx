@@ -10,28 +10,28 @@ import { Operations } from "../panels/AskPanel.tsx";
 import { FrameLegend, RingLegend, Stage } from "../panels/Stage.tsx";
 import { roleOf } from "../roles.ts";
 import { newPageState } from "../state.ts";
-import { words } from "../words.ts";
-import { play } from "./play.ts";
+import { labels } from "../words.ts";
+import { playStep } from "./play.ts";
 import { lessonKey, lessonOptions, steps, storedValue, summary } from "./script.ts";
 import "../../code/lesson/lesson.css";
 import "../parts.css";
 import "./witness-lesson.css";
 
-const text = words.lesson;
+const text = labels.lesson;
 
 /** The lesson on the witness: a script that drives the production replica in the simulator. */
 export function WitnessLesson(): JSX.Element {
   const state = useMemo(newPageState, []);
   const { controller } = state;
-  const course = useCourse(controller);
+  const progress = useLessonProgress(controller);
   const view = controller.view.value;
-  if (view === undefined) return <p class="notice">{words.loading}</p>;
-  const { done, isPlaying } = course;
+  if (view === undefined) return <p class="notice">{labels.loading}</p>;
+  const { done, isPlaying } = progress;
   const step = steps[done];
   const explore = async () => (location.hash = hashOf({ kind: "cluster", state: await controller.link() }));
   return (
     <main class="lesson-page witness-lesson">
-      <section class="panel witness-stage" aria-label={words.stage}>
+      <section class="panel witness-stage" aria-label={labels.stage}>
         <RingLegend view={view} />
         <Stage state={state} isScripted />
         <FrameLegend />
@@ -64,14 +64,14 @@ export function WitnessLesson(): JSX.Element {
             <Button
               kind="primary"
               label={isPlaying ? text.skip : (step?.action ?? text.again)}
-              onPress={isPlaying ? course.skip : step === undefined ? () => course.goTo(0) : course.next}
+              onPress={isPlaying ? progress.skip : step === undefined ? () => progress.goTo(0) : progress.next}
             />
           </div>
           <div class="lesson-others">
             <Button
-              label={words.stepBack}
+              label={labels.stepBack}
               reason={isPlaying ? text.playing : done === 0 ? text.atStart : undefined}
-              onPress={() => course.goTo(done - 1)}
+              onPress={() => progress.goTo(done - 1)}
             />
             <Button label={text.explore} reason={isPlaying ? text.playing : undefined} onPress={() => void explore()} />
           </div>
@@ -82,7 +82,7 @@ export function WitnessLesson(): JSX.Element {
 }
 
 /** The position in the lesson, and the actions that change it. */
-interface Course {
+interface LessonProgress {
   /** The number of completed steps. */
   readonly done: number;
   readonly isPlaying: boolean;
@@ -93,7 +93,7 @@ interface Course {
   readonly goTo: (done: number) => void;
 }
 
-function useCourse(controller: Controller): Course {
+function useLessonProgress(controller: Controller): LessonProgress {
   const done = useSignal(0);
   const isPlaying = useSignal(false);
   const isAnimated = useRef(false);
@@ -108,10 +108,10 @@ function useCourse(controller: Controller): Course {
     isPlaying.value = true;
     try {
       if (from === 0) await controller.begin(lessonOptions);
-      for (const step of steps.slice(from, to)) await play(controller, step, draw);
+      for (const step of steps.slice(from, to)) await playStep(controller, step, draw);
       done.value = to;
     } catch (error) {
-      controller.message.value = words.cannot(error instanceof Error ? error.message : String(error));
+      controller.message.value = labels.cannot(error instanceof Error ? error.message : String(error));
     } finally {
       isPlaying.value = false;
     }
@@ -138,7 +138,7 @@ function Disks({ view }: { readonly view: StageView }): JSX.Element {
     <table class="registers" aria-label={text.disks}>
       <thead>
         <tr>
-          {[words.node, text.role, text.epoch, text.valueOf(lessonKey)].map((head) => (
+          {[labels.node, text.role, text.epoch, text.valueOf(lessonKey)].map((head) => (
             <th key={head} scope="col">
               {head}
             </th>
@@ -151,7 +151,7 @@ function Disks({ view }: { readonly view: StageView }): JSX.Element {
             <th scope="row">{name}</th>
             <td>{roleOf(view, name)}</td>
             <td>{adopted?.epoch}</td>
-            <td>{storedValue(view, name) ?? words.nothing}</td>
+            <td>{storedValue(view, name) ?? labels.nothing}</td>
           </tr>
         ))}
       </tbody>

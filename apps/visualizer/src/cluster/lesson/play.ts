@@ -13,11 +13,11 @@ const stepMsMax = 60_000;
  * Applies the commands of a step and runs the cluster until the step is done. `draw` gets the virtual time, and is
  * awaited while messages other than heartbeats are in flight. Rejects if the cluster does not reach the expected state.
  */
-export async function play(controller: Controller, step: Step, draw: (ms: number) => Promise<void>): Promise<void> {
+export async function playStep(controller: Controller, step: Step, draw: (ms: number) => Promise<void>): Promise<void> {
   const { playback } = controller;
   if (playback === undefined) throw new Error("the cluster has not started");
   for (const command of step.commands) {
-    if (!(await controller.act(command))) throw new Error(controller.message.value);
+    if (!(await controller.execute(command))) throw new Error(controller.message.value);
   }
   const startMs = playback.view.nowMs;
   for (let clockMs = startMs; !step.isDone(playback.view); ) {

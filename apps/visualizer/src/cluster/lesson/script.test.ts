@@ -2,17 +2,17 @@ import type { StageView } from "@quorate/simulator/stage";
 import { beforeAll, describe, expect, it } from "vitest";
 import { Controller } from "../controller.ts";
 import { roleOf } from "../roles.ts";
-import { play } from "./play.ts";
+import { playStep } from "./play.ts";
 import { lessonOptions, steps, storedValue } from "./script.ts";
 
 const nodes = ["n1", "n2", "n3"];
 /** The view after each step, starting with the initial one. */
 const views: StageView[] = [];
-const after = (step: number): StageView => views[step] ?? expect.unreachable();
-const values = (step: number) => nodes.map((name) => storedValue(after(step), name));
-const roles = (step: number) => nodes.map((name) => roleOf(after(step), name));
-const epochs = (step: number) => after(step).nodes.map(({ adopted }) => adopted?.epoch);
-const firstEpoch = (): number => after(0).chain.at(-1)?.epoch ?? expect.unreachable();
+const viewAfter = (step: number): StageView => views[step] ?? expect.unreachable();
+const values = (step: number) => nodes.map((name) => storedValue(viewAfter(step), name));
+const roles = (step: number) => nodes.map((name) => roleOf(viewAfter(step), name));
+const epochs = (step: number) => viewAfter(step).nodes.map(({ adopted }) => adopted?.epoch);
+const firstEpoch = (): number => viewAfter(0).chain.at(-1)?.epoch ?? expect.unreachable();
 
 describe("witness lesson", () => {
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe("witness lesson", () => {
     await controller.begin(lessonOptions);
     views.push(controller.view.value ?? expect.unreachable());
     for (const step of steps) {
-      await play(controller, step, () => Promise.resolve());
+      await playStep(controller, step, () => Promise.resolve());
       views.push(controller.view.value ?? expect.unreachable());
     }
   });
@@ -28,36 +28,36 @@ describe("witness lesson", () => {
   it("stores an acknowledged write on both voters", () => {
     expect(roles(1)).toEqual(["voter", "voter", "witness"]);
     expect(values(1)).toEqual(["apple", "apple", undefined]);
-    expect(after(1).operations.at(-1)?.state).toBe("applied");
+    expect(viewAfter(1).operations.at(-1)?.state).toBe("applied");
   });
 
   it("does not acknowledge a write that only one voter has stored", () => {
     expect(roles(2)).toEqual(["voter", "voter", "witness"]);
     expect(values(2)).toEqual(["pear", "apple", undefined]);
-    expect(after(2).operations.at(-1)?.state).toBe("waiting");
+    expect(viewAfter(2).operations.at(-1)?.state).toBe("waiting");
   });
 
   it("fails over in one epoch, without a joint configuration", () => {
     expect(roles(3)).toEqual(["voter", "suspended", "witness"]);
-    expect(after(3).chain.at(-1)).toMatchObject({ kind: "stable", epoch: firstEpoch() + 1 });
+    expect(viewAfter(3).chain.at(-1)).toMatchObject({ kind: "stable", epoch: firstEpoch() + 1 });
     expect(epochs(3)).toEqual([firstEpoch() + 1, firstEpoch(), firstEpoch() + 1]);
-    expect(after(3).operations.at(-1)?.state).toBe("applied");
+    expect(viewAfter(3).operations.at(-1)?.state).toBe("applied");
   });
 
   it("fails a read through the deposed voter, which still has the old value", () => {
     expect(values(4)).toEqual(["pear", "apple", undefined]);
-    expect(after(4).operations.at(-1)).toMatchObject({ node: "n2", state: "not-applied" });
+    expect(viewAfter(4).operations.at(-1)).toMatchObject({ node: "n2", state: "not-applied" });
   });
 
   it("brings the voter back through a joint configuration that copies the data", () => {
-    expect(after(5).chain.at(-1)).toMatchObject({ kind: "joint", oldRoles: { n2: "suspended" } });
+    expect(viewAfter(5).chain.at(-1)).toMatchObject({ kind: "joint", oldRoles: { n2: "suspended" } });
     expect(values(5)).toEqual(["pear", "apple", undefined]);
     expect(roles(6)).toEqual(["voter", "voter", "witness"]);
     expect(values(6)).toEqual(["pear", "pear", undefined]);
-    expect(after(7).operations.at(-1)).toMatchObject({ node: "n2", state: "applied", answer: "pear" });
+    expect(viewAfter(7).operations.at(-1)).toMatchObject({ node: "n2", state: "applied", answer: "pear" });
   });
 
   it("violates no invariant", () => {
-    expect(after(steps.length).violation).toBeUndefined();
+    expect(viewAfter(steps.length).violation).toBeUndefined();
   });
 });

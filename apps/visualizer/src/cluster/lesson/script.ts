@@ -30,8 +30,9 @@ const put = (node: string, value: string): Command => ({
   value,
 });
 const get = (node: string): Command => ({ kind: "operate", node, operation: "get", key: lessonKey, value: "" });
-const hasAnswered = ({ operations }: StageView): boolean => operations.every(({ state }) => state !== "waiting");
-const hasAdopted = ({ nodes, chain }: StageView, ...names: readonly string[]): boolean =>
+const allOperationsFinished = ({ operations }: StageView): boolean =>
+  operations.every(({ state }) => state !== "waiting");
+const hasAdoptedLatestEpoch = ({ nodes, chain }: StageView, ...names: readonly string[]): boolean =>
   nodes.every(({ name, adopted }) => !names.includes(name) || adopted?.epoch === chain.at(-1)?.epoch);
 
 /** The steps of the lesson on the witness. */
@@ -40,7 +41,7 @@ export const steps: readonly Step[] = [
     text: "n1 and n2 are voters: they store the data. n3 is a witness: it stores only the configuration, which says who the voters are. All three exchange heartbeats, which are not drawn.",
     action: "Write apple through n1",
     commands: [put("n1", "apple")],
-    isDone: hasAnswered,
+    isDone: allOperationsFinished,
   },
   {
     text: "A majority of two voters is both, so both stored apple before the write was acknowledged. The witness took no part. Now the network cuts off n2.",
@@ -52,13 +53,13 @@ export const steps: readonly Step[] = [
     text: "n1 has stored pear, but the client is still waiting: a write needs both voters, and the witness cannot take the place of n2. n1 cannot tell whether n2 has crashed or is still serving, so it must not continue on its own authority.",
     action: "Wait for the failover",
     commands: [],
-    isDone: (view) => hasAnswered(view) && hasAdopted(view, "n3"),
+    isDone: (view) => allOperationsFinished(view) && hasAdoptedLatestEpoch(view, "n3"),
   },
   {
     text: "n1 and the witness, a majority of the three nodes, chose a new epoch in which n2 is suspended. Nothing was copied, because n1 already had every acknowledged write. n1 is now the only voter and has acknowledged pear. n2 still has apple, and does not know about the new epoch.",
     action: "Read through n2",
     commands: [get("n2")],
-    isDone: hasAnswered,
+    isDone: allOperationsFinished,
   },
   {
     text: "The read failed instead of returning apple. In the old epoch a read needs a response from n1, and n1 refuses that epoch even when it is reachable. No lease or clock is involved. Meanwhile pear has only one copy.",
@@ -70,13 +71,13 @@ export const steps: readonly Step[] = [
     text: "n1 can reach n2 again and has started its return. n2 has missed writes, so this is an ordinary membership change through a joint configuration. Until n2 has all the data, it cannot take over from n1.",
     action: "Copy the data to n2",
     commands: [],
-    isDone: (view) => roleOf(view, "n2") === "voter" && hasAdopted(view, "n1", "n2", "n3"),
+    isDone: (view) => roleOf(view, "n2") === "voter" && hasAdoptedLatestEpoch(view, "n1", "n2", "n3"),
   },
   {
     text: "The copy is complete, and n2 is a voter again. The cluster can tolerate the next failure.",
     action: "Read through n2",
     commands: [get("n2")],
-    isDone: hasAnswered,
+    isDone: allOperationsFinished,
   },
 ];
 

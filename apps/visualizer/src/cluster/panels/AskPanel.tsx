@@ -3,32 +3,32 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Panel } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
-import { throughNode } from "../wishes.ts";
-import { outcomeText, textProblem, words } from "../words.ts";
+import { selectRequestNode } from "../wishes.ts";
+import { outcomeText, validateText, labels } from "../words.ts";
 
 /** The maximum number of operations listed, newest first. */
 const listedMax = 30;
 
 /** The client panel: sends operations through a chosen node and lists their results. */
-export function AskPanel({ state: { controller, looks } }: { readonly state: PageState }): JSX.Element | null {
-  const [wish, setWish] = useState({ operation: "put" as StageOperation, key: "colour", value: "blue" });
+export function ClientPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
+  const [request, setRequest] = useState({ operation: "put" as StageOperation, key: "colour", value: "blue" });
   const view = controller.view.value;
   if (view === undefined) return null;
-  const { operation, key, value } = wish;
+  const { operation, key, value } = request;
   const hasValue = operation === "put";
-  const through = throughNode(view, looks.node.value);
-  const problem = textProblem(words.key, key) ?? (hasValue ? textProblem(words.value, value) : undefined);
+  const through = selectRequestNode(view, viewState.node.value);
+  const problem = validateText(labels.key, key) ?? (hasValue ? validateText(labels.value, value) : undefined);
   const onSubmit = (event: Event) => {
     event.preventDefault();
     if (problem !== undefined) return;
-    void controller.act({ kind: "operate", node: through, operation, key, value: hasValue ? value : "" });
+    void controller.execute({ kind: "operate", node: through, operation, key, value: hasValue ? value : "" });
   };
   return (
-    <Panel label={words.ask} tab="ask">
+    <Panel label={labels.ask} tab="ask">
       <form class="panel-body ask" onSubmit={onSubmit}>
         <label class="field">
-          {words.through}
-          <select value={through} onChange={({ currentTarget }) => (looks.node.value = currentTarget.value)}>
+          {labels.through}
+          <select value={through} onChange={({ currentTarget }) => (viewState.node.value = currentTarget.value)}>
             {view.nodes.map(({ name, stage }) => (
               <option key={name} disabled={stage === "down" && name !== through}>
                 {name}
@@ -37,32 +37,34 @@ export function AskPanel({ state: { controller, looks } }: { readonly state: Pag
           </select>
         </label>
         <label class="field">
-          {words.operation}
+          {labels.operation}
           <select
             value={operation}
-            onChange={({ currentTarget }) => setWish({ ...wish, operation: currentTarget.value as StageOperation })}
+            onChange={({ currentTarget }) =>
+              setRequest({ ...request, operation: currentTarget.value as StageOperation })
+            }
           >
-            {(Object.keys(words.operations) as StageOperation[]).map((each) => (
+            {(Object.keys(labels.operations) as StageOperation[]).map((each) => (
               <option key={each} value={each}>
-                {words.operations[each]}
+                {labels.operations[each]}
               </option>
             ))}
           </select>
         </label>
         <TextField
-          label={words.key}
+          label={labels.key}
           text={key}
           lengthMax={stageLimits.keyLength}
           isRequired
-          onText={(text) => setWish({ ...wish, key: text })}
+          onText={(text) => setRequest({ ...request, key: text })}
         />
         {hasValue && (
           <TextField
-            label={words.value}
+            label={labels.value}
             text={value}
             lengthMax={stageLimits.valueLength}
             isRequired={false}
-            onText={(text) => setWish({ ...wish, value: text })}
+            onText={(text) => setRequest({ ...request, value: text })}
           />
         )}
         {problem !== undefined && (
@@ -71,7 +73,7 @@ export function AskPanel({ state: { controller, looks } }: { readonly state: Pag
           </p>
         )}
         <button type="submit" class="button button-primary">
-          {words.askNow}
+          {labels.askNow}
         </button>
       </form>
       <Operations operations={view.operations} />
@@ -96,7 +98,7 @@ function TextField({ label, text, lengthMax, isRequired, onText }: TextFieldProp
         size={8}
         maxLength={lengthMax}
         value={text}
-        aria-invalid={textProblem(label, text) === undefined ? undefined : "true"}
+        aria-invalid={validateText(label, text) === undefined ? undefined : "true"}
         onInput={({ currentTarget }) => onText(currentTarget.value)}
       />
     </label>
@@ -106,8 +108,8 @@ function TextField({ label, text, lengthMax, isRequired, onText }: TextFieldProp
 /** Lists the clients' operations and their results, newest first. */
 export function Operations({ operations }: { readonly operations: readonly OperationView[] }): JSX.Element {
   return (
-    <ul class="operations" aria-label={words.asked}>
-      {operations.length === 0 && <li class="note">{words.nothingAsked}</li>}
+    <ul class="operations" aria-label={labels.asked}>
+      {operations.length === 0 && <li class="note">{labels.nothingAsked}</li>}
       {operations
         .slice(-listedMax)
         .toReversed()

@@ -4,17 +4,17 @@ import { Panel } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
 import { diagramOf, rowOfStep } from "../diagram.ts";
 import type { PageState } from "../state.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** The number of steps between redraws during playback. */
-const stepsBetween = 40;
+const stepsPerRedraw = 40;
 
 /** The whole run as a space-time diagram; a click goes to the step. */
 export function DiagramPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {
   const shown = controller.shown.value;
   const isRunning = controller.isRunning.value;
   const { last = 0, run, view } = shown ?? {};
-  const version = isRunning ? Math.floor(last / stepsBetween) : last;
+  const version = isRunning ? Math.floor(last / stepsPerRedraw) : last;
   const drawn = useMemo(() => {
     const { playback } = controller;
     return playback === undefined ? undefined : diagramOf(playback.chronicle, playback.view.nodes);
@@ -22,7 +22,7 @@ export function DiagramPanel({ state: { controller } }: { readonly state: PageSt
   if (drawn === undefined || view === undefined) return null;
   const { diagram, steps } = drawn;
   return (
-    <Panel label={words.diagram} tab="diagram" class="diagram">
+    <Panel label={labels.diagram} tab="diagram" class="diagram">
       <SpaceTime
         {...diagram}
         cursor={rowOfStep(steps, view.step)}

@@ -2,7 +2,7 @@ import { Fragment, type JSX } from "preact";
 import { Panel } from "../../ui/controls.tsx";
 import { rules } from "../rules.ts";
 import type { PageState } from "../state.ts";
-import { feedText, words } from "../words.ts";
+import { feedText, labels } from "../words.ts";
 
 /** The recent events, newest first. Screen readers announce them while playback is paused. */
 export function EventsPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {
@@ -10,16 +10,16 @@ export function EventsPanel({ state: { controller } }: { readonly state: PageSta
   if (view === undefined) return null;
   const { feed } = view;
   return (
-    <Panel label={words.events} tab="events">
+    <Panel label={labels.events} tab="events">
       <div
         class="feed"
         role="log"
         aria-live={controller.isRunning.value ? "off" : "polite"}
-        aria-label={words.events}
+        aria-label={labels.events}
         tabIndex={0}
       >
         <ol>
-          {feed.length === 0 && <li class="note">{words.noEvents}</li>}
+          {feed.length === 0 && <li class="note">{labels.noEvents}</li>}
           {feed.toReversed().map((entry, index) => (
             <li key={feed.length - index} class={`event-${entry.kind}`}>
               <span class="when">{entry.atMs} ms</span> {feedText(entry)}
@@ -28,7 +28,7 @@ export function EventsPanel({ state: { controller } }: { readonly state: PageSta
         </ol>
       </div>
       <details class="rules">
-        <summary>{words.rules}</summary>
+        <summary>{labels.rules}</summary>
         <dl class="facts">
           {Object.entries(rules).map(([rule, meaning]) => (
             <Fragment key={rule}>

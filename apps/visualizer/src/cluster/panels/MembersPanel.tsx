@@ -1,37 +1,37 @@
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
-import { WishButton } from "./WishButton.tsx";
+import { CommandButton } from "./WishButton.tsx";
 import type { PageState } from "../state.ts";
-import { aborting, adding, askedNode } from "../wishes.ts";
-import { configurationText, nodeText, phaseText, words } from "../words.ts";
+import { proposeAbort, proposeAdd, selectCoordinator } from "../wishes.ts";
+import { configurationText, nodeText, phaseText, labels } from "../words.ts";
 
 /** Shows the members, the membership controls and the progress of a change. */
-export function MembersPanel({ state: { controller, looks } }: { readonly state: PageState }): JSX.Element | null {
+export function MembersPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
   const view = controller.view.value;
   if (view === undefined) return null;
-  const by = askedNode(view, looks.node.value);
-  const act = controller.act.bind(controller);
+  const by = selectCoordinator(view, viewState.node.value);
+  const act = controller.execute.bind(controller);
   const { progress } = view;
   return (
-    <Panel label={words.members} tab="members">
+    <Panel label={labels.members} tab="members">
       <div class="panel-body">
         <div class="buttons">
-          <WishButton label={words.add} wish={adding(view, by)} act={act} />
-          <WishButton label={words.abort} wish={aborting(view, by)} act={act} />
-          {by !== undefined && <span class="note">{words.askedNode(by)}</span>}
+          <CommandButton label={labels.add} proposed={proposeAdd(view, by)} execute={act} />
+          <CommandButton label={labels.abort} proposed={proposeAbort(view, by)} execute={act} />
+          {by !== undefined && <span class="note">{labels.askedNode(by)}</span>}
         </div>
         {progress !== undefined && (
           <div class="progress">
             <p>
               <b>{phaseText(progress.phase)}</b>
-              {progress.keysTotal > 0 && ` ${words.keysCopied(progress.keysDone, progress.keysTotal)}`}
+              {progress.keysTotal > 0 && ` ${labels.keysCopied(progress.keysDone, progress.keysTotal)}`}
             </p>
             {progress.keysTotal > 0 && (
-              <progress aria-label={words.copying} max={progress.keysTotal} value={progress.keysDone} />
+              <progress aria-label={labels.copying} max={progress.keysTotal} value={progress.keysDone} />
             )}
           </div>
         )}
-        <ol class="chain" reversed aria-label={words.adopted}>
+        <ol class="chain" reversed aria-label={labels.adopted}>
           {view.chain
             .toReversed()
             .slice(0, 6)
@@ -47,10 +47,10 @@ export function MembersPanel({ state: { controller, looks } }: { readonly state:
               <Button
                 kind="quiet"
                 label={nodeText(node)}
-                isPressed={looks.node.value === node.name}
+                isPressed={viewState.node.value === node.name}
                 onPress={() => {
-                  looks.node.value = node.name;
-                  looks.tab.value = "node";
+                  viewState.node.value = node.name;
+                  viewState.tab.value = "node";
                 }}
               />
             </li>

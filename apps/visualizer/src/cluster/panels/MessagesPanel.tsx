@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { Badge } from "./Badge.tsx";
 import type { PageState } from "../state.ts";
-import { frameText, lookOf, messageText, words } from "../words.ts";
+import { frameText, frameStyleOf, messageText, labels } from "../words.ts";
 
 /** The maximum number of frames listed. */
 const listedMax = 40;
@@ -17,19 +17,19 @@ export function MessagesPanel({ state }: { readonly state: PageState }): JSX.Ele
   const oldest = frames.find(({ isArriving }) => !isArriving);
   const head = (
     <Button
-      label={words.deliverNext}
-      reason={oldest === undefined ? words.noMessages : undefined}
-      onPress={() => void (oldest && controller.act({ kind: "deliver", frame: oldest.id }))}
+      label={labels.deliverNext}
+      reason={oldest === undefined ? labels.noMessages : undefined}
+      onPress={() => void (oldest && controller.execute({ kind: "deliver", frame: oldest.id }))}
     />
   );
   return (
-    <Panel label={`${words.messages} (${frames.length})`} tab="messages" head={head}>
-      <ul class="frames" aria-label={words.messages}>
-        {frames.length === 0 && <li class="note">{words.noMessages}</li>}
+    <Panel label={`${labels.messages} (${frames.length})`} tab="messages" head={head}>
+      <ul class="frames" aria-label={labels.messages}>
+        {frames.length === 0 && <li class="note">{labels.noMessages}</li>}
         {frames.slice(0, listedMax).map((frame) => (
           <FrameRow key={frame.id} frame={frame} state={state} />
         ))}
-        {frames.length > listedMax && <li class="note">{words.moreMessages(frames.length - listedMax)}</li>}
+        {frames.length > listedMax && <li class="note">{labels.moreMessages(frames.length - listedMax)}</li>}
       </ul>
     </Panel>
   );
@@ -37,14 +37,14 @@ export function MessagesPanel({ state }: { readonly state: PageState }): JSX.Ele
 
 function FrameRow({
   frame,
-  state: { controller, looks },
+  state: { controller, viewState },
 }: {
   readonly frame: FrameView;
   readonly state: PageState;
 }): JSX.Element {
   const { id, from, to, messages } = frame;
-  const isSelected = looks.frame.value === id;
-  const act = (kind: "deliver" | "lose" | "duplicate") => void controller.act({ kind, frame: id });
+  const isSelected = viewState.frame.value === id;
+  const act = (kind: "deliver" | "lose" | "duplicate") => void controller.execute({ kind, frame: id });
   const name = (label: string) => `${label} ${from} to ${to}: ${frameText(frame)}`;
   return (
     <li class={`frame-row ${isSelected ? "is-selected" : ""}`}>
@@ -52,9 +52,9 @@ function FrameRow({
         type="button"
         class="frame-words"
         aria-pressed={isSelected ? "true" : "false"}
-        onClick={() => (looks.frame.value = id)}
+        onClick={() => (viewState.frame.value = id)}
       >
-        <Badge look={lookOf(frame)} />{" "}
+        <Badge frameStyle={frameStyleOf(frame)} />{" "}
         <b>
           {from} → {to}
         </b>{" "}
@@ -68,9 +68,9 @@ function FrameRow({
         </ul>
       )}
       <span class="buttons">
-        <Button label={words.deliver} name={name(words.deliver)} onPress={() => act("deliver")} />
-        <Button label={words.lose} name={name(words.lose)} onPress={() => act("lose")} />
-        <Button label={words.duplicate} name={name(words.duplicate)} onPress={() => act("duplicate")} />
+        <Button label={labels.deliver} name={name(labels.deliver)} onPress={() => act("deliver")} />
+        <Button label={labels.lose} name={name(labels.lose)} onPress={() => act("lose")} />
+        <Button label={labels.duplicate} name={name(labels.duplicate)} onPress={() => act("duplicate")} />
       </span>
     </li>
   );

@@ -3,20 +3,23 @@ import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { dataKeys, valueText } from "../registers.ts";
 import type { PageState } from "../state.ts";
-import { WishButton } from "./WishButton.tsx";
-import { askedNode, removing, replacing } from "../wishes.ts";
-import { ballotText, configurationText, keyText, nodeText, stageWords, words } from "../words.ts";
+import { CommandButton } from "./WishButton.tsx";
+import { selectCoordinator, proposeRemove, proposeReplace } from "../wishes.ts";
+import { ballotText, configurationText, keyText, nodeText, stageLabels, labels } from "../words.ts";
 
 /** Shows the selected node's status, controls and disk contents. */
 export function NodePanel({ state }: { readonly state: PageState }): JSX.Element | null {
-  const { controller, looks } = state;
+  const { controller, viewState } = state;
   const view = controller.view.value;
   if (view === undefined) return null;
-  const node = view.nodes.find(({ name }) => name === looks.node.value);
+  const node = view.nodes.find(({ name }) => name === viewState.node.value);
   const head = (
     <label class="field">
-      <span class="visually-hidden">{words.selectNode}</span>
-      <select value={looks.node.value} onChange={({ currentTarget }) => (looks.node.value = currentTarget.value)}>
+      <span class="visually-hidden">{labels.selectNode}</span>
+      <select
+        value={viewState.node.value}
+        onChange={({ currentTarget }) => (viewState.node.value = currentTarget.value)}
+      >
         {view.nodes.map(({ name }) => (
           <option key={name}>{name}</option>
         ))}
@@ -24,8 +27,8 @@ export function NodePanel({ state }: { readonly state: PageState }): JSX.Element
     </label>
   );
   return (
-    <Panel label={words.node} tab="node" head={head}>
-      {node === undefined ? <p class="note">{words.noNode}</p> : <NodeDetails node={node} view={view} state={state} />}
+    <Panel label={labels.node} tab="node" head={head}>
+      {node === undefined ? <p class="note">{labels.noNode}</p> : <NodeDetails node={node} view={view} state={state} />}
     </Panel>
   );
 }
@@ -43,41 +46,41 @@ function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
       <p class={`node-words ${node.isStranger ? "is-bad" : ""}`}>{nodeText(node)}</p>
       <NodeButtons node={node} view={view} state={state} />
       <dl class="facts">
-        <dt>{words.store}</dt>
-        <dd class="mono">{store === "" ? words.nothing : `${store}…`}</dd>
-        <dt>{words.adopted}</dt>
-        <dd>{adopted === undefined ? words.nothing : configurationText(adopted)}</dd>
+        <dt>{labels.store}</dt>
+        <dd class="mono">{store === "" ? labels.nothing : `${store}…`}</dd>
+        <dt>{labels.adopted}</dt>
+        <dd>{adopted === undefined ? labels.nothing : configurationText(adopted)}</dd>
         {(node.pendingBatches > 0 || node.pendingOperations > 0) && (
           <>
-            <dt>{words.pending}</dt>
-            <dd>{words.pendingText(node.pendingBatches, node.pendingOperations)}</dd>
+            <dt>{labels.pending}</dt>
+            <dd>{labels.pendingText(node.pendingBatches, node.pendingOperations)}</dd>
           </>
         )}
       </dl>
-      <Registers node={node} view={view} label={`${words.registers}: ${name} ${isPaused ? "" : stageWords[stage]}`} />
+      <Registers node={node} view={view} label={`${labels.registers}: ${name} ${isPaused ? "" : stageLabels[stage]}`} />
     </div>
   );
 }
 
 function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.Element {
   const { name, stage, isPaused } = node;
-  const act = controller.act.bind(controller);
-  const by = askedNode(view, name);
+  const act = controller.execute.bind(controller);
+  const by = selectCoordinator(view, name);
   if (stage === "down") {
     return (
       <div class="buttons">
         <Button
-          label={words.start}
-          name={`${words.start} ${name}`}
+          label={labels.start}
+          name={`${labels.start} ${name}`}
           onPress={() => void act({ kind: "start", node: name, disk: "kept" })}
         />
         <Button
           kind="danger"
-          label={words.startWiped}
-          name={`${words.startWiped} ${name}`}
+          label={labels.startWiped}
+          name={`${labels.startWiped} ${name}`}
           onPress={() => void act({ kind: "start", node: name, disk: "wiped" })}
         />
-        <WishButton label={words.replaceNode} wish={replacing(view, by, name)} act={act} />
+        <CommandButton label={labels.replaceNode} proposed={proposeReplace(view, by, name)} execute={act} />
       </div>
     );
   }
@@ -86,17 +89,17 @@ function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.E
     <div class="buttons">
       <Button
         kind="danger"
-        label={words.kill}
-        name={`${words.kill} ${name}`}
+        label={labels.kill}
+        name={`${labels.kill} ${name}`}
         onPress={() => void act({ kind: "kill", node: name })}
       />
       <Button
-        label={isPaused ? words.resumeNode : words.pauseNode}
-        name={`${isPaused ? words.resumeNode : words.pauseNode} ${name}`}
+        label={isPaused ? labels.resumeNode : labels.pauseNode}
+        name={`${isPaused ? labels.resumeNode : labels.pauseNode} ${name}`}
         onPress={() => void act({ kind: isPaused ? "resume" : "pause", node: name })}
       />
-      {isMember && <WishButton label={words.removeNode} wish={removing(view, by, name)} act={act} />}
-      {isMember && <WishButton label={words.replaceNode} wish={replacing(view, by, name)} act={act} />}
+      {isMember && <CommandButton label={labels.removeNode} proposed={proposeRemove(view, by, name)} execute={act} />}
+      {isMember && <CommandButton label={labels.replaceNode} proposed={proposeReplace(view, by, name)} execute={act} />}
     </div>
   );
 }
@@ -111,13 +114,13 @@ function Registers({
   readonly label: string;
 }): JSX.Element {
   const keys = dataKeys(view);
-  if (node.registers.length === 0) return <p class="note">{words.noRegisters}</p>;
+  if (node.registers.length === 0) return <p class="note">{labels.noRegisters}</p>;
   return (
     <div class="table-frame">
       <table class="registers" aria-label={label}>
         <thead>
           <tr>
-            {[words.key, words.value, words.accepted, words.promised].map((head) => (
+            {[labels.key, labels.value, labels.accepted, labels.promised].map((head) => (
               <th key={head} scope="col">
                 {head}
               </th>
@@ -134,8 +137,8 @@ function Registers({
                 {keyText(register.key)}
               </th>
               <td>
-                {valueText(register, words.deleted)}
-                {register.isChosen && <span class="chosen"> {words.chosen}</span>}
+                {valueText(register, labels.deleted)}
+                {register.isChosen && <span class="chosen"> {labels.chosen}</span>}
               </td>
               <td class="mono">{register.accepted === undefined ? "–" : ballotText(register.accepted)}</td>
               <td class="mono">{register.promised === undefined ? "–" : ballotText(register.promised)}</td>

@@ -4,28 +4,28 @@ import { useRef, useState } from "preact/hooks";
 import { ringPath } from "../../ui/rings.ts";
 import {
   type Line,
-  type PlacedFrame,
+  type PositionedFrame,
   nodeRadius,
-  partedBy,
-  placeOfPointer,
-  placedFrames,
-  placesOf,
+  groupsSeparatedBy,
+  pointerPosition,
+  positionFrames,
+  nodePositions,
   stageSize,
-  wallLines,
+  partitionLines,
 } from "../geometry.ts";
 import { dataKeys } from "../registers.ts";
-import { isHeartbeat, roleOf, votersIn } from "../roles.ts";
+import { isHeartbeat, roleOf, filterVoters } from "../roles.ts";
 import type { PageState } from "../state.ts";
 import {
-  type FrameLook,
+  type FrameStyle,
   configurationText,
   frameText,
   letters,
-  lookOf,
-  lookWords,
+  frameStyleOf,
+  frameStyleLabels,
   nodeText,
-  stageWords,
-  words,
+  stageLabels,
+  labels,
 } from "../words.ts";
 import { Badge } from "./Badge.tsx";
 import "../stage.css";
@@ -43,61 +43,61 @@ interface StageProps {
 
 /** Draws the cluster: rings around the voter sets, nodes, partitions and in-flight frames. */
 export function Stage({ state, isScripted = false }: StageProps): JSX.Element | null {
-  const { controller, looks } = state;
+  const { controller, viewState } = state;
   const view = controller.view.value;
   const frame = useRef<SVGSVGElement>(null);
   const [drawn, setDrawn] = useState<Line | undefined>(undefined);
   if (view === undefined) return null;
   const names = view.nodes.map(({ name }) => name);
-  const places = placesOf(names);
+  const positions = nodePositions(names);
   // With reduced motion, in-flight frames are drawn at fixed queue positions.
   const isStill = view.mode === "held" || matchMedia("(prefers-reduced-motion: reduce)").matches;
   const visible = isScripted ? view.frames.filter((each) => !isHeartbeat(each)) : view.frames;
-  const frames = placedFrames(visible, places, { ms: controller.drawnMs.value, isHeld: isStill });
+  const frames = positionFrames(visible, positions, { ms: controller.drawnMs.value, isHeld: isStill });
 
-  const pointerPlace = (event: PointerEvent) =>
-    placeOfPointer(event, (event.currentTarget as Element).getBoundingClientRect());
+  const positionOfEvent = (event: PointerEvent) =>
+    pointerPosition(event, (event.currentTarget as Element).getBoundingClientRect());
   const onPointerDown = (event: PointerEvent) => {
     // Touch scrolls the page unless drawing mode is on.
-    if (!looks.isDrawing.value && (event.pointerType !== "mouse" || event.target !== event.currentTarget)) return;
+    if (!viewState.isDrawing.value && (event.pointerType !== "mouse" || event.target !== event.currentTarget)) return;
     if (event.button !== 0 || isScripted) return;
     (event.currentTarget as Element).setPointerCapture(event.pointerId);
-    const place = pointerPlace(event);
+    const place = positionOfEvent(event);
     setDrawn({ from: place, to: place });
   };
   const onPointerMove = (event: PointerEvent) => {
-    const to = pointerPlace(event);
+    const to = positionOfEvent(event);
     setDrawn((line) => line && { ...line, to });
   };
   const onPointerUp = (event: PointerEvent) => {
     if (drawn === undefined) return;
-    const line = { ...drawn, to: pointerPlace(event) };
+    const line = { ...drawn, to: positionOfEvent(event) };
     setDrawn(undefined);
     if (Math.hypot(line.to.x - line.from.x, line.to.y - line.from.y) < 40) return;
-    looks.isDrawing.value = false;
-    const parted = partedBy(line, places);
-    if (parted === undefined) controller.message.value = words.partsNobody;
-    else void controller.act({ kind: "wall", ...parted, isOneWay: false });
+    viewState.isDrawing.value = false;
+    const groups = groupsSeparatedBy(line, positions);
+    if (groups === undefined) controller.message.value = labels.partsNobody;
+    else void controller.execute({ kind: "wall", ...groups, isOneWay: false });
   };
 
   return (
     <svg
       ref={frame}
-      class={`stage ${looks.isDrawing.value ? "is-drawing" : ""}`}
+      class={`stage ${viewState.isDrawing.value ? "is-drawing" : ""}`}
       viewBox={`0 0 ${stageSize.width} ${stageSize.height}`}
       role="group"
-      aria-label={words.stage}
-      aria-description={words.stageHelp}
+      aria-label={labels.stage}
+      aria-description={labels.stageHelp}
       onPointerDown={onPointerDown}
       onPointerMove={onPointerMove}
       onPointerUp={onPointerUp}
       onPointerCancel={() => setDrawn(undefined)}
     >
-      {rings(view, places)}
-      {frames.map((placed) => drawTrack(placed, placed.frame.id === looks.frame.value))}
-      {view.nodes.map((node) => drawNode(node, view, places, state))}
+      {drawRings(view, positions)}
+      {frames.map((placed) => drawTrack(placed, placed.frame.id === viewState.frame.value))}
+      {view.nodes.map((node) => drawNode(node, view, positions, state))}
       {view.walls.flatMap((wall) =>
-        wallLines(wall, places).map((line, index) => (
+        partitionLines(wall, positions).map((line, index) => (
           <line key={`${wall.id} ${index}`} class={`wall ${wall.isOneWay ? "is-one-way" : ""}`} {...endsOf(line)} />
         )),
       )}
@@ -112,7 +112,7 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
   const latest = view.chain.at(-1);
   if (latest === undefined) return null;
   const { kind, epoch } = latest;
-  const [old, members] = [votersIn(latest.old, latest.oldRoles), votersIn(latest.members, latest.roles)];
+  const [old, members] = [filterVoters(latest.old, latest.oldRoles), filterVoters(latest.members, latest.roles)];
   const line = (name: string, text: string) => (
     <li key={name}>
       <svg width="30" height="8" aria-hidden="true">
@@ -124,10 +124,10 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
   return (
     <ul class="ring-legend" aria-label={configurationText(latest)}>
       {kind === "stable"
-        ? line("only", `epoch ${epoch}, stable: ${words.quorum(members.length)}`)
+        ? line("only", `epoch ${epoch}, stable: ${labels.quorum(members.length)}`)
         : [
-            line("old", `epoch ${epoch}, joint: old set, ${words.quorum(old.length)}`),
-            line("new", `and new set, ${words.quorum(members.length)}`),
+            line("old", `epoch ${epoch}, joint: old set, ${labels.quorum(old.length)}`),
+            line("new", `and new set, ${labels.quorum(members.length)}`),
           ]}
     </ul>
   );
@@ -137,18 +137,18 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
 export function FrameLegend(): JSX.Element {
   return (
     <ul class="frame-legend" aria-hidden="true">
-      {(Object.keys(lookWords) as FrameLook[]).map((look) => (
-        <li key={look}>
-          <Badge look={look} /> {lookWords[look]}
+      {(Object.keys(frameStyleLabels) as FrameStyle[]).map((frameStyle) => (
+        <li key={frameStyle}>
+          <Badge frameStyle={frameStyle} /> {frameStyleLabels[frameStyle]}
         </li>
       ))}
     </ul>
   );
 }
 
-type Places = ReturnType<typeof placesOf>;
+type Positions = ReturnType<typeof nodePositions>;
 
-function rings({ chain }: StageView, places: Places): readonly JSX.Element[] {
+function drawRings({ chain }: StageView, positions: Positions): readonly JSX.Element[] {
   const latest = chain.at(-1);
   if (latest === undefined) return [];
   const ring = (name: keyof typeof ringDistance, members: readonly string[]) => (
@@ -156,22 +156,22 @@ function rings({ chain }: StageView, places: Places): readonly JSX.Element[] {
       key={name}
       class={`ring ring-${name}`}
       d={ringPath(
-        members.flatMap((member) => places.get(member) ?? []),
+        members.flatMap((member) => positions.get(member) ?? []),
         ringDistance[name],
       )}
     />
   );
-  const voters = votersIn(latest.members, latest.roles);
+  const voters = filterVoters(latest.members, latest.roles);
   if (latest.kind === "stable") return [ring("only", voters)];
-  return [ring("new", voters), ring("old", votersIn(latest.old, latest.oldRoles))];
+  return [ring("new", voters), ring("old", filterVoters(latest.old, latest.oldRoles))];
 }
 
-function drawNode(node: NodeView, view: StageView, places: Places, { looks }: PageState): JSX.Element {
+function drawNode(node: NodeView, view: StageView, positions: Positions, { viewState }: PageState): JSX.Element {
   const { name, stage, isPaused, isStranger, adopted } = node;
-  const { x, y } = places.get(name) ?? { x: 0, y: 0 };
-  const select = () => (looks.node.value = name);
+  const { x, y } = positions.get(name) ?? { x: 0, y: 0 };
+  const select = () => (viewState.node.value = name);
   const keys = dataKeys(view);
-  const isSelected = looks.node.value === name;
+  const isSelected = viewState.node.value === name;
   const role = roleOf(view, name);
   const isRunning = stage === "member" && !isPaused;
   const isPlain = isRunning && (role === undefined || role === "voter");
@@ -197,7 +197,7 @@ function drawNode(node: NodeView, view: StageView, places: Places, { looks }: Pa
       </text>
       {!isPlain && (
         <text class="node-state" y="13">
-          {isRunning ? role : isPaused ? "paused" : stageWords[stage]}
+          {isRunning ? role : isPaused ? "paused" : stageLabels[stage]}
         </text>
       )}
       {stage === "down" && <path class="node-cross" d="M-23 -23L23 23M-23 23L23 -23" />}
@@ -221,28 +221,32 @@ function drawNode(node: NodeView, view: StageView, places: Places, { looks }: Pa
   );
 }
 
-function drawTrack({ frame, line }: PlacedFrame, isSelected: boolean): JSX.Element {
+function drawTrack({ frame, line }: PositionedFrame, isSelected: boolean): JSX.Element {
   return (
-    <line key={frame.id} class={`track look-${lookOf(frame)} ${isSelected ? "is-selected" : ""}`} {...endsOf(line)} />
+    <line
+      key={frame.id}
+      class={`track look-${frameStyleOf(frame)} ${isSelected ? "is-selected" : ""}`}
+      {...endsOf(line)}
+    />
   );
 }
 
-function drawFrame({ frame, place, angle }: PlacedFrame, { looks }: PageState): JSX.Element {
-  const look = lookOf(frame);
+function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: PageState): JSX.Element {
+  const frameStyle = frameStyleOf(frame);
   const select = () => {
-    looks.frame.value = frame.id;
-    looks.tab.value = "messages";
+    viewState.frame.value = frame.id;
+    viewState.tab.value = "messages";
   };
   const label = `${frame.from} to ${frame.to}: ${frameText(frame)}`;
   return (
     <g
       key={frame.id}
-      class={`frame look-${look} ${looks.frame.value === frame.id ? "is-selected" : ""} ${frame.isCopy ? "is-copy" : ""}`}
-      transform={`translate(${place.x.toFixed(1)} ${place.y.toFixed(1)})`}
+      class={`frame look-${frameStyle} ${viewState.frame.value === frame.id ? "is-selected" : ""} ${frame.isCopy ? "is-copy" : ""}`}
+      transform={`translate(${position.x.toFixed(1)} ${position.y.toFixed(1)})`}
       role="button"
       tabIndex={0}
       aria-label={label}
-      aria-pressed={looks.frame.value === frame.id ? "true" : "false"}
+      aria-pressed={viewState.frame.value === frame.id ? "true" : "false"}
       onClick={select}
       onKeyDown={onEnter(select)}
     >
@@ -250,7 +254,7 @@ function drawFrame({ frame, place, angle }: PlacedFrame, { looks }: PageState): 
       <circle class="frame-hit" r="16" />
       <path class="frame-nose" d="M18 0L6 -8L6 8Z" transform={`rotate(${angle.toFixed(1)})`} />
       <circle class="frame-body" r="10" />
-      <text y="4">{letters[look]}</text>
+      <text y="4">{letters[frameStyle]}</text>
     </g>
   );
 }

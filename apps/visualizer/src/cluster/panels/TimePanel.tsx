@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Button } from "../../ui/controls.tsx";
 import { type Speed, speeds } from "../controller.ts";
 import type { PageState } from "../state.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** The playback controls: run, step, back, the timeline and the switch that holds frames. */
 export function TimePanel({ state }: { readonly state: PageState }): JSX.Element | null {
@@ -12,30 +12,30 @@ export function TimePanel({ state }: { readonly state: PageState }): JSX.Element
   const { view, last, branches } = shown;
   const { step, mode } = view;
   const isRunning = controller.isRunning.value;
-  const atStart = step === 0 ? words.toStart : undefined;
+  const atStart = step === 0 ? labels.toStart : undefined;
   return (
-    <div class="time" role="group" aria-label={words.time}>
+    <div class="time" role="group" aria-label={labels.time}>
       <div class="time-buttons">
-        <Button kind="primary" label={isRunning ? words.pause : words.run} onPress={() => controller.toggle()} />
-        <Button label={words.stepBack} reason={atStart} onPress={() => void controller.goTo(step - 1)} />
-        <Button label={words.step} onPress={() => void controller.advance({ kind: "event" })} />
-        <Button label={words.nextArrival} onPress={() => void controller.advance({ kind: "arrival" })} />
-        <Button label={words.untilQuiet} onPress={() => void controller.advance({ kind: "quiet" })} />
+        <Button kind="primary" label={isRunning ? labels.pause : labels.run} onPress={() => controller.toggle()} />
+        <Button label={labels.stepBack} reason={atStart} onPress={() => void controller.goTo(step - 1)} />
+        <Button label={labels.step} onPress={() => void controller.advance({ kind: "event" })} />
+        <Button label={labels.nextArrival} onPress={() => void controller.advance({ kind: "arrival" })} />
+        <Button label={labels.untilQuiet} onPress={() => void controller.advance({ kind: "quiet" })} />
         <Button
-          label={words.hold}
-          title={words.holdHint}
+          label={labels.hold}
+          title={labels.holdHint}
           isPressed={mode === "held"}
-          onPress={() => void controller.act({ kind: "network", mode: mode === "held" ? "flow" : "held" })}
+          onPress={() => void controller.execute({ kind: "network", mode: mode === "held" ? "flow" : "held" })}
         />
         <label class="field">
-          {words.speed}
+          {labels.speed}
           <select
             value={controller.speed.value}
             onChange={({ currentTarget }) => (controller.speed.value = currentTarget.value as Speed)}
           >
             {(Object.keys(speeds) as Speed[]).map((speed) => (
               <option key={speed} value={speed}>
-                {words.speeds[speed]}
+                {labels.speeds[speed]}
               </option>
             ))}
           </select>
@@ -47,19 +47,19 @@ export function TimePanel({ state }: { readonly state: PageState }): JSX.Element
           min={0}
           max={Math.max(1, last)}
           value={step}
-          aria-label={words.timeline}
-          aria-valuetext={words.place(step, last, view.nowMs)}
+          aria-label={labels.timeline}
+          aria-valuetext={labels.place(step, last, view.nowMs)}
           onInput={({ currentTarget }) => void controller.goTo(Number(currentTarget.value))}
         />
-        <output>{words.place(step, last, view.nowMs)}</output>
+        <output>{labels.place(step, last, view.nowMs)}</output>
       </div>
       {branches.length > 0 && (
-        <ul class="branches" aria-label={words.branches}>
+        <ul class="branches" aria-label={labels.branches}>
           {branches.map((branch, index) => (
             <li key={index}>
               <Button
                 kind="quiet"
-                label={words.branch(index + 1, branch.last)}
+                label={labels.branch(index + 1, branch.last)}
                 onPress={() => void controller.take(branch)}
               />
             </li>

@@ -3,10 +3,14 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** Creates partitions, either by drawing a line or by selecting two groups of nodes. */
-export function WallsPanel({ state: { controller, looks } }: { readonly state: PageState }): JSX.Element | null {
+export function PartitionsPanel({
+  state: { controller, viewState },
+}: {
+  readonly state: PageState;
+}): JSX.Element | null {
   const [side, setSide] = useState<readonly string[]>([]);
   const [isOneWay, setOneWay] = useState(false);
   const view = controller.view.value;
@@ -14,26 +18,26 @@ export function WallsPanel({ state: { controller, looks } }: { readonly state: P
   const names = view.nodes.map(({ name }) => name);
   const from = names.filter((name) => side.includes(name));
   const to = names.filter((name) => !side.includes(name));
-  const reason = from.length === 0 || to.length === 0 ? words.partsNobody : undefined;
+  const reason = from.length === 0 || to.length === 0 ? labels.partsNobody : undefined;
   return (
-    <Panel label={words.walls} tab="walls">
+    <Panel label={labels.walls} tab="walls">
       <div class="panel-body">
         <div class="buttons">
           <Button
-            label={words.drawWall}
-            isPressed={looks.isDrawing.value}
-            onPress={() => (looks.isDrawing.value = !looks.isDrawing.value)}
+            label={labels.drawWall}
+            isPressed={viewState.isDrawing.value}
+            onPress={() => (viewState.isDrawing.value = !viewState.isDrawing.value)}
           />
           <Button
-            label={words.healAll}
-            reason={view.walls.length === 0 ? words.noWalls : undefined}
-            onPress={() => void controller.act({ kind: "heal", wall: 0 })}
+            label={labels.healAll}
+            reason={view.walls.length === 0 ? labels.noWalls : undefined}
+            onPress={() => void controller.execute({ kind: "heal", wall: 0 })}
           />
         </div>
-        {looks.isDrawing.value && <p class="note">{words.drawingWall}</p>}
-        <WallList walls={view.walls} onHeal={(wall) => void controller.act({ kind: "heal", wall })} />
+        {viewState.isDrawing.value && <p class="note">{labels.drawingWall}</p>}
+        <PartitionList walls={view.walls} onHeal={(wall) => void controller.execute({ kind: "heal", wall })} />
         <fieldset class="sides">
-          <legend>{words.wallBy}</legend>
+          <legend>{labels.wallBy}</legend>
           {names.map((name) => (
             <label key={name}>
               <input
@@ -52,12 +56,12 @@ export function WallsPanel({ state: { controller, looks } }: { readonly state: P
               checked={isOneWay}
               onChange={({ currentTarget }) => setOneWay(currentTarget.checked)}
             />
-            {words.oneWay}
+            {labels.oneWay}
           </label>
           <Button
-            label={words.buildWall}
+            label={labels.buildWall}
             reason={reason}
-            onPress={() => void controller.act({ kind: "wall", from, to, isOneWay })}
+            onPress={() => void controller.execute({ kind: "wall", from, to, isOneWay })}
           />
         </fieldset>
       </div>
@@ -65,7 +69,7 @@ export function WallsPanel({ state: { controller, looks } }: { readonly state: P
   );
 }
 
-function WallList({
+function PartitionList({
   walls,
   onHeal,
 }: {
@@ -80,8 +84,8 @@ function WallList({
             {from.join(" ")} {isOneWay ? "⇥" : "∥"} {to.join(" ")}
           </span>
           <Button
-            label={words.heal}
-            name={`${words.heal} ${from.join(" ")}, ${to.join(" ")}`}
+            label={labels.heal}
+            name={`${labels.heal} ${from.join(" ")}, ${to.join(" ")}`}
             onPress={() => onHeal(id)}
           />
         </li>

@@ -1,18 +1,24 @@
 import type { JSX } from "preact";
 import { Button } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
-import type { Wish } from "../wishes.ts";
+import type { ProposedCommand } from "../wishes.ts";
 
 /** A command button that shows the reason when the command is unavailable. */
-export function WishButton({
+export function CommandButton({
   label,
-  wish,
-  act,
+  proposed,
+  execute,
 }: {
   readonly label: string;
-  readonly wish: Wish;
-  readonly act: PageState["controller"]["act"];
+  readonly proposed: ProposedCommand;
+  readonly execute: PageState["controller"]["execute"];
 }): JSX.Element {
-  const reason = wish.kind === "refused" ? wish.why : undefined;
-  return <Button label={label} reason={reason} onPress={() => void (wish.kind === "command" && act(wish.command))} />;
+  const reason = proposed.kind === "refused" ? proposed.why : undefined;
+  return (
+    <Button
+      label={label}
+      reason={reason}
+      onPress={() => void (proposed.kind === "command" && execute(proposed.command))}
+    />
+  );
 }

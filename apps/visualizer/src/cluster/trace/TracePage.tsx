@@ -6,17 +6,17 @@ import { keyText } from "../words.ts";
 import {
   type Filter,
   type TraceNode,
-  filtered,
+  filterEvents,
   kindGroups,
   labelOf,
   nodesOf,
-  passagesOf,
+  matchTransmissions,
   rowOf,
-  stateAt,
+  nodeStatesAt,
   traceDiagram,
 } from "./model.ts";
 import { type TraceFile, readTrace } from "./read.ts";
-import { ballotText, words } from "./words.ts";
+import { ballotText, labels } from "./words.ts";
 import "../parts.css";
 import "./trace.css";
 
@@ -26,12 +26,12 @@ const fileBytesMax = 400 * 2 ** 20;
 export function TracePage(): JSX.Element {
   const [file, setFile] = useState<TraceFile | undefined>(undefined);
   const [message, setMessage] = useState("");
-  const [isOver, setOver] = useState(false);
+  const [isDragOver, setDragOver] = useState(false);
 
   const open = async (chosen: File | undefined) => {
     if (chosen === undefined) return;
-    if (chosen.size > fileBytesMax) return setMessage(words.tooLarge(Math.round(chosen.size / 2 ** 20)));
-    setMessage(words.reading);
+    if (chosen.size > fileBytesMax) return setMessage(labels.tooLarge(Math.round(chosen.size / 2 ** 20)));
+    setMessage(labels.reading);
     try {
       setFile(readTrace(await chosen.text()));
       setMessage("");
@@ -41,24 +41,24 @@ export function TracePage(): JSX.Element {
   };
   const onDrop = (event: DragEvent) => {
     event.preventDefault();
-    setOver(false);
+    setDragOver(false);
     void open(event.dataTransfer?.files[0]);
   };
   const onDragOver = (event: DragEvent) => {
     event.preventDefault();
-    setOver(true);
+    setDragOver(true);
   };
 
   return (
     <main
-      class={`trace-page ${isOver ? "is-over" : ""}`}
+      class={`trace-page ${isDragOver ? "is-over" : ""}`}
       onDrop={onDrop}
       onDragOver={onDragOver}
-      onDragLeave={() => setOver(false)}
+      onDragLeave={() => setDragOver(false)}
     >
       <div class="trace-open">
         <label class="button trace-file">
-          {words.open}
+          {labels.open}
           <input
             type="file"
             class="visually-hidden"
@@ -66,7 +66,7 @@ export function TracePage(): JSX.Element {
             onChange={({ currentTarget }) => void open(currentTarget.files?.[0])}
           />
         </label>
-        <p class="note">{isOver ? words.drop : words.intro}</p>
+        <p class="note">{isDragOver ? labels.drop : labels.intro}</p>
       </div>
       <p class="told" role="status">
         {message}
@@ -81,33 +81,33 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
   const [filter, setFilter] = useState<Filter>({ node: "", key: "", kinds: kindGroups });
   // The cursor is an event, so that it stays where it is when the filter changes.
   const [at, setAt] = useState(0);
-  const passages = useMemo(() => passagesOf(events), [events]);
-  const shown = useMemo(() => filtered(events, filter), [events, filter]);
-  const diagram = useMemo(() => traceDiagram(events, passages, shown), [events, passages, shown]);
-  const nodes = useMemo(() => stateAt(events, at), [events, at]);
+  const transmissions = useMemo(() => matchTransmissions(events), [events]);
+  const shown = useMemo(() => filterEvents(events, filter), [events, filter]);
+  const diagram = useMemo(() => traceDiagram(events, transmissions, shown), [events, transmissions, shown]);
+  const nodes = useMemo(() => nodeStatesAt(events, at), [events, at]);
   const row = rowOf(shown, at);
   const event = events[at];
-  const broken = useMemo(() => events.findIndex(({ kind }) => kind === "violation"), [events]);
+  const violationIndex = useMemo(() => events.findIndex(({ kind }) => kind === "violation"), [events]);
   const jump = (next: number) => setAt(shown[next] ?? at);
 
   return (
     <div class="trace-view">
-      <Summary file={file} onViolation={() => setAt(Math.max(0, broken))} />
+      <Summary file={file} onViolation={() => setAt(Math.max(0, violationIndex))} />
       <Filters events={events} filter={filter} shown={shown.length} onFilter={setFilter} />
       <div class="trace-diagram">
         {shown.length === 0 ? (
-          <p class="note">{words.noEvents}</p>
+          <p class="note">{labels.noEvents}</p>
         ) : (
           <SpaceTime {...diagram} cursor={row} onJump={jump} />
         )}
       </div>
       <div class="trace-side">
         <Panel
-          label={words.event}
+          label={labels.event}
           head={
             <>
-              <Button label={words.back} onPress={() => jump(row - 1)} />
-              <Button label={words.step} onPress={() => jump(row + 1)} />
+              <Button label={labels.back} onPress={() => jump(row - 1)} />
+              <Button label={labels.step} onPress={() => jump(row + 1)} />
             </>
           }
         >
@@ -120,10 +120,10 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
             {event?.data !== undefined && <pre class="trace-data">{JSON.stringify(event.data, undefined, 1)}</pre>}
           </div>
         </Panel>
-        <Panel label={words.state}>
+        <Panel label={labels.state}>
           <div class="panel-body">
             {nodes.map((node) => (
-              <NodeState key={node.name} node={node} only={filter.key} />
+              <NodeState key={node.name} node={node} keyFilter={filter.key} />
             ))}
           </div>
         </Panel>
@@ -135,21 +135,21 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
 function Summary({ file, onViolation }: { readonly file: TraceFile; readonly onViolation: () => void }): JSX.Element {
   const { events, violation } = file;
   return (
-    <section class="trace-summary" aria-label={words.title}>
-      <p>{words.summary(file.seed, events.length, file.virtualMs, file.hash)}</p>
+    <section class="trace-summary" aria-label={labels.title}>
+      <p>{labels.summary(file.seed, events.length, file.virtualMs, file.hash)}</p>
       {violation === undefined ? (
-        <p class="is-good">{words.sound}</p>
+        <p class="is-good">{labels.sound}</p>
       ) : (
         <div class="violation" role="alert">
           <p>
-            <b>{words.violated(violation.invariant, violation.rule)}</b>
+            <b>{labels.violated(violation.invariant, violation.rule)}</b>
           </p>
           <p class="violation-detail">{violation.detail}</p>
-          <Button label={words.toViolation} onPress={onViolation} />
+          <Button label={labels.toViolation} onPress={onViolation} />
         </div>
       )}
       <details>
-        <summary>{words.plan}</summary>
+        <summary>{labels.plan}</summary>
         <pre>{JSON.stringify(file.plan, undefined, 1)}</pre>
       </details>
     </section>
@@ -166,21 +166,21 @@ interface FiltersProps {
 function Filters({ events, filter, shown, onFilter }: FiltersProps): JSX.Element {
   const nodes = useMemo(() => nodesOf(events), [events]);
   return (
-    <form class="trace-filter" aria-label={words.filter} onSubmit={(event) => event.preventDefault()}>
+    <form class="trace-filter" aria-label={labels.filter} onSubmit={(event) => event.preventDefault()}>
       <label class="field">
-        {words.node}
+        {labels.node}
         <select
           value={filter.node}
           onChange={({ currentTarget }) => onFilter({ ...filter, node: currentTarget.value })}
         >
-          <option value="">{words.allNodes}</option>
+          <option value="">{labels.allNodes}</option>
           {nodes.map((name) => (
             <option key={name}>{name}</option>
           ))}
         </select>
       </label>
       <label class="field">
-        {words.key}
+        {labels.key}
         <input
           type="search"
           size={10}
@@ -200,32 +200,32 @@ function Filters({ events, filter, shown, onFilter }: FiltersProps): JSX.Element
               })
             }
           />
-          {words.kinds[kind]}
+          {labels.kinds[kind]}
         </label>
       ))}
       <span class="note" role="status">
-        {words.shown(shown, events.length)}
+        {labels.shown(shown, events.length)}
       </span>
     </form>
   );
 }
 
-function NodeState({ node, only }: { readonly node: TraceNode; readonly only: string }): JSX.Element {
+function NodeState({ node, keyFilter }: { readonly node: TraceNode; readonly keyFilter: string }): JSX.Element {
   const { name, isUp, epoch, registers } = node;
-  const listed = registers.filter(({ key }) => key.includes(only)).slice(0, 50);
+  const listed = registers.filter(({ key }) => key.includes(keyFilter)).slice(0, 50);
   return (
     <div class="trace-node">
       <h3>
-        {name} <span class={isUp ? "note" : "is-bad"}>{isUp ? words.up : words.down}</span>{" "}
-        <span class="note">{words.epoch(epoch)}</span>
+        {name} <span class={isUp ? "note" : "is-bad"}>{isUp ? labels.up : labels.down}</span>{" "}
+        <span class="note">{labels.epoch(epoch)}</span>
       </h3>
       {listed.length === 0 ? (
-        <p class="note">{words.noRegisters}</p>
+        <p class="note">{labels.noRegisters}</p>
       ) : (
         <table class="registers" aria-label={name}>
           <thead>
             <tr>
-              {[words.key, words.accepted, words.promised].map((head) => (
+              {[labels.key, labels.accepted, labels.promised].map((head) => (
                 <th key={head} scope="col">
                   {head}
                 </th>

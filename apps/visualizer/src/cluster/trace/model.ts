@@ -3,7 +3,7 @@ import { colourOf } from "../diagram.ts";
 import type { TraceRecord } from "./read.ts";
 
 /** A frame of a trace: the events where it was sent and where it arrived. */
-export interface Passage {
+export interface Transmission {
   readonly sent: number;
   /** Undefined if it never arrived. */
   readonly arrived: number | undefined;
@@ -54,34 +54,34 @@ export function nodesOf(events: readonly TraceRecord[]): readonly string[] {
 }
 
 /** Matches each arrival to its send event. Frames have no id, so the header and attempts identify them. */
-export function passagesOf(events: readonly TraceRecord[]): readonly Passage[] {
-  const passages: { sent: number; arrived: number | undefined; isCopy: boolean }[] = [];
+export function matchTransmissions(events: readonly TraceRecord[]): readonly Transmission[] {
+  const transmissions: { sent: number; arrived: number | undefined; isCopy: boolean }[] = [];
   const waiting = new Map<string, { readonly queue: number[]; next: number }>();
   for (const [index, event] of events.entries()) {
     if (event.kind === "send") {
-      const name = nameOf(event.data);
+      const name = frameIdentity(event.data);
       const known = waiting.get(name);
-      if (known === undefined) waiting.set(name, { queue: [passages.length], next: 0 });
-      else known.queue.push(passages.length);
-      passages.push({ sent: index, arrived: undefined, isCopy: false });
+      if (known === undefined) waiting.set(name, { queue: [transmissions.length], next: 0 });
+      else known.queue.push(transmissions.length);
+      transmissions.push({ sent: index, arrived: undefined, isCopy: false });
     } else if (event.kind === "arrive") {
-      const sent = waiting.get(nameOf(event.data));
+      const sent = waiting.get(frameIdentity(event.data));
       if (sent === undefined) continue;
-      const passage = passages[sent.queue[sent.next] ?? -1];
-      if (passage !== undefined) {
-        passage.arrived = index;
+      const transmission = transmissions[sent.queue[sent.next] ?? -1];
+      if (transmission !== undefined) {
+        transmission.arrived = index;
         sent.next++;
       } else {
-        const first = passages[sent.queue.at(-1) ?? -1];
-        if (first !== undefined) passages.push({ sent: first.sent, arrived: index, isCopy: true });
+        const first = transmissions[sent.queue.at(-1) ?? -1];
+        if (first !== undefined) transmissions.push({ sent: first.sent, arrived: index, isCopy: true });
       }
     }
   }
-  return passages;
+  return transmissions;
 }
 
 /** The indices of the events that match a filter. Violations always match. */
-export function filtered(events: readonly TraceRecord[], { node, key, kinds }: Filter): readonly number[] {
+export function filterEvents(events: readonly TraceRecord[], { node, key, kinds }: Filter): readonly number[] {
   const kept: number[] = [];
   for (const [index, event] of events.entries()) {
     const isKept =
@@ -97,7 +97,7 @@ export function filtered(events: readonly TraceRecord[], { node, key, kinds }: F
 /** A trace as a diagram: one row for each event that is shown. */
 export function traceDiagram(
   events: readonly TraceRecord[],
-  passages: readonly Passage[],
+  transmissions: readonly Transmission[],
   shown: readonly number[],
 ): Diagram {
   const nodes = nodesOf(events);
@@ -113,15 +113,15 @@ export function traceDiagram(
     if (event.kind === "send" || event.kind === "arrive") continue;
     marks.push({ process: processOf(events, index, known), at: row, kind: event.kind, label: labelOf(event) });
   }
-  const arrows = passages.flatMap((passage): readonly Arrow[] => {
-    const fromAt = rows.get(passage.sent);
+  const arrows = transmissions.flatMap((transmission): readonly Arrow[] => {
+    const fromAt = rows.get(transmission.sent);
     if (fromAt === undefined) return [];
-    const { where, detail, data } = events[passage.sent] as TraceRecord;
-    const toAt = passage.arrived === undefined ? undefined : rows.get(passage.arrived);
+    const { where, detail, data } = events[transmission.sent] as TraceRecord;
+    const toAt = transmission.arrived === undefined ? undefined : rows.get(transmission.arrived);
     // An arrival that the filter hides is left out of the diagram.
-    if (passage.arrived !== undefined && toAt === undefined) return [];
-    const to = addressee(data);
-    const state = toAt === undefined ? "lost" : passage.isCopy ? "duplicate" : "delivered";
+    if (transmission.arrived !== undefined && toAt === undefined) return [];
+    const to = destinationNode(data);
+    const state = toAt === undefined ? "lost" : transmission.isCopy ? "duplicate" : "delivered";
     return [{ from: where, fromAt, to, toAt, label: detail.replace(/^to \S+: /, ""), kind: "frame", state }];
   });
   return { processes, marks, arrows };
@@ -150,7 +150,7 @@ export interface TraceNode {
 }
 
 /** The node states up to and including an event. */
-export function stateAt(events: readonly TraceRecord[], last: number): readonly TraceNode[] {
+export function nodeStatesAt(events: readonly TraceRecord[], last: number): readonly TraceNode[] {
   const nodes = new Map<string, { isUp: boolean; epoch: number; registers: Map<string, TraceRegister> }>();
   const nodeOf = (name: string) => {
     let node = nodes.get(name);
@@ -230,7 +230,7 @@ interface FrameData {
   }[];
 }
 
-function nameOf(data: unknown): string {
+function frameIdentity(data: unknown): string {
   const { from, to, epoch, durable, address, seen = [], messages = [] } = (data ?? {}) as FrameData;
   const parts = messages.map(({ kind, attempt, process, body }) => {
     // One request can have several responses of the same kind, which differ in their pagination cursor.
@@ -241,7 +241,7 @@ function nameOf(data: unknown): string {
 }
 
 /** The node that a frame goes to, by its address. */
-function addressee(data: unknown): string {
+function destinationNode(data: unknown): string {
   return ((data ?? {}) as FrameData).address?.replace(/^sim:\/\//, "") ?? "";
 }
 

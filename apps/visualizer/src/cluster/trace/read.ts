@@ -39,15 +39,17 @@ export function readTrace(text: string): TraceFile {
   const { format, seed, hash, virtualMs, plan, violation, events } = value as Record<string, unknown>;
   if (format !== 1) throw new TypeError(`The trace must have format 1, got ${JSON.stringify(format)}.`);
   if (!Array.isArray(events) || events.length === 0) throw new TypeError("The trace contains no events.");
-  const wrong = events.findIndex((event) => !isRecord(event));
-  if (wrong >= 0)
-    throw new TypeError(`The file is damaged: event ${wrong} must have the form { atMs, kind, where, detail, data }.`);
+  const invalidIndex = events.findIndex((event) => !isRecord(event));
+  if (invalidIndex >= 0)
+    throw new TypeError(
+      `The file is damaged: event ${invalidIndex} must have the form { atMs, kind, where, detail, data }.`,
+    );
   return {
     seed: Number(seed),
     hash: String(hash),
     virtualMs: Number(virtualMs),
     plan,
-    violation: violationOf(violation),
+    violation: parseViolation(violation),
     events: events as readonly TraceRecord[],
   };
 }
@@ -55,24 +57,24 @@ export function readTrace(text: string): TraceFile {
 function isRecord(event: unknown): boolean {
   if (!isObject(event)) return false;
   const { atMs, kind, where, detail, data } = event;
-  const hasWords = typeof kind === "string" && typeof where === "string" && typeof detail === "string";
-  if (!hasWords || !Number.isFinite(atMs)) return false;
+  const hasStrings = typeof kind === "string" && typeof where === "string" && typeof detail === "string";
+  if (!hasStrings || !Number.isFinite(atMs)) return false;
   if (data === undefined) return true;
   if (kind === "send" || kind === "arrive") return isFrame(data);
-  return kind !== "durable" || (isObject(data) && isMaybe(data["registers"], isListOf(isRegister)));
+  return kind !== "durable" || (isObject(data) && isUndefinedOr(data["registers"], isListOf(isRegister)));
 }
 
 /** Validates the frame fields that the diagrams use. Other fields are only displayed verbatim. */
 function isFrame(data: unknown): boolean {
   if (!isObject(data)) return false;
   const { address, from, seen, messages } = data;
-  const isSound = isMaybe(seen, isListOf(isObject)) && isMaybe(messages, isListOf(isObject));
-  return isSound && isMaybe(address, (value) => typeof value === "string") && isMaybe(from, isObject);
+  const hasValidLists = isUndefinedOr(seen, isListOf(isObject)) && isUndefinedOr(messages, isListOf(isObject));
+  return hasValidLists && isUndefinedOr(address, (value) => typeof value === "string") && isUndefinedOr(from, isObject);
 }
 
 function isRegister(value: unknown): boolean {
   if (!isObject(value) || typeof value["key"] !== "string") return false;
-  return isMaybe(value["promised"], isBallot) && isMaybe(value["accepted"], isBallot);
+  return isUndefinedOr(value["promised"], isBallot) && isUndefinedOr(value["accepted"], isBallot);
 }
 
 function isBallot(value: unknown): boolean {
@@ -84,15 +86,15 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function isMaybe(value: unknown, isRight: (value: unknown) => boolean): boolean {
-  return value === undefined || isRight(value);
+function isUndefinedOr(value: unknown, isValid: (value: unknown) => boolean): boolean {
+  return value === undefined || isValid(value);
 }
 
-function isListOf(isRight: (value: unknown) => boolean): (value: unknown) => boolean {
-  return (value) => Array.isArray(value) && value.every(isRight);
+function isListOf(isValid: (value: unknown) => boolean): (value: unknown) => boolean {
+  return (value) => Array.isArray(value) && value.every(isValid);
 }
 
-function violationOf(value: unknown): TraceViolation | undefined {
+function parseViolation(value: unknown): TraceViolation | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const { invariant, rule, detail } = value as Record<string, unknown>;
   return { invariant: String(invariant), rule: String(rule), detail: String(detail) };

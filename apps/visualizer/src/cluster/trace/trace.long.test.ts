@@ -1,13 +1,22 @@
 import { planOfSeed, planWith, runSeed } from "@quorate/simulator";
 import { describe, expect, it } from "vitest";
-import { rowsOf } from "../../ui/space-time/model.ts";
-import { type Filter, filtered, kindGroups, nodesOf, passagesOf, rowOf, stateAt, traceDiagram } from "./model.ts";
+import { rowCountOf } from "../../ui/space-time/model.ts";
+import {
+  type Filter,
+  filterEvents,
+  kindGroups,
+  nodesOf,
+  matchTransmissions,
+  rowOf,
+  nodeStatesAt,
+  traceDiagram,
+} from "./model.ts";
 import { type TraceFile, readTrace } from "./read.ts";
 
 const all: Filter = { node: "", key: "", kinds: kindGroups };
 
 /** The file of a short run with faults, as the simulator writes it. */
-async function fileOf(faults: Record<string, number>): Promise<TraceFile> {
+async function simulateTraceFile(faults: Record<string, number>): Promise<TraceFile> {
   const plan = planWith(planOfSeed(3), { operations: 30, keys: 2, faults, storm: { crash: 3 }, stormMs: 30 });
   const { trace, timeline, ...result } = await runSeed(3, { plan, traceEvents: 100_000 });
   void timeline;
@@ -16,7 +25,7 @@ async function fileOf(faults: Record<string, number>): Promise<TraceFile> {
 
 describe("trace viewer", () => {
   it("parses a trace written by the simulator", async () => {
-    const file = await fileOf({});
+    const file = await simulateTraceFile({});
     expect(file).toMatchObject({ seed: 3, violation: undefined });
     expect(file.events.length).toBeGreaterThan(100);
   });
@@ -49,13 +58,13 @@ describe("trace viewer", () => {
   });
 
   it("matches every arrival to its send event, including duplicates", async () => {
-    const { events } = await fileOf({ loss: 0.1, duplicate: 0.3, reorder: 0.3 });
-    const passages = passagesOf(events);
+    const { events } = await simulateTraceFile({ loss: 0.1, duplicate: 0.3, reorder: 0.3 });
+    const transmissions = matchTransmissions(events);
     const arrivals = events.filter(({ kind }) => kind === "arrive").length;
-    expect(passages.filter(({ arrived }) => arrived !== undefined).length).toBe(arrivals);
-    expect(passages.some(({ isCopy }) => isCopy)).toBe(true);
-    expect(passages.some(({ arrived }) => arrived === undefined)).toBe(true);
-    for (const { sent, arrived } of passages) {
+    expect(transmissions.filter(({ arrived }) => arrived !== undefined).length).toBe(arrivals);
+    expect(transmissions.some(({ isCopy }) => isCopy)).toBe(true);
+    expect(transmissions.some(({ arrived }) => arrived === undefined)).toBe(true);
+    for (const { sent, arrived } of transmissions) {
       if (arrived === undefined) continue;
       const [from, to] = [events[sent], events[arrived]];
       expect(from?.kind).toBe("send");
@@ -65,20 +74,20 @@ describe("trace viewer", () => {
   });
 
   it("draws one row per displayed event and maps events to their rows", async () => {
-    const { events } = await fileOf({ loss: 0.1 });
-    const passages = passagesOf(events);
-    const shown = filtered(events, all);
+    const { events } = await simulateTraceFile({ loss: 0.1 });
+    const transmissions = matchTransmissions(events);
+    const shown = filterEvents(events, all);
     expect(shown.length).toBe(events.length);
-    const diagram = traceDiagram(events, passages, shown);
-    expect(rowsOf(diagram)).toBe(events.length);
+    const diagram = traceDiagram(events, transmissions, shown);
+    expect(rowCountOf(diagram)).toBe(events.length);
     const known = new Set(diagram.processes.map(({ id }) => id));
     for (const { from, to } of diagram.arrows) expect([known.has(from), known.has(to)]).toEqual([true, true]);
 
-    const one = filtered(events, { ...all, node: "n2", kinds: ["frames", "faults"] });
+    const one = filterEvents(events, { ...all, node: "n2", kinds: ["frames", "faults"] });
     expect(one.length).toBeGreaterThan(0);
     expect(one.length).toBeLessThan(shown.length);
     for (const index of one) expect(JSON.stringify(events[index])).toContain("n2");
-    expect(rowsOf(traceDiagram(events, passages, one))).toBeLessThanOrEqual(one.length);
+    expect(rowCountOf(traceDiagram(events, transmissions, one))).toBeLessThanOrEqual(one.length);
     expect(rowOf(one, one[5] ?? 0)).toBe(5);
     expect(rowOf(one, (one[5] ?? 0) - 1)).toBe(4);
   });
@@ -89,7 +98,7 @@ describe("trace viewer", () => {
       { atMs: 1, kind: "durable", where: "n1", detail: "k=1.1/1" },
       { atMs: 1, kind: "violation", where: "one value per ballot", detail: "two" },
     ];
-    const shown = filtered(events, { node: "n9", key: "none", kinds: [] });
+    const shown = filterEvents(events, { node: "n9", key: "none", kinds: [] });
     expect(shown).toEqual([2]);
     expect(traceDiagram(events, [], shown).marks).toEqual([
       { process: "n1", at: 0, kind: "violation", label: "one value per ballot violation two" },
@@ -97,8 +106,8 @@ describe("trace viewer", () => {
   });
 
   it("reconstructs the state of each node at a given event", async () => {
-    const { events } = await fileOf({});
-    const last = stateAt(events, events.length - 1);
+    const { events } = await simulateTraceFile({});
+    const last = nodeStatesAt(events, events.length - 1);
     expect(last.map(({ name }) => name)).toEqual(nodesOf(events));
     const index = events.findIndex(
       ({ kind, data }) => kind === "durable" && JSON.stringify(data).includes('"accepted":{"epoch"'),
@@ -107,14 +116,14 @@ describe("trace viewer", () => {
       where: string;
       data: { registers: { key: string; accepted: unknown }[] };
     };
-    const node = stateAt(events, index).find(({ name }) => name === where);
+    const node = nodeStatesAt(events, index).find(({ name }) => name === where);
     for (const { key, accepted } of data.registers) {
       expect(node?.registers.find((register) => register.key === key)?.accepted).toEqual(accepted);
     }
     const crash = events.findIndex(({ kind }) => kind === "crash");
     const crashed = events[crash]?.where;
-    expect(stateAt(events, crash).find(({ name }) => name === crashed)?.isUp).toBe(false);
-    expect(stateAt(events, crash - 1).find(({ name }) => name === crashed)?.isUp).toBe(true);
+    expect(nodeStatesAt(events, crash).find(({ name }) => name === crashed)?.isUp).toBe(false);
+    expect(nodeStatesAt(events, crash - 1).find(({ name }) => name === crashed)?.isUp).toBe(true);
   });
 
   it("clears the epoch and registers of a node whose disk was wiped", () => {
@@ -129,8 +138,8 @@ describe("trace viewer", () => {
       },
       { atMs: 2, kind: "crash", where: "n1", detail: "disk wiped" },
     ];
-    expect(stateAt(events, 1)[0]?.registers.length).toBe(1);
-    expect(stateAt(events, 2)[0]).toMatchObject({ isUp: false, epoch: 0, registers: [] });
+    expect(nodeStatesAt(events, 1)[0]?.registers.length).toBe(1);
+    expect(nodeStatesAt(events, 2)[0]).toMatchObject({ isUp: false, epoch: 0, registers: [] });
   });
 
   it("distinguishes two frames that differ only in the durable counters they report for peers", () => {
@@ -145,7 +154,7 @@ describe("trace viewer", () => {
       { atMs: 0, kind: "send", where: "n1", detail: "", data: frame(2) },
       { atMs: 1, kind: "arrive", where: "n2", detail: "", data: frame(2) },
     ];
-    expect(passagesOf(events)).toEqual([
+    expect(matchTransmissions(events)).toEqual([
       { sent: 0, arrived: undefined, isCopy: false },
       { sent: 1, arrived: 2, isCopy: false },
     ]);

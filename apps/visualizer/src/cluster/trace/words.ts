@@ -1,7 +1,7 @@
 import type { KindGroup, TraceBallot } from "./model.ts";
 
 /** The UI strings of the trace page. */
-export const words = {
+export const labels = {
   title: "Trace",
   intro:
     "Inspect a simulation run event by event. Write a trace with npm run simulate -- --seed N --trace FILE, then open the file or drop it on this page. The file is not uploaded.",

@@ -2,11 +2,11 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { fieldsOf } from "../../language/index.ts";
 import { ringPath } from "../../ui/rings.ts";
-import { type World, agreed } from "../../world/index.ts";
+import { type World, agreementVerb } from "../../world/index.ts";
 import type { Page } from "../page.ts";
-import { recentHappenings } from "../panels/StageView.tsx";
+import { recentEvents } from "../panels/StageView.tsx";
 import { agreementsOf, memberSets } from "../panels/stage-layout.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 import { Messages } from "./Messages.tsx";
 import { AcceptorNodes, ProposerNodes } from "./Nodes.tsx";
 import { type Geometry, type Size, geometryOf } from "./geometry.ts";
@@ -42,7 +42,7 @@ export function Diagram({ page, isFree }: DiagramProps): JSX.Element {
         viewBox={`0 0 ${geometry.width} ${geometry.height}`}
         class={`diagram-drawing ${geometry.isNarrow ? "is-narrow" : ""}`}
         role="img"
-        aria-label={words.diagramLabel(world.generals.length, world.acceptors.length, world.network.length)}
+        aria-label={labels.diagramLabel(world.generals.length, world.acceptors.length, world.network.length)}
       >
         <Headings geometry={geometry} />
         <Legend geometry={geometry} />
@@ -67,13 +67,13 @@ function Headings({ geometry: { generals, acceptors, disk } }: { readonly geomet
   return (
     <g class="diagram-headings">
       <text x={generals[0]?.x} y="22">
-        {words.proposers}
+        {labels.proposers}
       </text>
       <text x={acceptors[0]?.x} y="22">
-        {words.acceptors}
+        {labels.acceptors}
       </text>
       <text x={disk.x + disk.width / 2} y="22">
-        {words.onDisk}
+        {labels.onDisk}
       </text>
     </g>
   );
@@ -84,11 +84,11 @@ function Legend({ geometry }: { readonly geometry: Geometry }): JSX.Element {
     <g class="diagram-legend" transform={`translate(200 ${geometry.height - 14})`}>
       <rect y="-1.25" width="18" height="2.5" />
       <text x="24" dy="0.35em">
-        {words.legend.quorum}
+        {labels.legend.quorum}
       </text>
       <circle cx="96" r="4" opacity="0.6" />
       <text x="106" dy="0.35em">
-        {words.legend.late}
+        {labels.legend.late}
       </text>
     </g>
   );
@@ -114,7 +114,7 @@ function MemberSets({ world, geometry, sets }: SetsProps): JSX.Element {
           <g key={index} class={`ring-set ring-set-${index}`}>
             <path d={ringPath(around, gapOf(index))} />
             <text x={top.x} y={index === 0 ? top.y - gapOf(sets.length - 1) - 5 : bottom.y + gapOf(index) + 13}>
-              {sets.length > 1 ? words.sets[index] : words.members}
+              {sets.length > 1 ? labels.sets[index] : labels.members}
             </text>
           </g>
         );
@@ -127,7 +127,7 @@ function MemberSets({ world, geometry, sets }: SetsProps): JSX.Element {
 function Links({ page, geometry }: { readonly page: Page; readonly geometry: Geometry }): JSX.Element {
   const world = page.session.world.value;
   // The quorum of a finished proposer is shown only until the lesson turns to another one.
-  const agreements = agreementsOf(world, recentHappenings(page)).filter(
+  const agreements = agreementsOf(world, recentEvents(page)).filter(
     ({ general }) => world.generals[general]?.phase !== "ended" || general === page.session.selected.value,
   );
   return (
@@ -142,10 +142,10 @@ function Links({ page, geometry }: { readonly page: Page; readonly geometry: Geo
             <g key={`${general} ${acceptor}`} class={`diagram-link general-${general} ${state}`}>
               {agreement !== undefined && (
                 <title>
-                  {(agreement.isQuorum ? words.ringQuorum : words.ringSoFar)(
+                  {(agreement.isQuorum ? labels.ringQuorum : labels.ringSoFar)(
                     world.generals[general]?.name ?? "",
-                    agreed(agreement.handler),
-                    words.list(agreement.names),
+                    agreementVerb(agreement.handler),
+                    labels.list(agreement.names),
                   )}
                 </title>
               )}

@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { lessons, witnessLesson } from "../../lessons/index.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** The index of all lessons. */
 export function LessonList(): JSX.Element {
   return (
     <main class="lesson-list">
-      <h1>{words.lessons}</h1>
-      <p class="muted">{words.lessonsIntroduction}</p>
+      <h1>{labels.lessons}</h1>
+      <p class="muted">{labels.lessonsIntroduction}</p>
       <ol>
         {lessons.map(({ id, title, goal }) => (
           <li key={id}>
@@ -18,7 +18,7 @@ export function LessonList(): JSX.Element {
           </li>
         ))}
       </ol>
-      <h2>{words.productionLessons}</h2>
+      <h2>{labels.productionLessons}</h2>
       <ul>
         <li>
           <a href={`#lesson=${witnessLesson.id}`}>

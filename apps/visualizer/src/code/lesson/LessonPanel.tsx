@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { type Instruction, type Lesson, lessons, sentenceOf } from "../../lessons/index.ts";
+import { type Instruction, type Lesson, lessons, instructionLabel } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
-import { titleOf } from "../../world/index.ts";
-import { isThere } from "../follow.ts";
+import { messageTitle } from "../../world/index.ts";
+import { hasTarget } from "../follow.ts";
 import type { Page } from "../page.ts";
 import { Findings } from "../panels/Judgement.tsx";
 import { messageSentence } from "../sentences.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 import { Questions } from "./Questions.tsx";
 
 interface Props {
@@ -17,19 +17,21 @@ interface Props {
 
 /** The explanation of the current step, and the buttons that advance the lesson. */
 export function LessonPanel({ page, lesson }: Props): JSX.Element {
-  const { done, isReached } = page.course;
+  const { done, isReached } = page.lessonProgress;
   const at = Math.min(done.value, lesson.steps.length - 1);
   return (
-    <section class={`panel lesson ${isReached.value ? "is-reached" : ""}`} aria-label={words.lesson}>
+    <section class={`panel lesson ${isReached.value ? "is-reached" : ""}`} aria-label={labels.lesson}>
       <header class="lesson-head">
-        <p class="lesson-number">{words.lessonOf(lessons.indexOf(lesson) + 1, lessons.length)}</p>
+        <p class="lesson-number">{labels.lessonOf(lessons.indexOf(lesson) + 1, lessons.length)}</p>
         <h1>{lesson.title}</h1>
-        <ol class="lesson-progress" aria-label={words.stepOf(at + 1, lesson.steps.length)}>
+        <ol class="lesson-progress" aria-label={labels.stepOf(at + 1, lesson.steps.length)}>
           {lesson.steps.map((step, index) => (
             <li
               key={step.words}
               class={index < done.value ? "is-done" : index === at ? "is-now" : ""}
-              aria-label={index < done.value ? words.stepDone(index + 1) : words.stepOf(index + 1, lesson.steps.length)}
+              aria-label={
+                index < done.value ? labels.stepDone(index + 1) : labels.stepOf(index + 1, lesson.steps.length)
+              }
             />
           ))}
         </ol>
@@ -48,25 +50,25 @@ export function LessonPanel({ page, lesson }: Props): JSX.Element {
 const listedMax = 5;
 
 function Step({ page, lesson }: Props): JSX.Element {
-  const step = lesson.steps[page.course.done.value];
-  if (step === undefined) return <p class="lesson-words">{words.goalMissed}</p>;
-  const followed = page.course.followed.value;
+  const step = lesson.steps[page.lessonProgress.done.value];
+  if (step === undefined) return <p class="lesson-words">{labels.goalMissed}</p>;
+  const followed = page.lessonProgress.followed.value;
   const first = Math.max(0, Math.min(followed - 1, step.instructions.length - listedMax));
   const hidden = step.instructions.length - first - listedMax;
   return (
     <>
       <p class="lesson-words">{step.words}</p>
-      <ol class="lesson-instructions" aria-label={words.actionsOfStep}>
+      <ol class="lesson-instructions" aria-label={labels.actionsOfStep}>
         {step.instructions.slice(first, first + listedMax).map((instruction, index) => (
           <li
             key={first + index}
             class={first + index < followed ? "is-done" : first + index === followed ? "is-next" : ""}
             aria-current={first + index === followed ? "step" : undefined}
           >
-            {sentenceOf(instruction)}
+            {instructionLabel(instruction)}
           </li>
         ))}
-        {hidden > 0 && <li class="is-more">{words.moreActions(hidden)}</li>}
+        {hidden > 0 && <li class="is-more">{labels.moreActions(hidden)}</li>}
       </ol>
     </>
   );
@@ -81,9 +83,9 @@ function Summary({ lesson }: { readonly lesson: Lesson }): JSX.Element {
   return (
     <>
       <p ref={heading} class="lesson-reached" tabIndex={-1}>
-        <strong>{words.goalReached}</strong> {lesson.goal.words}
+        <strong>{labels.goalReached}</strong> {lesson.goal.words}
       </p>
-      <p class="lesson-words">{lesson.moral}</p>
+      <p class="lesson-words">{lesson.takeaway}</p>
       {lesson.questions !== undefined && <Questions questions={lesson.questions} />}
     </>
   );
@@ -91,60 +93,62 @@ function Summary({ lesson }: { readonly lesson: Lesson }): JSX.Element {
 
 /** The main button keeps its place and the focus from one action to the next, so Enter alone plays a lesson. */
 function Actions({ page, lesson }: Props): JSX.Element {
-  const { hint, isReached, next, position } = page.course;
+  const { hint, isReached, next, position } = page.lessonProgress;
   const instruction = hint.value;
-  const isSearching = page.hunt.state.value.kind === "running";
+  const isSearching = page.violationSearch.state.value.kind === "running";
   const isOffScript =
-    !isReached.value && !isSearching && (instruction === undefined || !isThere(page.session.world.value, instruction));
+    !isReached.value &&
+    !isSearching &&
+    (instruction === undefined || !hasTarget(page.session.world.value, instruction));
   const following = next.value;
   return (
     <div class="lesson-actions">
       {!isReached.value && (
         <>
           <p class={isOffScript ? "lesson-lost" : "lesson-detail"}>
-            {isOffScript ? words.stepLeft : detailOf(page, instruction)}
+            {isOffScript ? labels.stepLeft : detailOf(page, instruction)}
           </p>
           <div class="lesson-main">
             {isSearching ? (
-              <Button label={words.cancelSearch} onPress={() => page.rewindLesson(Math.max(0, position.peek() - 1))} />
+              <Button label={labels.cancelSearch} onPress={() => page.rewindLesson(Math.max(0, position.peek() - 1))} />
             ) : isOffScript || instruction === undefined ? (
               <Button
                 kind="primary"
-                label={words.resumeLesson}
+                label={labels.resumeLesson}
                 onPress={() => page.rewindLesson(Math.max(0, position.peek() - (instruction === undefined ? 1 : 0)))}
               />
             ) : (
-              <Button kind="primary" label={sentenceOf(instruction)} onPress={() => page.doAction()} />
+              <Button kind="primary" label={instructionLabel(instruction)} onPress={() => page.performNextAction()} />
             )}
           </div>
         </>
       )}
       <div class="lesson-others">
         <Button
-          label={words.back}
-          reason={position.value === 0 ? words.reasons.atStart : undefined}
+          label={labels.back}
+          reason={position.value === 0 ? labels.reasons.atStart : undefined}
           onPress={() => page.rewindLesson(position.peek() - 1)}
         />
         {isReached.value ? (
           <>
-            <Button label={words.lessonAgain} onPress={() => page.beginLesson(lesson.id)} />
+            <Button label={labels.lessonAgain} onPress={() => page.beginLesson(lesson.id)} />
             <Button
               key="next"
               kind="primary"
-              label={following === undefined ? words.opening.lessons : words.nextLesson}
-              title={following?.title ?? words.opening.lessons}
+              label={following === undefined ? labels.opening.lessons : labels.nextLesson}
+              title={following?.title ?? labels.opening.lessons}
               onPress={() =>
-                page.go(following === undefined ? { kind: "lessons" } : { kind: "lesson", id: following.id })
+                page.navigate(following === undefined ? { kind: "lessons" } : { kind: "lesson", id: following.id })
               }
             />
           </>
         ) : (
           <Button
             key="step"
-            label={words.doStep}
-            title={words.doStepTitle}
-            reason={isOffScript ? words.stepLeft : isSearching ? words.reasons.isSearching : undefined}
-            onPress={() => page.doStep()}
+            label={labels.doStep}
+            title={labels.doStepTitle}
+            reason={isOffScript ? labels.stepLeft : isSearching ? labels.reasons.isSearching : undefined}
+            onPress={() => page.performStep()}
           />
         )}
       </div>
@@ -155,6 +159,6 @@ function Actions({ page, lesson }: Props): JSX.Element {
 /** The content of the message that the next action delivers or drops. */
 function detailOf({ session }: Page, instruction: Instruction | undefined): string {
   if (instruction?.kind !== "message") return "";
-  const message = session.world.value.network.find((each) => titleOf(each) === instruction.title);
+  const message = session.world.value.network.find((each) => messageTitle(each) === instruction.title);
   return message === undefined ? "" : messageSentence(message);
 }

@@ -4,13 +4,13 @@ import type { Lesson } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
 import { Cards } from "../panels/Cards.tsx";
-import { Judgement } from "../panels/Judgement.tsx";
+import { VerdictPanel } from "../panels/Judgement.tsx";
 import { Network } from "../panels/Network.tsx";
-import { ChosenNow } from "../panels/StageView.tsx";
+import { ChosenValues } from "../panels/StageView.tsx";
 import { Acceptors } from "../panels/State.tsx";
 import { Texts } from "../panels/Texts.tsx";
 import { Playback } from "../panels/Timeline.tsx";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 import { Diagram } from "./Diagram.tsx";
 import { LessonPanel } from "./LessonPanel.tsx";
 import { summaryOf } from "./summary.ts";
@@ -29,20 +29,20 @@ export function LessonView({ page, lesson }: { readonly page: Page; readonly les
       onPress={() => setDrawer(drawer === wanted ? undefined : wanted)}
     />
   );
-  const hunting = page.hunt.state.value;
-  const hasCounterexample = hunting.kind === "ended" && hunting.isViolation;
+  const searchState = page.violationSearch.state.value;
+  const hasCounterexample = searchState.kind === "ended" && searchState.isViolation;
   return (
     <main class={`lesson-page ${drawer === undefined ? "" : "has-drawer"}`}>
       <LessonPanel page={page} lesson={lesson} />
-      <section class="panel lesson-diagram" aria-label={words.stage}>
+      <section class="panel lesson-diagram" aria-label={labels.stage}>
         <Diagram page={page} isFree={drawer === "controls"} />
         {hasCounterexample && drawer !== "controls" && <Playback page={page} />}
         <div class="lesson-foot">
-          <ChosenNow page={page} describe={summaryOf} />
+          <ChosenValues page={page} describe={summaryOf} />
           <div class="lesson-tools">
-            {toggle("code", words.showCode)}
-            {toggle("controls", words.showControls)}
-            <Button kind="quiet" label={words.leaveLesson} onPress={() => page.go({ kind: "code" })} />
+            {toggle("code", labels.showCode)}
+            {toggle("controls", labels.showControls)}
+            <Button kind="quiet" label={labels.leaveLesson} onPress={() => page.navigate({ kind: "code" })} />
           </div>
         </div>
       </section>
@@ -68,7 +68,7 @@ function DrawerPanels({ page, drawer }: { readonly page: Page; readonly drawer: 
             <Network page={page} />
             <Acceptors page={page} />
           </div>
-          <Judgement page={page} />
+          <VerdictPanel page={page} />
           <Playback page={page} />
         </>
       )}

@@ -1,10 +1,10 @@
 import type { ComponentChildren, JSX } from "preact";
-import { type Message, gistOf, titleOf } from "../../world/index.ts";
-import { isRefusal, messageName } from "../describe.ts";
+import { type Message, summarizeMessage, messageTitle } from "../../world/index.ts";
+import { isRejection, messageName } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { isLate, ownerOfMessage } from "../panels/Network.tsx";
-import { type PlacedMessage, abbreviationOf, placedMessages } from "../panels/stage-layout.ts";
-import { words } from "../words.ts";
+import { type PlacedMessage, abbreviationOf, layoutMessages } from "../panels/stage-layout.ts";
+import { labels } from "../words.ts";
 import type { Geometry } from "./geometry.ts";
 
 interface Props {
@@ -17,10 +17,10 @@ interface Props {
 
 /** The messages in flight. Late messages shrink to dots, so that they do not hide the ones that matter. */
 export function Messages({ page, geometry, isFree, children }: Props): JSX.Element {
-  const { session, commands, course } = page;
+  const { session, commands, lessonProgress } = page;
   const world = session.world.value;
-  const hint = course.hint.value;
-  const target = hint?.kind === "message" ? world.network.find((each) => titleOf(each) === hint.title) : undefined;
+  const hint = lessonProgress.hint.value;
+  const target = hint?.kind === "message" ? world.network.find((each) => messageTitle(each) === hint.title) : undefined;
   const selected = isFree ? session.message.value : undefined;
   const isDot = (message: Message) => message !== target && message !== selected && isLate(message, world);
   // On a narrow screen, full names fit only if there are few messages.
@@ -28,23 +28,23 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
     geometry.isNarrow && (fullName(message).length > 12 || (message !== target && world.generals.length > 1));
   const network = world.network.toSorted((a, b) => Number(isDot(a)) - Number(isDot(b)));
   const height = geometry.isNarrow ? 20 : 26;
-  const placed = placedMessages({ ...world, network }, geometry, {
+  const placed = layoutMessages({ ...world, network }, geometry, {
     labelOf: (message) => (isDot(message) ? "" : labelOf(message, isAbbreviated(message))),
-    halfOf: (label) => (label === "" ? 5 : geometry.isNarrow ? 8 + 3.4 * label.length : 12 + 3.9 * label.length),
+    halfWidthOf: (label) => (label === "" ? 5 : geometry.isNarrow ? 8 + 3.4 * label.length : 12 + 3.9 * label.length),
     height,
     clearance: geometry.radius + (geometry.isNarrow ? 3 : 14),
   });
   const classOf = (message: Message) =>
     [
       `diagram-message is-${message.kind} general-${ownerOfMessage(message, world, session.owners.value) ?? 0}`,
-      isRefusal(message) ? "is-refusal" : "",
+      isRejection(message) ? "is-refusal" : "",
       message === target ? "is-target" : "",
       message === selected ? "is-selected" : "",
       isFree ? "is-free" : "",
     ].join(" ");
-  const press = (message: Message) => {
-    if (message === target) page.doAction();
-    else if (message === selected) commands.message("deliver", message.id);
+  const onMessageClick = (message: Message) => {
+    if (message === target) page.performNextAction();
+    else if (message === selected) commands.applyToMessage("deliver", message.id);
     else if (isFree) session.messageId.value = message.id;
   };
   // Later elements are drawn on top: dots first, the target last.
@@ -63,10 +63,10 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
         {placed
           .toSorted((a, b) => rank(a) - rank(b))
           .map((each) => (
-            <g key={each.message.id} class={classOf(each.message)} onClick={() => press(each.message)}>
+            <g key={each.message.id} class={classOf(each.message)} onClick={() => onMessageClick(each.message)}>
               <title>
                 {messageName(each.message, world.network)}
-                {isDot(each.message) ? ` (${words.legend.late})` : ""}
+                {isDot(each.message) ? ` (${labels.legend.late})` : ""}
               </title>
               <Label placed={each} height={height} isTarget={each.message === target} />
             </g>
@@ -77,7 +77,9 @@ export function Messages({ page, geometry, isFree, children }: Props): JSX.Eleme
 }
 
 function fullName(message: Message): string {
-  return isRefusal(message) ? words.refused : gistOf(message).replace(/^answer to (.*)/, `$1: ${words.ok}`);
+  return isRejection(message)
+    ? labels.refused
+    : summarizeMessage(message).replace(/^answer to (.*)/, `$1: ${labels.ok}`);
 }
 
 function labelOf(message: Message, isAbbreviated: boolean): string {

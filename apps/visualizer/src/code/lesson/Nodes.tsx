@@ -1,10 +1,10 @@
 import type { JSX } from "preact";
 import { slotsOf } from "../../world/index.ts";
 import { fieldsOf } from "../../language/index.ts";
-import { briefPhaseWords, ownerOf } from "../describe.ts";
+import { describePhaseBriefly, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { type AcceptorView, type Cell, acceptorViews, letterOf, noValue } from "../panels/views.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 import type { Geometry } from "./geometry.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -15,8 +15,8 @@ interface Props {
 
 /** Draws the proposers, each with its name and status. */
 export function ProposerNodes({ page, geometry }: Props): JSX.Element {
-  const { stage, world, history } = page.session;
-  const hint = page.course.hint.value;
+  const { compiled, world, history } = page.session;
+  const hint = page.lessonProgress.hint.value;
   const { radius } = geometry;
   return (
     <g>
@@ -32,7 +32,7 @@ export function ProposerNodes({ page, geometry }: Props): JSX.Element {
             key={general.name}
             class={`diagram-proposer general-${index} is-${general.phase} ${isTarget ? "is-target" : ""}`}
             transform={`translate(${x} ${y})`}
-            onClick={() => (isTarget ? page.doAction() : page.select(index))}
+            onClick={() => (isTarget ? page.performNextAction() : page.select(index))}
           >
             {isTarget && <rect class="diagram-halo" {...square(radius + 6)} />}
             <rect class="diagram-node" {...square(radius)} />
@@ -43,7 +43,7 @@ export function ProposerNodes({ page, geometry }: Props): JSX.Element {
             <foreignObject x={4 - x} y={radius + 7} width={2 * x - 8} height="96">
               <div class="diagram-caption">
                 <strong>{general.name}</strong>
-                <span>{briefPhaseWords(stage.value, world.value, general, last)}</span>
+                <span>{describePhaseBriefly(compiled.value, world.value, general, last)}</span>
               </div>
             </foreignObject>
           </g>
@@ -66,7 +66,7 @@ function Cross({ radius }: { readonly radius: number }): JSX.Element {
 /** The acceptors, each with the contents of its disk. */
 export function AcceptorNodes({ page, geometry }: Props): JSX.Element {
   const { world, before } = page.session;
-  const hint = page.course.hint.value;
+  const hint = page.lessonProgress.hint.value;
   const { radius, disk } = geometry;
   return (
     <g>
@@ -78,7 +78,7 @@ export function AcceptorNodes({ page, geometry }: Props): JSX.Element {
             <g
               class={isTarget ? "is-target" : ""}
               transform={`translate(${x} ${y})`}
-              onClick={isTarget ? () => page.doAction() : undefined}
+              onClick={isTarget ? () => page.performNextAction() : undefined}
             >
               {isTarget && <circle class="diagram-halo" r={radius + 6} />}
               <circle class="diagram-node" r={radius} />
@@ -117,8 +117,8 @@ function Disk({ page, view, index }: DiskProps): JSX.Element {
     ({ disk }) => Object.values(slotsOf(disk)).filter((slot) => "promised" in fieldsOf(slot)).length > 1,
   );
   const epoch = fieldsOf(stored["members"])["epoch"];
-  const epochTag = typeof epoch === "number" && <span class="diagram-epoch">{words.epoch(epoch)}</span>;
-  if (slots.length === 0) return <div class="diagram-disk is-empty">{epochTag || words.emptyDisk}</div>;
+  const epochTag = typeof epoch === "number" && <span class="diagram-epoch">{labels.epoch(epoch)}</span>;
+  if (slots.length === 0) return <div class="diagram-disk is-empty">{epochTag || labels.emptyDisk}</div>;
   return (
     <div class="diagram-disk">
       {slots.map(({ key, promised, accepted, value }) => {
@@ -127,15 +127,15 @@ function Disk({ page, view, index }: DiskProps): JSX.Element {
           <div key={key}>
             {hasManyKeys || (
               <p class="diagram-ballots">
-                <Ballot page={page} label={words.promised} cell={promised} />
-                <Ballot page={page} label={words.accepted} cell={accepted} />
+                <Ballot page={page} label={labels.promised} cell={promised} />
+                <Ballot page={page} label={labels.accepted} cell={accepted} />
                 {epochTag}
               </p>
             )}
             <p class={`diagram-value ${isChosen ? "is-chosen" : ""} ${value.text === noValue ? "is-empty" : ""}`}>
               {isChosen && "✓ "}
               {hasManyKeys && <b>{key} </b>}
-              {value.text === noValue ? words.noValue : summaryOf(fieldsOf(stored[key])["value"])}
+              {value.text === noValue ? labels.noValue : summaryOf(fieldsOf(stored[key])["value"])}
             </p>
           </div>
         );
@@ -145,7 +145,7 @@ function Disk({ page, view, index }: DiskProps): JSX.Element {
 }
 
 function Ballot({ page, label, cell }: { readonly page: Page; readonly label: string; readonly cell: Cell }) {
-  const owner = cell.ballot === undefined ? undefined : ownerOf(cell.ballot, page.session.owners.value);
+  const owner = cell.ballot === undefined ? undefined : ballotOwner(cell.ballot, page.session.owners.value);
   return (
     <span>
       <small>{label.toLowerCase()}</small>

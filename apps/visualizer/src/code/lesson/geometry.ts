@@ -1,4 +1,4 @@
-import type { Places } from "../panels/stage-layout.ts";
+import type { Layout } from "../panels/stage-layout.ts";
 
 /** The size of the diagram's container, in CSS pixels. */
 export interface Size {
@@ -7,7 +7,7 @@ export interface Size {
 }
 
 /** Positions and sizes in the lesson diagram, in the units of its view box. */
-export interface Geometry extends Places {
+export interface Geometry extends Layout {
   readonly width: number;
   /** Phones get smaller nodes and abbreviated message labels. */
   readonly isNarrow: boolean;

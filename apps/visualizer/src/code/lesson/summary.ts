@@ -7,13 +7,13 @@ export function summaryOf(value: Value): string {
   const fields = Array.isArray(value) ? [] : Object.entries(fieldsOf(value));
   const parts = fields.flatMap(([name, field]) => {
     if (field === true) return [name];
-    const text = field === false || field === undefined ? "" : plain(field);
+    const text = field === false || field === undefined ? "" : formatPlain(field);
     return text === "" ? [] : [`${name}: ${text}`];
   });
-  return parts.join(" · ") || plain(value) || describeValue(value, lengthMax);
+  return parts.join(" · ") || formatPlain(value) || describeValue(value, lengthMax);
 }
 
-function plain(value: Value): string {
+function formatPlain(value: Value): string {
   const items: readonly Value[] = Array.isArray(value) ? value : [value];
   return items.map((item) => (typeof item === "string" ? item : describeValue(item, lengthMax))).join(", ");
 }

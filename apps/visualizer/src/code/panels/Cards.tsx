@@ -2,10 +2,10 @@ import type { JSX } from "preact";
 import { positionOfGeneral } from "../../world/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
-import { phaseWords } from "../describe.ts";
+import { describePhase } from "../describe.ts";
 import { letterOf } from "./views.ts";
-import { reasonsOf } from "../reasons.ts";
-import { words } from "../words.ts";
+import { disabledReasonsOf } from "../reasons.ts";
+import { labels } from "../words.ts";
 
 /** Shows one card for each general (a client with its own proposer). */
 export function Cards({ page }: { readonly page: Page }): JSX.Element {
@@ -21,11 +21,11 @@ export function Cards({ page }: { readonly page: Page }): JSX.Element {
 
 function Card({ page, index }: { readonly page: Page; readonly index: number }): JSX.Element | null {
   const { session } = page;
-  const [stage, world] = [session.stage.value, session.world.value];
+  const [compiled, world] = [session.compiled.value, session.world.value];
   const general = world.generals[index];
   if (general === undefined) return null;
-  const position = positionOfGeneral(stage, general);
-  const line = position && words.lineOf(position.source, position.line);
+  const position = positionOfGeneral(compiled, general);
+  const line = position && labels.lineOf(position.source, position.line);
   const last = session.history.value.findLast(
     (each) => (each.kind === "decided" || each.kind === "called") && each.general === index,
   );
@@ -42,10 +42,10 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
           {letterOf(general.name)}
         </span>
         <h2>{general.name}</h2>
-        <span class="card-proposer">{words.proposer(general.proposer)}</span>
+        <span class="card-proposer">{labels.proposer(general.proposer)}</span>
       </header>
       <p class="card-phase" title={line}>
-        {phaseWords(stage, world, general, last)}
+        {describePhase(compiled, world, general, last)}
       </p>
       <CardButtons page={page} index={index} />
     </section>
@@ -56,66 +56,66 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
 function CardButtons({ page, index }: { readonly page: Page; readonly index: number }): JSX.Element {
   const { commands, player } = page;
   const general = page.session.world.value.generals[index];
-  const reasons = reasonsOf(general);
+  const reasons = disabledReasonsOf(general);
   const playing = player.playing.value;
   const isRunning = playing.kind === "general" && playing.general === index;
-  const hint = page.course.hint.value;
+  const hint = page.lessonProgress.hint.value;
   const isHinted = (label: string) =>
     hint?.kind === "general" && hint.general === general?.name && hint.press === label;
   return (
     <div class="card-buttons">
       <Button
         kind={kindOf(reasons.start)}
-        label={words.start}
-        isHinted={isHinted(words.start)}
+        label={labels.start}
+        isHinted={isHinted(labels.start)}
         reason={reasons.start}
         onPress={() => commands.start(index)}
       />
       <Button
         kind={kindOf(reasons.step)}
-        label={words.step}
-        isHinted={isHinted(words.step)}
+        label={labels.step}
+        isHinted={isHinted(labels.step)}
         reason={reasons.step}
         onPress={() => commands.step(index)}
       />
       <Button
-        label={words.stepOver}
-        isHinted={isHinted(words.stepOver)}
+        label={labels.stepOver}
+        isHinted={isHinted(labels.stepOver)}
         reason={reasons.step}
         onPress={() => commands.stepOver(index)}
       />
       <Button
-        label={isRunning ? words.stop : words.run}
-        isHinted={isHinted(words.run)}
+        label={isRunning ? labels.stop : labels.run}
+        isHinted={isHinted(labels.run)}
         reason={reasons.run}
         onPress={() => commands.run(index)}
       />
       <Button
-        label={words.toNextMessage}
-        isHinted={isHinted(words.toNextMessage)}
+        label={labels.toNextMessage}
+        isHinted={isHinted(labels.toNextMessage)}
         reason={reasons.step}
         onPress={() => commands.toNextMessage(index)}
       />
       <Button
-        label={words.finishCall}
-        title={words.finishCallTitle}
-        isHinted={isHinted(words.finishCall)}
+        label={labels.finishCall}
+        title={labels.finishCallTitle}
+        isHinted={isHinted(labels.finishCall)}
         reason={reasons.run}
         onPress={() => commands.finishCall(index)}
       />
       <Button
-        label={words.giveUp}
-        isHinted={isHinted(words.giveUp)}
+        label={labels.giveUp}
+        isHinted={isHinted(labels.giveUp)}
         reason={reasons.giveUp}
         onPress={() => commands.giveUp(index)}
       />
       {general?.phase === "crashed" ? (
-        <Button label={words.restart} isHinted={isHinted(words.restart)} onPress={() => commands.restart(index)} />
+        <Button label={labels.restart} isHinted={isHinted(labels.restart)} onPress={() => commands.restart(index)} />
       ) : (
         <Button
           kind="danger"
-          label={words.crash}
-          isHinted={isHinted(words.crash)}
+          label={labels.crash}
+          isHinted={isHinted(labels.crash)}
           onPress={() => commands.crash(index)}
         />
       )}

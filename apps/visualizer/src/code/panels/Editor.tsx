@@ -17,44 +17,44 @@ export interface EditorProps {
   readonly marks: LineMarks;
   readonly problems: readonly Problem[];
   /** The line to scroll into view. */
-  readonly follow: number | undefined;
+  readonly visibleLine: number | undefined;
   readonly onEdit: (text: string) => void;
   /** Returns the latest text, because typing can be ahead of the rendered `text` prop. */
-  readonly now: () => string;
+  readonly latestText: () => string;
 }
 
 /** A controlled CodeMirror editor. */
-export function Editor({ label, text, marks, problems, follow, onEdit, now }: EditorProps): JSX.Element {
-  const place = useRef<HTMLDivElement>(null);
+export function Editor({ label, text, marks, problems, visibleLine, onEdit, latestText }: EditorProps): JSX.Element {
+  const container = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView | undefined>(undefined);
-  const heard = useRef(onEdit);
-  heard.current = (typed) => onEdit(shown(text) === text ? typed : `${typed}\n`);
+  const onEditRef = useRef(onEdit);
+  onEditRef.current = (typed) => onEdit(trimTrailingNewline(text) === text ? typed : `${typed}\n`);
 
   useEffect(() => {
-    if (place.current === null) return;
-    const made = makeView(place.current, label, shown(text), (typed) => heard.current(typed));
-    view.current = made;
+    if (container.current === null) return;
+    const editor = makeView(container.current, label, trimTrailingNewline(text), (typed) => onEditRef.current(typed));
+    view.current = editor;
     // Line heights are estimates until CodeMirror has measured them, in the next frame.
-    const frame = requestAnimationFrame(() => showLine(made, follow));
+    const frame = requestAnimationFrame(() => showLine(editor, visibleLine));
     return () => {
       cancelAnimationFrame(frame);
-      made.destroy();
+      editor.destroy();
     };
   }, []);
   useEffect(() => {
     const { current } = view;
-    const wanted = shown(now());
+    const wanted = trimTrailingNewline(latestText());
     if (current === undefined || current.state.doc.toString() === wanted) return;
     current.dispatch({ changes: { from: 0, to: current.state.doc.length, insert: wanted } });
   }, [text]);
   useEffect(() => view.current?.dispatch({ effects: showMarks.of(marks) }), [marks]);
   useEffect(() => showProblems(view.current, problems), [problems]);
-  useEffect(() => showLine(view.current, follow), [follow, text]);
-  return <div ref={place} class="editor" />;
+  useEffect(() => showLine(view.current, visibleLine), [visibleLine, text]);
+  return <div ref={container} class="editor" />;
 }
 
 /** Removes the trailing newline, which would be shown as an empty line. */
-function shown(text: string): string {
+function trimTrailingNewline(text: string): string {
   return text.replace(/\n$/, "");
 }
 
@@ -73,7 +73,7 @@ function makeView(parent: HTMLElement, label: string, text: string, onEdit: (tex
         EditorView.lineWrapping,
         typescriptLanguage,
         colours,
-        keymap.of([{ key: "Escape", run: leave }, ...defaultKeymap, ...historyKeymap]),
+        keymap.of([{ key: "Escape", run: blurEditor }, ...defaultKeymap, ...historyKeymap]),
         EditorView.contentAttributes.of({ "aria-label": label, spellcheck: "false" }),
         EditorView.updateListener.of(({ docChanged, transactions, state }) => {
           const isTyped = transactions.some((each) => each.isUserEvent("input") || each.isUserEvent("delete"));
@@ -86,7 +86,7 @@ function makeView(parent: HTMLElement, label: string, text: string, onEdit: (tex
   });
 }
 
-function leave({ contentDOM }: EditorView): boolean {
+function blurEditor({ contentDOM }: EditorView): boolean {
   contentDOM.blur();
   return true;
 }

@@ -5,26 +5,26 @@ import { Panel } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
 import type { Diagram, Mark } from "../../ui/space-time/model.ts";
 import type { World } from "../../world/index.ts";
-import { happeningWords } from "../describe.ts";
+import { describeEvent } from "../describe.ts";
 import type { Page } from "../page.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** Shows the current branch as a space-time diagram. Clicking a row moves the cursor to it. */
 export function SpaceTimePanel({ page }: { readonly page: Page }): JSX.Element {
   const { session, commands } = page;
-  const { run, film } = session.loaded.value;
-  const way = session.branch.value;
-  const leaf = way.at(-1);
+  const { run, replayCache } = session.loaded.value;
+  const branchIds = session.branch.value;
+  const leaf = branchIds.at(-1);
   // The cursor moves along the branch more often than the branch changes.
-  const drawn = useMemo(() => spaceTimeOf(run, film, way), [film, leaf, way.length]);
+  const drawn = useMemo(() => spaceTimeOf(run, replayCache, branchIds), [replayCache, leaf, branchIds.length]);
   const verdict = page.verdict.value;
   const world = session.world.value;
   const pair = verdict.kind === "violation" ? verdict.pair : undefined;
-  const hunting = page.hunt.state.value;
-  const wrongAt = hunting.kind === "ended" ? hunting.wrongAt : undefined;
+  const searchState = page.violationSearch.state.value;
+  const wrongAt = searchState.kind === "ended" ? searchState.wrongAt : undefined;
   const diagram = useMemo(() => withMarks(drawn, world, pair, wrongAt), [drawn, pair, wrongAt]);
   return (
-    <Panel label={words.spaceTime} tab="time" class="space-time-panel">
+    <Panel label={labels.spaceTime} tab="time" class="space-time-panel">
       <SpaceTime
         {...diagram}
         cursor={rowAt(drawn, session.path.value.length - 1)}
@@ -48,13 +48,13 @@ function withMarks(
     const operation = world.operations[index];
     const process = operation && world.generals[operation.general]?.name;
     if (operation?.returned === undefined || process === undefined) return [];
-    return [{ process, at: rows[operation.returned] ?? 0, kind: "violation", label: words.contradicts }];
+    return [{ process, at: rows[operation.returned] ?? 0, kind: "violation", label: labels.contradicts }];
   });
   const row = wrongAt === undefined ? undefined : rows[wrongAt];
   const first = diagram.marks.find(({ at }) => at === row) ?? diagram.arrows.find(({ toAt }) => toAt === row);
   if (row !== undefined && first !== undefined) {
     const process = "process" in first ? first.process : first.to;
-    marks.push({ process, at: row, kind: "violation", label: words.differsHere });
+    marks.push({ process, at: row, kind: "violation", label: labels.differsHere });
   }
   return { ...diagram, marks: [...diagram.marks, ...marks].toSorted((a, b) => a.at - b.at) };
 }
@@ -65,19 +65,19 @@ const sentencesMax = 60;
 /** Lists the events up to the cursor, newest first. */
 export function Feed({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;
-  const { run, film } = session.loaded.value;
+  const { run, replayCache } = session.loaded.value;
   const path = session.path.value;
   const sentences: { readonly id: number; readonly text: string }[] = [];
   for (let index = path.length - 1; index >= 0 && sentences.length < sentencesMax; index--) {
     const id = path[index] ?? 0;
-    const happenings = film.happeningsAt(run, id);
-    for (const happening of happenings.toReversed()) {
-      const text = happeningWords(happening, session.world.value);
+    const events = replayCache.eventsAt(run, id);
+    for (const event of events.toReversed()) {
+      const text = describeEvent(event, session.world.value);
       if (text !== undefined) sentences.push({ id, text });
     }
   }
   return (
-    <Panel label={words.feed} tab="time" class="feed">
+    <Panel label={labels.feed} tab="time" class="feed">
       <ol class="feed-list">
         {sentences.map(({ id, text }, index) => (
           <li key={`${id} ${index}`} class={id === run.cursor ? "is-now" : ""}>
@@ -86,7 +86,7 @@ export function Feed({ page }: { readonly page: Page }): JSX.Element {
             </button>
           </li>
         ))}
-        {sentences.length === 0 && <li class="empty">{words.started}</li>}
+        {sentences.length === 0 && <li class="empty">{labels.started}</li>}
       </ol>
     </Panel>
   );

@@ -4,29 +4,29 @@ import type { Progress, Verdict } from "../../search/index.ts";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { operationTitle } from "../describe.ts";
 import type { Page } from "../page.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** Shows the linearizability verdict and the search for a violation. */
-export function Judgement({ page }: { readonly page: Page }): JSX.Element {
+export function VerdictPanel({ page }: { readonly page: Page }): JSX.Element {
   const verdict = page.verdict.value;
-  const hunting = page.hunt.state.value;
-  const isRunning = hunting.kind === "running";
-  const hint = page.course.hint.value;
-  const isHinted = hint?.kind === "page" && hint.press === words.findViolation;
+  const searchState = page.violationSearch.state.value;
+  const isRunning = searchState.kind === "running";
+  const hint = page.lessonProgress.hint.value;
+  const isHinted = hint?.kind === "page" && hint.press === labels.findViolation;
   return (
     <Panel
-      label={words.verdict}
+      label={labels.verdict}
       class="verdict"
       head={
         <>
           <span class={`verdict-badge verdict-${verdict.kind}`}>{badgeOf(verdict)}</span>
           <Button
-            label={isRunning ? words.cancel : words.findViolation}
+            label={isRunning ? labels.cancel : labels.findViolation}
             kind={isRunning ? "danger" : "plain"}
             isHinted={isHinted}
             onPress={() => {
-              page.course.press({ kind: "page", press: words.findViolation });
-              page.hunt.toggle();
+              page.lessonProgress.recordPress({ kind: "page", press: labels.findViolation });
+              page.violationSearch.toggle();
             }}
           />
         </>
@@ -40,47 +40,47 @@ export function Judgement({ page }: { readonly page: Page }): JSX.Element {
 /** The explanation of the verdict and the state of the search. `isBrief` leaves out the follow-up controls. */
 export function Findings({ page, isBrief = false }: { readonly page: Page; readonly isBrief?: boolean }): JSX.Element {
   const verdict = page.verdict.value;
-  const hunting = page.hunt.state.value;
+  const searchState = page.violationSearch.state.value;
   return (
     <>
       {"words" in verdict && (
         <p class={`verdict-words ${verdict.kind === "violation" ? "bad" : ""}`}>{verdict.words}</p>
       )}
-      {hunting.kind === "running" && (
+      {searchState.kind === "running" && (
         <p class="hunt" role="status">
           <span class="spinner" aria-hidden="true" />
-          {hunting.progress === undefined ? words.searchStarts : progressWords(hunting.progress)}
+          {searchState.progress === undefined ? labels.searchStarts : describeProgress(searchState.progress)}
         </p>
       )}
-      {hunting.kind === "ended" && (
-        <p class={`hunt ${hunting.isViolation ? "bad" : ""}`} role="status">
-          {hunting.words} {!isBrief && verdict.kind !== "violation" && hunting.detail}
+      {searchState.kind === "ended" && (
+        <p class={`hunt ${searchState.isViolation ? "bad" : ""}`} role="status">
+          {searchState.words} {!isBrief && verdict.kind !== "violation" && searchState.detail}
         </p>
       )}
-      {!isBrief && hunting.kind === "ended" && hunting.wrongAt !== undefined && (
+      {!isBrief && searchState.kind === "ended" && searchState.wrongAt !== undefined && (
         <p class="hunt">
-          {words.rightEngine(hunting.wrongAt)}{" "}
-          <Button label={words.showMoment} onPress={() => page.commands.showMoment(hunting.wrongAt ?? 0)} />
+          {labels.rightEngine(searchState.wrongAt)}{" "}
+          <Button label={labels.showMoment} onPress={() => page.commands.showMoment(searchState.wrongAt ?? 0)} />
         </p>
       )}
     </>
   );
 }
 
-function progressWords({ states, depth, queue, elapsedMs }: Progress): string {
-  return words.searching(states, depth, Math.round((1000 * states) / Math.max(1, elapsedMs)), queue);
+function describeProgress({ states, depth, queue, elapsedMs }: Progress): string {
+  return labels.searching(states, depth, Math.round((1000 * states) / Math.max(1, elapsedMs)), queue);
 }
 
 function badgeOf(verdict: Verdict): string {
   switch (verdict.kind) {
     case "too-few":
-      return words.verdicts.tooFew;
+      return labels.verdicts.tooFew;
     case "linearizable":
-      return words.verdicts.linearizable;
+      return labels.verdicts.linearizable;
     case "violation":
-      return words.verdicts.violation;
+      return labels.verdicts.violation;
     case "undecided":
-      return words.verdicts.undecided;
+      return labels.verdicts.undecided;
   }
 }
 
@@ -90,18 +90,18 @@ export function Operations({ page }: { readonly page: Page }): JSX.Element {
   const verdict = page.verdict.value;
   const pair: readonly number[] = verdict.kind === "violation" ? verdict.pair : [];
   return (
-    <Panel label={words.operations} tab="state" class="operations">
+    <Panel label={labels.operations} tab="state" class="operations">
       {operations.length === 0 ? (
-        <p class="empty">{words.noOperations}</p>
+        <p class="empty">{labels.noOperations}</p>
       ) : (
         <ol class="operation-list">
           {operations.map((operation, index) => (
             <li key={index} class={`general-${operation.general} ${pair.includes(index) ? "is-contradiction" : ""}`}>
               <span class="operation-title">{operationTitle(operation, generals)}</span>
               <span class="mono operation-result">
-                {operation.returned === undefined ? words.pending : `→ ${describeValue(operation.result, 120)}`}
+                {operation.returned === undefined ? labels.pending : `→ ${describeValue(operation.result, 120)}`}
               </span>
-              {pair.includes(index) && <span class="tag tag-bad">{words.contradicts}</span>}
+              {pair.includes(index) && <span class="tag tag-bad">{labels.contradicts}</span>}
             </li>
           ))}
         </ol>

@@ -1,18 +1,18 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
-import { type Message, type World, titleOf } from "../../world/index.ts";
-import { ballotWords, isRefusal, messageName, ownerOf } from "../describe.ts";
+import { type Message, type World, messageTitle } from "../../world/index.ts";
+import { describeBallot, isRejection, messageName, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { messageSentence } from "../sentences.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** Lists the messages in flight. The user can deliver or drop them in any order. */
 export function Network({ page }: { readonly page: Page }): JSX.Element {
   const { network } = page.session.world.value;
   const list = useRef<HTMLOListElement>(null);
   const selected = page.session.message.value?.id;
-  const hint = page.course.hint.value;
+  const hint = page.lessonProgress.hint.value;
   const pressed = useRef<number | undefined>(undefined);
   useEffect(() => {
     // Do not scroll while a mouse button is down: the release would land on another element and lose the click.
@@ -20,20 +20,20 @@ export function Network({ page }: { readonly page: Page }): JSX.Element {
     pressed.current = undefined;
   }, [selected]);
   useEffect(() => showRow(list.current), [hint]);
-  const drag = useDrag(list, (message, place) => page.commands.moveTo(message, place));
+  const drag = useDrag(list, (message, position) => page.commands.moveTo(message, position));
   return (
-    <Panel label={words.network} tab="network" class="network" head={<NetworkHead page={page} />}>
+    <Panel label={labels.network} tab="network" class="network" head={<NetworkHead page={page} />}>
       {network.length === 0 ? (
-        <p class="empty">{words.nothingInFlight}</p>
+        <p class="empty">{labels.nothingInFlight}</p>
       ) : (
         <ol ref={list} class="messages">
-          {network.map((message, place) => (
+          {network.map((message, position) => (
             <Row
               key={message.id}
               page={page}
               message={message}
               drag={drag}
-              place={place}
+              position={position}
               onDown={() => (pressed.current = message.id)}
             />
           ))}
@@ -54,14 +54,24 @@ function showRow(list: HTMLElement | null): void {
 
 function NetworkHead({ page }: { readonly page: Page }): JSX.Element {
   const { network } = page.session.world.value;
-  const reason = network.length === 0 ? words.reasons.noMessage : undefined;
+  const reason = network.length === 0 ? labels.reasons.noMessage : undefined;
   return (
     <>
-      <span class="count" title={words.networkHint}>
-        {words.inFlight(network.length)}
+      <span class="count" title={labels.networkHint}>
+        {labels.inFlight(network.length)}
       </span>
-      <Button kind="quiet" label={words.deliverAll} reason={reason} onPress={() => page.commands.all("deliver")} />
-      <Button kind="quiet" label={words.loseAll} reason={reason} onPress={() => page.commands.all("lose")} />
+      <Button
+        kind="quiet"
+        label={labels.deliverAll}
+        reason={reason}
+        onPress={() => page.commands.applyToAllMessages("deliver")}
+      />
+      <Button
+        kind="quiet"
+        label={labels.loseAll}
+        reason={reason}
+        onPress={() => page.commands.applyToAllMessages("lose")}
+      />
     </>
   );
 }
@@ -69,22 +79,22 @@ function NetworkHead({ page }: { readonly page: Page }): JSX.Element {
 interface RowProps {
   readonly page: Page;
   readonly message: Message;
-  readonly place: number;
+  readonly position: number;
   readonly drag: Drag;
   readonly onDown: () => void;
 }
 
-function Row({ page, message, place, drag, onDown }: RowProps): JSX.Element {
+function Row({ page, message, position, drag, onDown }: RowProps): JSX.Element {
   const { session, commands } = page;
   const world = session.world.value;
   const isSelected = session.message.value?.id === message.id;
   const name = messageName(message, world.network);
   const owner = ownerOfMessage(message, world, session.owners.value);
-  const hint = page.course.hint.value;
+  const hint = page.lessonProgress.hint.value;
   const isHinted = (label: string) =>
-    hint?.kind === "message" && hint.title === titleOf(message) && hint.press === label;
+    hint?.kind === "message" && hint.title === messageTitle(message) && hint.press === label;
   const sentence = messageSentence(message);
-  const isOver = drag.moving?.place === place;
+  const isOver = drag.moving?.position === position;
   const isDragged = drag.moving?.message === message.id;
   return (
     <li
@@ -96,19 +106,19 @@ function Row({ page, message, place, drag, onDown }: RowProps): JSX.Element {
         session.messageId.value = message.id;
       }}
     >
-      <span class="grip" aria-hidden="true" title={words.networkHint} onPointerDown={drag.start(message.id)}>
+      <span class="grip" aria-hidden="true" title={labels.networkHint} onPointerDown={drag.start(message.id)}>
         ⠿
       </span>
       <span class="message-text">
         <span
-          class={`pill ${owner === undefined ? "" : `pill-${owner}`} ${isRefusal(message) ? "pill-refusal" : ""}`}
-          title={message.ballot === undefined ? undefined : ballotWords(message.ballot, session.owners.value, world)}
+          class={`pill ${owner === undefined ? "" : `pill-${owner}`} ${isRejection(message) ? "pill-refusal" : ""}`}
+          title={message.ballot === undefined ? undefined : describeBallot(message.ballot, session.owners.value, world)}
         >
-          {titleOf(message)}
+          {messageTitle(message)}
         </span>
-        {message.copyOf !== undefined && <span class="tag">{words.copyOf(message.copyOf)}</span>}
+        {message.copyOf !== undefined && <span class="tag">{labels.copyOf(message.copyOf)}</span>}
         {isLate(message, world) && (
-          <span class="tag">{message.kind === "answer" ? words.staleAnswer : words.staleRequest}</span>
+          <span class="tag">{message.kind === "answer" ? labels.staleAnswer : labels.staleRequest}</span>
         )}
         <span class="message-body" title={sentence}>
           {sentence}
@@ -116,22 +126,22 @@ function Row({ page, message, place, drag, onDown }: RowProps): JSX.Element {
       </span>
       <span class="message-buttons">
         <Button
-          label={words.deliver}
-          isHinted={isHinted(words.deliver)}
-          name={`${words.deliver} ${name}`}
-          onPress={() => commands.message("deliver", message.id)}
+          label={labels.deliver}
+          isHinted={isHinted(labels.deliver)}
+          name={`${labels.deliver} ${name}`}
+          onPress={() => commands.applyToMessage("deliver", message.id)}
         />
         <Button
-          label={words.lose}
-          isHinted={isHinted(words.lose)}
-          name={`${words.lose} ${name}`}
-          onPress={() => commands.message("lose", message.id)}
+          label={labels.lose}
+          isHinted={isHinted(labels.lose)}
+          name={`${labels.lose} ${name}`}
+          onPress={() => commands.applyToMessage("lose", message.id)}
         />
         <Button
-          label={words.duplicate}
-          isHinted={isHinted(words.duplicate)}
-          name={`${words.duplicate} ${name}`}
-          onPress={() => commands.message("duplicate", message.id)}
+          label={labels.duplicate}
+          isHinted={isHinted(labels.duplicate)}
+          name={`${labels.duplicate} ${name}`}
+          onPress={() => commands.applyToMessage("duplicate", message.id)}
         />
       </span>
     </li>
@@ -141,44 +151,44 @@ function Row({ page, message, place, drag, onDown }: RowProps): JSX.Element {
 /** The general that determines a message's colour: the owner of its ballot, or the requester. */
 export function ownerOfMessage(message: Message, world: World, owners: readonly number[]): number | undefined {
   const ballot = message.kind === "request" ? message.ballot : undefined;
-  const owner = ballot === undefined ? undefined : ownerOf(ballot, owners);
+  const owner = ballot === undefined ? undefined : ballotOwner(ballot, owners);
   if (owner !== undefined) return owner;
-  const asker = message.kind === "request" ? message.from : message.to;
-  const index = world.generals.findIndex(({ name }) => name === asker);
+  const requester = message.kind === "request" ? message.from : message.to;
+  const index = world.generals.findIndex(({ name }) => name === requester);
   return index < 0 ? undefined : index;
 }
 
 /** Whether a message belongs to a request that has already completed. */
 export function isLate({ kind, to, from, attempt }: Message, { generals }: World): boolean {
-  const asker = generals.find(({ name }) => name === (kind === "answer" ? to : from));
-  return asker?.question?.attempt !== attempt;
+  const requester = generals.find(({ name }) => name === (kind === "answer" ? to : from));
+  return requester?.pendingRequest?.attempt !== attempt;
 }
 
 interface Drag {
-  readonly moving: { readonly message: number; readonly place: number } | undefined;
+  readonly moving: { readonly message: number; readonly position: number } | undefined;
   readonly start: (message: number) => (event: PointerEvent) => void;
 }
 
 /** Reorders rows by dragging their handle with a mouse or by touch. The row moves to the position under the pointer. */
 function useDrag(
   list: { readonly current: HTMLElement | null },
-  onDrop: (message: number, place: number) => void,
+  onDrop: (message: number, position: number) => void,
 ): Drag {
   const [moving, setMoving] = useState<Drag["moving"]>(undefined);
   const start = (message: number) => (event: PointerEvent) => {
     const grip = event.currentTarget as HTMLElement;
     event.preventDefault();
     grip.setPointerCapture(event.pointerId);
-    let place = placeAt(list.current, event.clientY);
-    setMoving({ message, place });
+    let position = rowIndexAt(list.current, event.clientY);
+    setMoving({ message, position });
     const onMove = ({ clientY }: PointerEvent) =>
-      setMoving({ message, place: (place = placeAt(list.current, clientY)) });
+      setMoving({ message, position: (position = rowIndexAt(list.current, clientY)) });
     const end = ({ type }: Event) => {
       grip.removeEventListener("pointermove", onMove);
       grip.removeEventListener("pointerup", end);
       grip.removeEventListener("pointercancel", end);
       setMoving(undefined);
-      if (type === "pointerup") onDrop(message, place);
+      if (type === "pointerup") onDrop(message, position);
     };
     grip.addEventListener("pointermove", onMove);
     grip.addEventListener("pointerup", end);
@@ -187,8 +197,8 @@ function useDrag(
   return { moving, start };
 }
 
-function placeAt(list: HTMLElement | null, clientY: number): number {
+function rowIndexAt(list: HTMLElement | null, clientY: number): number {
   const rows = [...(list?.children ?? [])];
-  const place = rows.findIndex((row) => clientY < row.getBoundingClientRect().bottom);
-  return place < 0 ? rows.length - 1 : place;
+  const position = rows.findIndex((row) => clientY < row.getBoundingClientRect().bottom);
+  return position < 0 ? rows.length - 1 : position;
 }

@@ -1,12 +1,12 @@
 import type { JSX } from "preact";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** The landing view: an introductory question and a way to explore its answer. */
-export function Opening(): JSX.Element {
-  const { question, words: story, begin, beginTitle, code, lessons } = words.opening;
+export function LandingPage(): JSX.Element {
+  const { question, words: story, begin, beginTitle, code, lessons } = labels.opening;
   return (
     <main class="opening">
-      <OpeningDrawing />
+      <LandingDrawing />
       <h1>{question}</h1>
       <p class="opening-words">{story}</p>
       <p>
@@ -25,7 +25,7 @@ const generals = [22, 78];
 const disks = [10, 50, 90];
 
 /** Two generals, three disks and the links between them. */
-function OpeningDrawing(): JSX.Element {
+function LandingDrawing(): JSX.Element {
   return (
     <svg viewBox="0 0 220 100" class="opening-drawing" aria-hidden="true">
       {generals.flatMap((from) => disks.map((to) => <line key={`${from} ${to}`} x1="34" y1={from} x2="180" y2={to} />))}

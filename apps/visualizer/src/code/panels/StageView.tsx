@@ -1,23 +1,23 @@
 import type { JSX } from "preact";
 import { Panel } from "../../ui/controls.tsx";
-import { labelPlace, ringPath } from "../../ui/rings.ts";
-import { type Happening, type Message, type World, agreed } from "../../world/index.ts";
+import { labelPosition, ringPath } from "../../ui/rings.ts";
+import { type WorldEvent, type Message, type World, agreementVerb } from "../../world/index.ts";
 import { type Value, describeValue, fieldsOf } from "../../language/index.ts";
-import { isRefusal, messageName } from "../describe.ts";
+import { isRejection, messageName } from "../describe.ts";
 import { isLate, ownerOfMessage } from "./Network.tsx";
 import type { Page } from "../page.ts";
 import {
   type Agreement,
   type PlacedMessage,
-  type Places,
+  type Layout,
   agreementsOf,
   memberSets,
-  placedMessages,
-  placesOf,
+  layoutMessages,
+  layoutProcesses,
   stageWidth,
 } from "./stage-layout.ts";
 import { acceptorViews, letterOf } from "./views.ts";
-import { words } from "../words.ts";
+import { labels } from "../words.ts";
 
 /** The maximum number of steps searched backwards for a proposer's last quorum. */
 const recentMax = 300;
@@ -34,26 +34,26 @@ export function StageView({ page }: { readonly page: Page }): JSX.Element {
   const world = session.world.value;
   const sets = memberSets(world.generals[session.selected.value]?.memory);
   const hasRings = world.generals.some(({ memory }) => memberSets(memory).length > 0);
-  const places = placesOf(world.generals.length, world.acceptors.length, hasRings);
-  const placed = placedMessages(world, places);
+  const places = layoutProcesses(world.generals.length, world.acceptors.length, hasRings);
+  const placed = layoutMessages(world, places);
   return (
-    <Panel label={words.stage} tab="network" class="stage">
+    <Panel label={labels.stage} tab="network" class="stage">
       <svg
         viewBox={`0 0 ${stageWidth} ${places.height}`}
         preserveAspectRatio="xMidYMin"
         class="stage-drawing"
         role="img"
-        aria-label={words.stageLabel(world.generals.length, world.acceptors.length, world.network.length)}
+        aria-label={labels.stageLabel(world.generals.length, world.acceptors.length, world.network.length)}
       >
         {sets.map((set, index) => (
           <MemberRing key={index} world={world} places={places} set={set} index={index} isJoint={sets.length > 1} />
         ))}
-        {agreementsOf(world, recentHappenings(page)).map((agreement) => (
+        {agreementsOf(world, recentEvents(page)).map((agreement) => (
           <AgreementRing key={agreement.general} world={world} places={places} agreement={agreement} />
         ))}
-        <Ways places={places} />
+        <Links places={places} />
         {placed.map((each) => (
-          <MessageWay key={each.message.id} page={page} placed={each} />
+          <MessagePath key={each.message.id} page={page} placed={each} />
         ))}
         {placed.map((each) => (
           <MessageDot key={each.message.id} page={page} placed={each} />
@@ -61,7 +61,7 @@ export function StageView({ page }: { readonly page: Page }): JSX.Element {
         <Generals page={page} places={places} />
         <AcceptorDots page={page} places={places} />
       </svg>
-      <ChosenNow page={page} />
+      <ChosenValues page={page} />
     </Panel>
   );
 }
@@ -73,7 +73,7 @@ interface ChosenProps {
 }
 
 /** Shows the chosen value of each key and, in the missile launch example, an icon once the launch is chosen. */
-export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
+export function ChosenValues({ page, describe }: ChosenProps): JSX.Element {
   const chosen = page.chosen.value.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const isLaunched = chosen.some(({ value }) => fieldsOf(value)["launched"] === true);
   return (
@@ -83,15 +83,15 @@ export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
           <svg viewBox="0 0 20 32" aria-hidden="true">
             <path d="M10 1c5 5 6 11 5 18l4 5v4l-5-3h-8l-5 3v-4l4-5C4 12 5 6 10 1z" />
           </svg>
-          {words.launched}
+          {labels.launched}
         </p>
       )}
-      {chosen.length === 0 && <p class="muted">{words.nothingChosen}</p>}
+      {chosen.length === 0 && <p class="muted">{labels.nothingChosen}</p>}
       {chosen.map(({ key, value, ballot, names }) => (
         <p key={key}>
           {describe === undefined
-            ? words.chosenNow(key, describeValue(value, 160), ballot, words.list(names))
-            : words.chosenBriefly(key, describe(value))}
+            ? labels.chosenNow(key, describeValue(value, 160), ballot, labels.list(names))
+            : labels.chosenBriefly(key, describe(value))}
         </p>
       ))}
     </div>
@@ -99,15 +99,15 @@ export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
 }
 
 /** Yields the events of the most recent steps, newest first. */
-export function* recentHappenings({ session }: Page): Generator<readonly Happening[]> {
-  const { run, film } = session.loaded.value;
+export function* recentEvents({ session }: Page): Generator<readonly WorldEvent[]> {
+  const { run, replayCache } = session.loaded.value;
   const path = session.path.value;
   for (let index = path.length - 1; index >= Math.max(0, path.length - recentMax); index--) {
-    yield film.happeningsAt(run, path[index] ?? 0);
+    yield replayCache.eventsAt(run, path[index] ?? 0);
   }
 }
 
-function Ways({ places }: { readonly places: Places }): JSX.Element {
+function Links({ places }: { readonly places: Layout }): JSX.Element {
   return (
     <g class="ways">
       {places.generals.flatMap((general, from) =>
@@ -119,27 +119,27 @@ function Ways({ places }: { readonly places: Places }): JSX.Element {
   );
 }
 
-function placesOfNames(world: World, places: Places, names: readonly string[]) {
+function acceptorPositions(world: World, places: Layout, names: readonly string[]) {
   return places.acceptors.filter((_, index) => names.includes(world.acceptors[index]?.name ?? ""));
 }
 
 interface RingProps {
   readonly world: World;
-  readonly places: Places;
+  readonly places: Layout;
 }
 
 function MemberRing(
   props: RingProps & { readonly set: readonly string[]; readonly index: number; readonly isJoint: boolean },
 ) {
   const { world, places, set, index, isJoint } = props;
-  const around = placesOfNames(world, places, set);
+  const around = acceptorPositions(world, places, set);
   const gap = setGaps[index] ?? 38;
-  const label = isJoint ? (words.sets[index] ?? "") : words.members;
+  const label = isJoint ? (labels.sets[index] ?? "") : labels.members;
   // Both rings usually start at the same acceptors, so one label goes above them and the other below.
   const lowest = around.reduce((low, place) => (place.y > low.y ? place : low), around[0] ?? { x: 0, y: 0 });
   const at =
     index === 0
-      ? labelPlace(around, (isJoint ? Math.max(...setGaps) : gap) + 5)
+      ? labelPosition(around, (isJoint ? Math.max(...setGaps) : gap) + 5)
       : { x: lowest.x, y: lowest.y + gap + 15 };
   return (
     <g class={`ring-set ring-set-${index}`}>
@@ -153,19 +153,21 @@ function MemberRing(
 
 function AgreementRing({ world, places, agreement }: RingProps & { readonly agreement: Agreement }): JSX.Element {
   const { general, handler, names, isQuorum } = agreement;
-  const around = placesOfNames(world, places, names);
+  const around = acceptorPositions(world, places, names);
   const name = world.generals[general]?.name ?? "";
   return (
     <path
       class={`ring general-${general} ${isQuorum ? "is-quorum" : ""}`}
       d={ringPath(around, ringGaps[general] ?? 29)}
     >
-      <title>{(isQuorum ? words.ringQuorum : words.ringSoFar)(name, agreed(handler), words.list(names))}</title>
+      <title>
+        {(isQuorum ? labels.ringQuorum : labels.ringSoFar)(name, agreementVerb(handler), labels.list(names))}
+      </title>
     </path>
   );
 }
 
-function Generals({ page, places }: { readonly page: Page; readonly places: Places }): JSX.Element {
+function Generals({ page, places }: { readonly page: Page; readonly places: Layout }): JSX.Element {
   const { session } = page;
   return (
     <g>
@@ -193,7 +195,7 @@ function Generals({ page, places }: { readonly page: Page; readonly places: Plac
   );
 }
 
-function AcceptorDots({ page, places }: { readonly page: Page; readonly places: Places }): JSX.Element {
+function AcceptorDots({ page, places }: { readonly page: Page; readonly places: Layout }): JSX.Element {
   const { session } = page;
   const world = session.world.value;
   return (
@@ -210,8 +212,8 @@ function AcceptorDots({ page, places }: { readonly page: Page; readonly places: 
             {isUp || <path class="node-cross" d={`M${x - 13} ${y - 13}l26 26m0-26l-26 26`} />}
             {slot !== undefined && (
               <text class="node-slot" x={slotX} y={y - 3}>
-                <SlotLine label={words.promised} cell={slot.promised} page={page} dy={0} />
-                <SlotLine label={words.accepted} cell={slot.accepted} page={page} dy={15} />
+                <SlotLine label={labels.promised} cell={slot.promised} page={page} dy={0} />
+                <SlotLine label={labels.accepted} cell={slot.accepted} page={page} dy={15} />
               </text>
             )}
           </g>
@@ -238,7 +240,7 @@ function SlotLine({ label, cell, page, dy }: SlotLineProps): JSX.Element {
 }
 
 /** The path that a message has travelled, drawn beneath all messages. */
-function MessageWay({ page, placed }: { readonly page: Page; readonly placed: PlacedMessage }): JSX.Element {
+function MessagePath({ page, placed }: { readonly page: Page; readonly placed: PlacedMessage }): JSX.Element {
   const { message, from, at } = placed;
   return <line class={dotClass(page, message)} x1={from.x} y1={from.y} x2={at.x} y2={at.y} />;
 }
@@ -250,7 +252,7 @@ function dotClass({ session }: Page, message: Message): string {
   return [
     `dot dot-${message.kind} general-${owner ?? 0}`,
     isSelected ? "is-selected" : "",
-    isRefusal(message) ? "is-refusal" : "",
+    isRejection(message) ? "is-refusal" : "",
     isLate(message, world) ? "is-late" : "",
   ].join(" ");
 }
@@ -259,13 +261,13 @@ function dotClass({ session }: Page, message: Message): string {
 function MessageDot({ page, placed }: { readonly page: Page; readonly placed: PlacedMessage }): JSX.Element {
   const { session, commands } = page;
   const { message, at, label, half } = placed;
-  const press = () => {
-    if (session.messageId.peek() === message.id) commands.message("deliver", message.id);
+  const onClick = () => {
+    if (session.messageId.peek() === message.id) commands.applyToMessage("deliver", message.id);
     else session.messageId.value = message.id;
   };
   return (
-    <g class={dotClass(page, message)} onClick={press}>
-      <title>{`${messageName(message, session.world.value.network)}. ${words.dotHint}`}</title>
+    <g class={dotClass(page, message)} onClick={onClick}>
+      <title>{`${messageName(message, session.world.value.network)}. ${labels.dotHint}`}</title>
       <rect x={at.x - half} y={at.y - 9} width={2 * half} height="18" rx="9" />
       <text x={at.x} y={at.y + 4}>
         {label}

@@ -1,18 +1,26 @@
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
-import { ballotWords, ownerOf } from "../describe.ts";
+import { describeBallot, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
-import { type AcceptorView, type Cell, type SlotRow, acceptorViews, noValue, proposerViews, watchOf } from "./views.ts";
-import { words } from "../words.ts";
+import {
+  type AcceptorView,
+  type Cell,
+  type SlotRow,
+  acceptorViews,
+  noValue,
+  proposerViews,
+  watchFrames,
+} from "./views.ts";
+import { labels } from "../words.ts";
 
 /** The acceptors' disks: what they promised and accepted, key by key. */
 export function Acceptors({ page }: { readonly page: Page }): JSX.Element {
   const { world, before } = page.session;
   const views = acceptorViews(world.value, before.value);
-  const heads = [words.acceptors, words.key, words.promised, words.accepted, words.state];
+  const heads = [labels.acceptors, labels.key, labels.promised, labels.accepted, labels.state];
   return (
-    <Panel label={words.acceptors} tab="state" class="acceptors">
-      <table class="state-table" aria-label={words.acceptors}>
+    <Panel label={labels.acceptors} tab="state" class="acceptors">
+      <table class="state-table" aria-label={labels.acceptors}>
         <thead>
           <tr>
             {heads.map((head, index) => (
@@ -39,7 +47,7 @@ function BallotNote({ page }: { readonly page: Page }): JSX.Element | null {
   );
   const highest = Math.max(0, ...ballots);
   if (highest === 0) return null;
-  return <p class="ballot-note">{words.ballotNote(highest, ballotWords(highest, owners.value, world.value))}</p>;
+  return <p class="ballot-note">{labels.ballotNote(highest, describeBallot(highest, owners.value, world.value))}</p>;
 }
 
 interface AcceptorProps {
@@ -54,7 +62,7 @@ function AcceptorRows({ page, view, index }: AcceptorProps): JSX.Element {
   const [
     first = (
       <td colSpan={3} class="muted">
-        {words.emptyDisk}
+        {labels.emptyDisk}
       </td>
     ),
     ...others
@@ -67,7 +75,7 @@ function AcceptorRows({ page, view, index }: AcceptorProps): JSX.Element {
         </th>
         {first}
         <td class="state-buttons" rowSpan={Math.max(1, rows.length)}>
-          {view.isUp ? <CrashButton page={page} view={view} index={index} /> : words.isDown}
+          {view.isUp ? <CrashButton page={page} view={view} index={index} /> : labels.isDown}
         </td>
       </tr>
       {others.map((row, place) => (
@@ -79,7 +87,7 @@ function AcceptorRows({ page, view, index }: AcceptorProps): JSX.Element {
       {view.failure !== undefined && (
         <tr>
           <td colSpan={5} class="bad">
-            {words.phases.failed(view.failure)}
+            {labels.phases.failed(view.failure)}
           </td>
         </tr>
       )}
@@ -92,7 +100,7 @@ function rowsOfSlot(page: Page, slot: SlotRow): readonly JSX.Element[] {
     return [
       <>
         <td>{slot.key}</td>
-        <CellOf page={page} cell={slot.value} span={2} />
+        <TableCell page={page} cell={slot.value} span={2} />
       </>,
     ];
   }
@@ -100,14 +108,14 @@ function rowsOfSlot(page: Page, slot: SlotRow): readonly JSX.Element[] {
   const ballots = (
     <>
       <td>{slot.key}</td>
-      <CellOf page={page} cell={slot.promised} />
-      <CellOf page={page} cell={slot.accepted} isChosen={isChosen} />
+      <TableCell page={page} cell={slot.promised} />
+      <TableCell page={page} cell={slot.accepted} isChosen={isChosen} />
     </>
   );
-  return slot.value.text === noValue ? [ballots] : [ballots, <CellOf page={page} cell={slot.value} span={3} />];
+  return slot.value.text === noValue ? [ballots] : [ballots, <TableCell page={page} cell={slot.value} span={3} />];
 }
 
-function CellOf({
+function TableCell({
   page,
   cell,
   span = 1,
@@ -119,13 +127,13 @@ function CellOf({
   readonly isChosen?: boolean;
 }): JSX.Element {
   const { owners, world } = page.session;
-  const owner = cell.ballot === undefined ? undefined : ownerOf(cell.ballot, owners.value);
-  const explained = cell.ballot === undefined ? undefined : ballotWords(cell.ballot, owners.value, world.value);
+  const owner = cell.ballot === undefined ? undefined : ballotOwner(cell.ballot, owners.value);
+  const explained = cell.ballot === undefined ? undefined : describeBallot(cell.ballot, owners.value, world.value);
   return (
     <td
       colSpan={span}
       class={`mono ${cell.isChanged ? "is-changed" : ""}`}
-      aria-description={cell.isChanged ? words.changed : undefined}
+      aria-description={cell.isChanged ? labels.changed : undefined}
     >
       {owner === undefined ? (
         cell.text
@@ -134,13 +142,13 @@ function CellOf({
           {cell.text}
         </span>
       )}
-      {isChosen && <span class="chosen"> {words.chosen}</span>}
+      {isChosen && <span class="chosen"> {labels.chosen}</span>}
     </td>
   );
 }
 
 function isHinted(page: Page, acceptor: string, label: string): boolean {
-  const hint = page.course.hint.value;
+  const hint = page.lessonProgress.hint.value;
   return hint?.kind === "acceptor" && hint.acceptor === acceptor && hint.press === label;
 }
 
@@ -148,9 +156,9 @@ function CrashButton({ page, view, index }: AcceptorProps): JSX.Element {
   return (
     <Button
       kind="quiet"
-      label={words.crash}
-      name={`${words.crash} ${view.name}`}
-      isHinted={isHinted(page, view.name, words.crash)}
+      label={labels.crash}
+      name={`${labels.crash} ${view.name}`}
+      isHinted={isHinted(page, view.name, labels.crash)}
       onPress={() => page.commands.crashAcceptor(index)}
     />
   );
@@ -169,7 +177,7 @@ function RestartRow({ page, view, index }: AcceptorProps): JSX.Element {
   return (
     <tr>
       <td colSpan={5} class="state-restart">
-        {button("kept", words.restartKept)} {button("wiped", words.restartWiped)}
+        {button("kept", labels.restartKept)} {button("wiped", labels.restartWiped)}
       </td>
     </tr>
   );
@@ -179,24 +187,24 @@ function RestartRow({ page, view, index }: AcceptorProps): JSX.Element {
 export function Proposers({ page }: { readonly page: Page }): JSX.Element {
   const { world, before } = page.session;
   return (
-    <Panel label={words.proposers} tab="state" class="proposers">
+    <Panel label={labels.proposers} tab="state" class="proposers">
       <ul class="proposer-list">
         {proposerViews(world.value, before.value).map(({ name, proposer, isUp, fields }, index) => (
           <li key={name} class={`general-${index}`}>
-            <strong>{name}</strong> <span class="muted">{words.proposer(proposer)}</span>
+            <strong>{name}</strong> <span class="muted">{labels.proposer(proposer)}</span>
             {isUp ? (
               <dl class="fields">
                 {fields.map((field) => (
                   <div key={field.name} class={field.isChanged ? "is-changed" : ""}>
                     <dt>{field.name}</dt>
-                    <dd class="mono" aria-description={field.isChanged ? words.changed : undefined}>
+                    <dd class="mono" aria-description={field.isChanged ? labels.changed : undefined}>
                       {field.text}
                     </dd>
                   </div>
                 ))}
               </dl>
             ) : (
-              <span class="muted"> {words.memoryGone}</span>
+              <span class="muted"> {labels.memoryGone}</span>
             )}
           </li>
         ))}
@@ -207,33 +215,34 @@ export function Proposers({ page }: { readonly page: Page }): JSX.Element {
 
 /** All variables of the selected general's calls. */
 export function Watch({ page }: { readonly page: Page }): JSX.Element {
-  const { world, before, stage, selected } = page.session;
+  const { world, before, compiled, selected } = page.session;
   const general = world.value.generals[selected.value];
-  const frames = general === undefined ? [] : watchOf(stage.value, general, before.value.generals[selected.value]);
+  const frames =
+    general === undefined ? [] : watchFrames(compiled.value, general, before.value.generals[selected.value]);
   return (
     <Panel
-      label={words.watch}
+      label={labels.watch}
       tab="state"
       class="watch"
       head={<span class={`count general-name-${selected.value}`}>{general?.name}</span>}
     >
-      {frames.length === 0 && <p class="empty">{words.noFrames(general?.name ?? "")}</p>}
+      {frames.length === 0 && <p class="empty">{labels.noFrames(general?.name ?? "")}</p>}
       {frames.map(({ functionName, place, variables }, index) => (
         <div key={`${frames.length - index} ${functionName}`} class="frame">
           <h3>
-            <code>{functionName}</code> <span class="muted">{words.lineOf(place.source, place.line)}</span>
+            <code>{functionName}</code> <span class="muted">{labels.lineOf(place.source, place.line)}</span>
           </h3>
           <dl class="fields">
             {variables.map((variable) => (
               <div key={variable.name} class={variable.isChanged ? "is-changed" : ""}>
                 <dt>{variable.name}</dt>
-                <dd class="mono" aria-description={variable.isChanged ? words.changed : undefined}>
+                <dd class="mono" aria-description={variable.isChanged ? labels.changed : undefined}>
                   {variable.text}
                 </dd>
               </div>
             ))}
           </dl>
-          {variables.length === 0 && <p class="muted">{words.noVariables}</p>}
+          {variables.length === 0 && <p class="muted">{labels.noVariables}</p>}
         </div>
       ))}
     </Panel>

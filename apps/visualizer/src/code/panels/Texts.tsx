@@ -6,11 +6,11 @@ import { Button, Panel } from "../../ui/controls.tsx";
 import { type Texts as BothTexts, engineSource, machineSource, positionOfGeneral } from "../../world/index.ts";
 import { Editor } from "./Editor.tsx";
 import { type Page, presetOfTexts } from "../page.ts";
-import { differenceOf, lineMarksOf } from "./views.ts";
-import { words } from "../words.ts";
+import { diffLines, lineMarksOf } from "./views.ts";
+import { labels } from "../words.ts";
 
 /** The delay between the last keystroke and compilation. */
-const settleMs = 350;
+const compileDebounceMs = 350;
 
 /** The editors for both source texts. The displayed code is the code that runs. */
 export function Texts({ page }: { readonly page: Page }): JSX.Element {
@@ -26,49 +26,49 @@ function Text({ page, text: which }: { readonly page: Page; readonly text: keyof
   const { session } = page;
   const source = which === "engine" ? engineSource : machineSource;
   const draft = session.drafts.value[which];
-  const right = rightTexts(page)[which];
+  const baseline = baselineSources(page)[which];
   const problems = session.problems.value.filter(({ position }) => position.source === source);
-  const differing = useMemo(() => differenceOf(draft, right), [draft, right]);
-  const [stage, world, before, selected] = [
-    session.stage.value,
+  const differing = useMemo(() => diffLines(draft, baseline), [draft, baseline]);
+  const [compiled, world, before, selected] = [
+    session.compiled.value,
     session.world.value,
     session.before.value,
     session.selected.value,
   ];
-  const isOwn = draft === session.run.value.scenario.texts[which];
+  const isUnedited = draft === session.run.value.scenario.texts[which];
   const marks = useMemo(
     () => ({
       // Line numbers of the running source do not apply to edited source.
-      ...(isOwn ? lineMarksOf(stage, world, before, source, selected) : { stands: [], ran: [] }),
+      ...(isUnedited ? lineMarksOf(compiled, world, before, source, selected) : { stands: [], ran: [] }),
       ...differing,
       problems: problems.map(({ position }) => position.line),
     }),
-    [stage, world, before, selected, isOwn, differing, session.problems.value],
+    [compiled, world, before, selected, isUnedited, differing, session.problems.value],
   );
   const general = world.generals[selected];
-  const position = general && positionOfGeneral(stage, general);
+  const position = general && positionOfGeneral(compiled, general);
   return (
     <Panel
-      label={words[which]}
+      label={labels[which]}
       class={`text text-${which}`}
       head={
         <TextHead
           page={page}
           which={which}
           differing={differing.changed.length + differing.gaps.length}
-          right={right}
+          baseline={baseline}
         />
       }
     >
       {problems.length > 0 && <Problems problems={problems} />}
       <Editor
-        label={words[which]}
+        label={labels[which]}
         text={draft}
         marks={marks}
         problems={problems}
-        follow={isOwn && position?.source === source ? position.line : undefined}
-        now={() => session.drafts.peek()[which]}
-        onEdit={(edited) => edit(page, which, edited)}
+        visibleLine={isUnedited && position?.source === source ? position.line : undefined}
+        latestText={() => session.drafts.peek()[which]}
+        onEdit={(edited) => handleEdit(page, which, edited)}
       />
     </Panel>
   );
@@ -78,23 +78,23 @@ interface TextHeadProps {
   readonly page: Page;
   readonly which: keyof BothTexts;
   readonly differing: number;
-  readonly right: string;
+  readonly baseline: string;
 }
 
-function TextHead({ page, which, differing, right }: TextHeadProps): JSX.Element {
+function TextHead({ page, which, differing, baseline }: TextHeadProps): JSX.Element {
   return (
     <>
-      <span class="subtitle">{which === "engine" ? words.engineSubtitle : words.machineSubtitle}</span>
+      <span class="subtitle">{which === "engine" ? labels.engineSubtitle : labels.machineSubtitle}</span>
       {differing > 0 && (
         <>
-          <span class="tag tag-changed">{words.changedLines(differing)}</span>
+          <span class="tag tag-changed">{labels.changedLines(differing)}</span>
           <Button
             kind="quiet"
-            label={words.reset}
+            label={labels.reset}
             onPress={() => {
               page.player.stop();
-              page.session.drafts.value = { ...page.session.drafts.peek(), [which]: right };
-              page.session.takeDrafts();
+              page.session.drafts.value = { ...page.session.drafts.peek(), [which]: baseline };
+              page.session.applyDrafts();
             }}
           />
         </>
@@ -106,10 +106,10 @@ function TextHead({ page, which, differing, right }: TextHeadProps): JSX.Element
 function Problems({ problems }: { readonly problems: readonly Problem[] }): JSX.Element {
   return (
     <div class="problems" role="status">
-      <p>{words.notRunning}</p>
+      <p>{labels.notRunning}</p>
       <ul>
         {problems.map(({ position, message }) => (
-          <li key={`${position.line} ${position.column} ${message}`}>{words.atLine(position.line, message)}</li>
+          <li key={`${position.line} ${position.column} ${message}`}>{labels.atLine(position.line, message)}</li>
         ))}
       </ul>
     </div>
@@ -117,19 +117,19 @@ function Problems({ problems }: { readonly problems: readonly Problem[] }): JSX.
 }
 
 /** The baseline for edited or broken source, taken from its preset. */
-function rightTexts(page: Page): BothTexts {
+function baselineSources(page: Page): BothTexts {
   const preset = page.preset.value;
   return { engine: preset.rightEngine, machine: preset.machine };
 }
 
-let settles: ReturnType<typeof setTimeout> | undefined;
+let compileTimer: ReturnType<typeof setTimeout> | undefined;
 
-function edit(page: Page, which: keyof BothTexts, text: string): void {
+function handleEdit(page: Page, which: keyof BothTexts, text: string): void {
   const { session } = page;
   page.player.stop();
   session.drafts.value = { ...session.drafts.peek(), [which]: text };
-  clearTimeout(settles);
-  settles = setTimeout(() => session.takeDrafts(), settleMs);
+  clearTimeout(compileTimer);
+  compileTimer = setTimeout(() => session.applyDrafts(), compileDebounceMs);
 }
 
 /** The scenario settings: source, generals and acceptors. */
@@ -156,9 +156,9 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
   return (
     <div class="setup">
       <label class="field setup-preset">
-        {words.preset}
+        {labels.preset}
         <select value={id} onChange={(event) => page.beginPreset(event.currentTarget.value)}>
-          {id === "" && <option value="">{words.ownTexts}</option>}
+          {id === "" && <option value="">{labels.ownTexts}</option>}
           {presets.map((each) => (
             <option key={each.id} value={each.id}>
               {each.title}
@@ -166,11 +166,11 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
           ))}
         </select>
       </label>
-      {count("generals", words.generalsCount, [1, 2, 3])}
-      {count("acceptors", words.acceptorsCount, [3, 4, 5])}
-      <Button label={words.newRun} onPress={() => page.begin(scenario)} />
+      {count("generals", labels.generalsCount, [1, 2, 3])}
+      {count("acceptors", labels.acceptorsCount, [3, 4, 5])}
+      <Button label={labels.newRun} onPress={() => page.begin(scenario)} />
       {session.earlier.value.length > 0 && (
-        <Button label={words.undo} name={words.undoEdit} title={words.undoEdit} onPress={() => page.undo()} />
+        <Button label={labels.undo} name={labels.undoEdit} title={labels.undoEdit} onPress={() => page.undo()} />
       )}
       {preset !== undefined && <p class="setup-words">{preset.words}</p>}
     </div>

@@ -13,7 +13,7 @@ const style = HighlightStyle.define([
   { tag: tags.definition(tags.function(tags.variableName)), color: "var(--code-name)", fontWeight: "600" },
 ]);
 
-const looks = EditorView.theme({
+const theme = EditorView.theme({
   "&": { color: "var(--ink)", backgroundColor: "transparent", fontSize: "var(--code-size)" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "var(--code-line)", overflow: "visible" },
@@ -30,4 +30,4 @@ const looks = EditorView.theme({
 });
 
 /** The colours of the editors: custom properties, so that they follow the theme. */
-export const colours: Extension = [syntaxHighlighting(style), looks];
+export const colours: Extension = [syntaxHighlighting(style), theme];

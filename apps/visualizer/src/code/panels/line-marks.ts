@@ -2,7 +2,7 @@ import { type EditorState, type Extension, RangeSetBuilder, StateEffect, StateFi
 import { Decoration, type DecorationSet, EditorView, GutterMarker, gutter } from "@codemirror/view";
 
 /** The start position of the statement that a general (a client program) executes next. */
-export interface Stand {
+export interface ExecutionPoint {
   readonly line: number;
   readonly column: number;
   readonly general: number;
@@ -12,7 +12,7 @@ export interface Stand {
 
 /** The highlighted lines of one source text. Line numbers start at 1. */
 export interface LineMarks {
-  readonly stands: readonly Stand[];
+  readonly stands: readonly ExecutionPoint[];
   /** Lines that an acceptor ran at the last delivery. */
   readonly ran: readonly number[];
   /** Lines that differ from the correct source. */
@@ -44,8 +44,8 @@ function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
   for (const line of marks.changed) add(line, "line-changed");
   for (const line of marks.gaps) add(line, "line-gap");
   for (const line of marks.ran) add(line, "line-ran");
-  for (const line of new Set(marks.stands.map((stand) => stand.line))) {
-    const shown = standShown(marks, line);
+  for (const line of new Set(marks.stands.map((point) => point.line))) {
+    const shown = displayedPoint(marks, line);
     if (shown === undefined) continue;
     add(line, `line-at line-at-${shown.general}${shown.isSelected ? " line-at-selected" : ""}`);
   }
@@ -54,33 +54,33 @@ function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
     const { from, to } = doc.line(line);
     builder.add(from, from, Decoration.line({ class: classes.get(line)?.join(" ") ?? "" }));
     // A line can contain several statements. The underline covers the part that has not run yet.
-    const stand = standShown(marks, line);
-    const begins = stand === undefined ? to : from + stand.column - 1;
-    if (stand !== undefined && begins < to) {
-      builder.add(begins, to, Decoration.mark({ class: `statement-at statement-at-${stand.general}` }));
+    const point = displayedPoint(marks, line);
+    const begins = point === undefined ? to : from + point.column - 1;
+    if (point !== undefined && begins < to) {
+      builder.add(begins, to, Decoration.mark({ class: `statement-at statement-at-${point.general}` }));
     }
   }
   return builder.finish();
 }
 
 /** A line has only one colour, and the selected general takes precedence. */
-function standShown({ stands }: LineMarks, line: number): Stand | undefined {
-  const here = stands.filter((stand) => stand.line === line);
+function displayedPoint({ stands }: LineMarks, line: number): ExecutionPoint | undefined {
+  const here = stands.filter((point) => point.line === line);
   return here.find(({ isSelected }) => isSelected) ?? here[0];
 }
 
-class Letters extends GutterMarker {
-  readonly stands: readonly Stand[];
+class LetterMarker extends GutterMarker {
+  readonly stands: readonly ExecutionPoint[];
   readonly hasProblem: boolean;
 
-  constructor(stands: readonly Stand[], hasProblem: boolean) {
+  constructor(stands: readonly ExecutionPoint[], hasProblem: boolean) {
     super();
     this.stands = stands;
     this.hasProblem = hasProblem;
   }
 
-  override eq(other: Letters): boolean {
-    const text = ({ stands, hasProblem }: Letters) =>
+  override eq(other: LetterMarker): boolean {
+    const text = ({ stands, hasProblem }: LetterMarker) =>
       `${stands.map(({ letter, isSelected }) => `${letter}${isSelected}`).join()} ${hasProblem}`;
     return text(this) === text(other);
   }
@@ -109,9 +109,9 @@ export const lineMarks: Extension = [
     lineMarker: (view, block) => {
       const { stands, problems } = view.state.field(marksField);
       const line = view.state.doc.lineAt(block.from).number;
-      const here = stands.filter((stand) => stand.line === line);
+      const here = stands.filter((point) => point.line === line);
       const hasProblem = problems.includes(line);
-      return here.length > 0 || hasProblem ? new Letters(here, hasProblem) : null;
+      return here.length > 0 || hasProblem ? new LetterMarker(here, hasProblem) : null;
     },
     lineMarkerChange: ({ transactions }) =>
       transactions.some(({ effects }) => effects.some((effect) => effect.is(showMarks))),

@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
 import { presets } from "../../texts/presets.ts";
-import { type Happening, type World, stageOf, startOf } from "../../world/index.ts";
-import { agreementsOf, memberSets, placedMessages, placesOf, stageWidth } from "./stage-layout.ts";
+import { type WorldEvent, type World, compileScenario, initialWorld } from "../../world/index.ts";
+import { agreementsOf, memberSets, layoutMessages, layoutProcesses, stageWidth } from "./stage-layout.ts";
 
 function startWorld(generals: number, acceptors: number): World {
   const [preset] = presets;
   if (preset === undefined) throw new Error("no preset");
-  const staged = stageOf({ texts: preset, generals, acceptors });
-  if (staged.kind === "problems") throw new Error(staged.problems.map(({ message }) => message).join());
-  return startOf(staged.stage);
+  const compileResult = compileScenario({ texts: preset, generals, acceptors });
+  if (compileResult.kind === "problems") throw new Error(compileResult.problems.map(({ message }) => message).join());
+  return initialWorld(compileResult.compiled);
 }
 
 describe("process and message layout", () => {
   it("positions all processes inside the drawing without overlap", () => {
     for (const generals of [1, 2, 3]) {
       for (const acceptors of [3, 4, 5]) {
-        const places = placesOf(generals, acceptors, acceptors === 4);
+        const places = layoutProcesses(generals, acceptors, acceptors === 4);
         const all = [...places.generals, ...places.acceptors];
         for (const [index, { x, y }] of all.entries()) {
           expect(x).toBeGreaterThan(20);
@@ -45,7 +45,7 @@ describe("process and message layout", () => {
       ...startWorld(1, 3),
       network: [message, { ...message, id: 2, copyOf: 1 }, { ...message, to: "B" }],
     };
-    const placed = placedMessages(world, placesOf(1, 3));
+    const placed = layoutMessages(world, layoutProcesses(1, 3));
     expect(placed.map((each) => each.message.id)).toEqual([1, 2]);
     expect(placed[0]?.at).not.toEqual(placed[1]?.at);
   });
@@ -54,7 +54,7 @@ describe("process and message layout", () => {
     const request = { kind: "request", handler: "adopt", from: "Lee", body: {}, ballot: undefined } as const;
     const names = ["A0", "A1", "A2", "A3", "A4"];
     const network = names.map((to, id) => ({ ...request, id, to, about: "adopt", attempt: 1, copyOf: undefined }));
-    const placed = placedMessages({ ...startWorld(2, 5), network }, placesOf(2, 5, true));
+    const placed = layoutMessages({ ...startWorld(2, 5), network }, layoutProcesses(2, 5, true));
     const heights = placed.map(({ at }) => at.y).toSorted((a, b) => a - b);
     expect(heights).toHaveLength(5);
     for (const [index, y] of heights.slice(1).entries()) expect(y - (heights[index] ?? 0)).toBeGreaterThanOrEqual(22);
@@ -63,7 +63,7 @@ describe("process and message layout", () => {
   it("highlights a proposer's last quorum until it restarts or is rejected", () => {
     const world = startWorld(2, 3);
     const running = { ...world, generals: world.generals.map((general) => ({ ...general, phase: "ready" as const })) };
-    const decided: Happening = { kind: "decided", general: 0, handler: "promise", names: ["A0", "A1"], as: "quorum" };
+    const decided: WorldEvent = { kind: "decided", general: 0, handler: "promise", names: ["A0", "A1"], as: "quorum" };
     expect(agreementsOf(running, [[decided]])).toEqual([
       { general: 0, handler: "promise", names: ["A0", "A1"], isQuorum: true },
     ]);

@@ -1,14 +1,14 @@
 import { type Value, fieldsOf } from "../../language/index.ts";
 import type { Point } from "../../ui/rings.ts";
-import type { Happening, Message, World } from "../../world/index.ts";
-import { isRefusal } from "../describe.ts";
-import { words } from "../words.ts";
+import type { WorldEvent, Message, World } from "../../world/index.ts";
+import { isRejection } from "../describe.ts";
+import { labels } from "../words.ts";
 
 /** The width of the drawing, in view box units. */
 export const stageWidth = 440;
 
 /** The process positions and the height of the drawing. */
-export interface Places {
+export interface Layout {
   readonly height: number;
   readonly generals: readonly Point[];
   readonly acceptors: readonly Point[];
@@ -18,7 +18,7 @@ export interface Places {
  * Positions generals on the left and acceptors on a shallow arc on the right. `hasRings` reserves space for the
  * outlines of member sets and their labels.
  */
-export function placesOf(generals: number, acceptors: number, hasRings = false): Places {
+export function layoutProcesses(generals: number, acceptors: number, hasRings = false): Layout {
   const height = hasRings || acceptors > 3 ? 320 : 240;
   const spread = (count: number, index: number, margin: number) =>
     count === 1 ? height / 2 : margin + ((height - 2 * margin) * index) / (count - 1);
@@ -47,24 +47,24 @@ export interface PlacedMessage {
 }
 
 /** The preferred positions of messages, as fractions of the path from the general. Messages shift to avoid overlaps. */
-const requestShare = 0.42;
-const answerShare = 0.7;
-const shares: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
+const requestFraction = 0.42;
+const responseFraction = 0.7;
+const fractions: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
 
 /** The text and size of message labels. */
 export interface LabelStyle {
   readonly labelOf: (message: Message) => string;
   /** Half the width of a label. */
-  readonly halfOf: (label: string) => number;
+  readonly halfWidthOf: (label: string) => number;
   readonly height: number;
   /** The horizontal distance to keep between a label and the center of a node. */
   readonly clearance?: number;
 }
 
-const compact: LabelStyle = { labelOf: abbreviationOf, halfOf: (label) => 7 + 3.6 * label.length, height: 18 };
+const compact: LabelStyle = { labelOf: abbreviationOf, halfWidthOf: (label) => 7 + 3.6 * label.length, height: 18 };
 
 /** Where each message in flight is drawn; those to or from unknown processes are left out. */
-export function placedMessages(world: World, places: Places, style: LabelStyle = compact): readonly PlacedMessage[] {
+export function layoutMessages(world: World, places: Layout, style: LabelStyle = compact): readonly PlacedMessage[] {
   // Prefer a place with a margin around the label; failing that, one where labels only touch.
   const gaps = [
     { x: 4, y: style.height + 4 },
@@ -77,36 +77,36 @@ export function placedMessages(world: World, places: Places, style: LabelStyle =
     const acceptor = world.acceptors.findIndex(({ name }) => name === (isRequest ? message.to : message.from));
     const [near, far] = [places.generals[general], places.acceptors[acceptor]];
     if (near === undefined || far === undefined) continue;
-    const wanted = isRequest ? requestShare : answerShare;
-    const nearest = shares.toSorted((a, b) => Math.abs(a - wanted) - Math.abs(b - wanted));
+    const wanted = isRequest ? requestFraction : responseFraction;
+    const nearest = fractions.toSorted((a, b) => Math.abs(a - wanted) - Math.abs(b - wanted));
     const label = style.labelOf(message);
-    const half = style.halfOf(label);
+    const half = style.halfWidthOf(label);
     const margin = style.clearance === undefined ? 0 : style.clearance + half;
     const points = nearest
-      .map((share) => between(near, far, share))
+      .map((fraction) => interpolate(near, far, fraction))
       .filter(({ x }) => x >= near.x + margin && x <= far.x - margin);
     const free = gaps.flatMap(
-      (gap) => points.find((point) => placed.every((other) => isClear(other, point, half, gap))) ?? [],
+      (gap) => points.find((point) => placed.every((other) => isClearOf(other, point, half, gap))) ?? [],
     );
-    const at = free[0] ?? points[0] ?? between(near, far, wanted);
+    const at = free[0] ?? points[0] ?? interpolate(near, far, wanted);
     placed.push({ message, from: isRequest ? near : far, at, label, half });
   }
   return placed;
 }
 
-function isClear({ at, half: other }: PlacedMessage, { x, y }: Point, half: number, gap: Point): boolean {
+function isClearOf({ at, half: other }: PlacedMessage, { x, y }: Point, half: number, gap: Point): boolean {
   return Math.abs(at.x - x) > half + other + gap.x || Math.abs(at.y - y) >= gap.y;
 }
 
 /** A short label for a message, such as `P 100` or `A ok`. */
 export function abbreviationOf(message: Message): string {
-  const { phase = "" } = words.phasesOfPaper.find(({ handler }) => handler === message.handler) ?? {};
+  const { phase = "" } = labels.phasesOfPaper.find(({ handler }) => handler === message.handler) ?? {};
   if (message.kind === "request") return `${phase} ${message.ballot ?? message.handler}`.trim();
-  return `${phase} ${isRefusal(message) ? words.no : words.ok}`.trim();
+  return `${phase} ${isRejection(message) ? labels.no : labels.ok}`.trim();
 }
 
-function between(from: Point, to: Point, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+function interpolate(from: Point, to: Point, fraction: number): Point {
+  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
 /** The acceptors that have agreed to a general's current or most recent request. */
@@ -118,20 +118,20 @@ export interface Agreement {
 }
 
 /** Computes which acceptors agree with each general. `recent` holds the preceding events, newest first. */
-export function agreementsOf(world: World, recent: Iterable<readonly Happening[]>): readonly Agreement[] {
+export function agreementsOf(world: World, recent: Iterable<readonly WorldEvent[]>): readonly Agreement[] {
   const found = new Map<number, Agreement | undefined>();
-  for (const [general, { question, phase }] of world.generals.entries()) {
+  for (const [general, { pendingRequest, phase }] of world.generals.entries()) {
     if (phase === "idle" || phase === "crashed") found.set(general, undefined);
-    if (question === undefined) continue;
-    const names = question.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
-    found.set(general, { general, handler: question.handler, names, isQuorum: false });
+    if (pendingRequest === undefined) continue;
+    const names = pendingRequest.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
+    found.set(general, { general, handler: pendingRequest.handler, names, isQuorum: false });
   }
-  for (const happenings of recent) {
+  for (const events of recent) {
     if (found.size === world.generals.length) break;
-    for (const happening of happenings) {
-      if (happening.kind === "started" && !found.has(happening.general)) found.set(happening.general, undefined);
-      if (happening.kind !== "decided" || found.has(happening.general)) continue;
-      const { general, handler, names, as } = happening;
+    for (const event of events) {
+      if (event.kind === "started" && !found.has(event.general)) found.set(event.general, undefined);
+      if (event.kind !== "decided" || found.has(event.general)) continue;
+      const { general, handler, names, as } = event;
       found.set(general, as === "quorum" ? { general, handler, names, isQuorum: true } : undefined);
     }
   }

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { presets } from "../../texts/presets.ts";
 import { Session } from "../session.ts";
 import { scenarioOf } from "../page.ts";
-import { acceptorViews, differenceOf, lineMarksOf, proposerViews, watchOf } from "./views.ts";
-import { toNextMessage } from "../drive.ts";
+import { acceptorViews, diffLines, lineMarksOf, proposerViews, watchFrames } from "./views.ts";
+import { actionsUntilNextMessage } from "../drive.ts";
 
-function launched(): Session {
+function newSession(): Session {
   const [preset] = presets;
   if (preset === undefined) throw new Error("no preset");
   return new Session(scenarioOf(preset));
@@ -13,10 +13,10 @@ function launched(): Session {
 
 /** A session in which the proposer Lee waits for promises, and acceptor A0 has just received the prepare. */
 function withOneDelivery(): Session {
-  const session = launched();
-  session.act({ kind: "start", general: 0 });
-  session.actAll(toNextMessage(session.stage.value, session.world.value, 0));
-  session.act({ kind: "deliver", message: session.world.value.network[0]?.id ?? -1 });
+  const session = newSession();
+  session.perform({ kind: "start", general: 0 });
+  session.performAll(actionsUntilNextMessage(session.compiled.value, session.world.value, 0));
+  session.perform({ kind: "deliver", message: session.world.value.network[0]?.id ?? -1 });
   return session;
 }
 
@@ -34,7 +34,7 @@ describe("acceptorViews", () => {
       },
     ]);
     expect(second?.slots).toEqual([]);
-    session.act({ kind: "lose", message: session.world.value.network[0]?.id ?? -1 });
+    session.perform({ kind: "lose", message: session.world.value.network[0]?.id ?? -1 });
     const [later] = acceptorViews(session.world.value, session.before.value);
     expect(later?.slots[0]).toMatchObject({ promised: { isChanged: false } });
   });
@@ -42,14 +42,14 @@ describe("acceptorViews", () => {
 
 describe("proposerViews", () => {
   it("shows the fields in each proposer's memory", () => {
-    const session = launched();
-    session.act({ kind: "start", general: 0 });
+    const session = newSession();
+    session.perform({ kind: "start", general: 0 });
     expect(proposerViews(session.world.value, session.before.value)[0]?.fields).toContainEqual({
       name: "counter",
       text: "0",
       isChanged: false,
     });
-    while (session.world.value.generals[0]?.phase === "ready") session.act({ kind: "step", general: 0 });
+    while (session.world.value.generals[0]?.phase === "ready") session.perform({ kind: "step", general: 0 });
     const [lee, ross] = proposerViews(session.world.value, session.world.value);
     expect(lee?.fields).toContainEqual({ name: "counter", text: "1", isChanged: false });
     expect(ross?.fields).toContainEqual({ name: "counter", text: "0", isChanged: false });
@@ -62,11 +62,11 @@ describe("debugger watch list", () => {
     if (preset === undefined) throw new Error("no preset");
     const machine = "async function general(name) {\n  const ring = [];\n  ring.push(ring);\n  return 1;\n}\n";
     const session = new Session({ ...scenarioOf(preset), texts: { engine: preset.engine, machine } });
-    session.act({ kind: "start", general: 0 });
-    for (let left = 2; left > 0; left -= 1) session.act({ kind: "step", general: 0 });
+    session.perform({ kind: "start", general: 0 });
+    for (let left = 2; left > 0; left -= 1) session.perform({ kind: "step", general: 0 });
     const [general] = session.world.value.generals;
     if (general === undefined) throw new Error("no general");
-    const [frame] = watchOf(session.stage.value, general, session.before.value.generals[0]);
+    const [frame] = watchFrames(session.compiled.value, general, session.before.value.generals[0]);
     expect(frame?.variables.map(({ name, isChanged }) => [name, isChanged])).toEqual([
       ["name", false],
       ["ring", true],
@@ -74,16 +74,16 @@ describe("debugger watch list", () => {
   });
 
   it("lists the call frames with their variables, innermost first", () => {
-    const session = launched();
-    const { stage } = session;
-    session.act({ kind: "start", general: 0 });
+    const session = newSession();
+    const { compiled } = session;
+    session.perform({ kind: "start", general: 0 });
     const watch = () => {
       const [world, before] = [session.world.value, session.before.value];
       const [general] = world.generals;
-      return general === undefined ? [] : watchOf(stage.value, general, before.generals[0]);
+      return general === undefined ? [] : watchFrames(compiled.value, general, before.generals[0]);
     };
     expect(watch().map(({ functionName }) => functionName)).toEqual(["general"]);
-    session.actAll(toNextMessage(stage.value, session.world.value, 0));
+    session.performAll(actionsUntilNextMessage(compiled.value, session.world.value, 0));
     expect(watch().map(({ functionName }) => functionName)).toEqual(["prepare", "execute", "general"]);
     expect(watch()[0]?.variables).toContainEqual({ name: "key", text: '"launch"', isChanged: false });
     expect(watch()[2]?.variables).toContainEqual({ name: "name", text: '"Lee"', isChanged: false });
@@ -93,7 +93,7 @@ describe("debugger watch list", () => {
 describe("lineMarksOf", () => {
   it("marks each client's current statement and the lines that the last acceptor executed", () => {
     const session = withOneDelivery();
-    const marks = lineMarksOf(session.stage.value, session.world.value, session.before.value, "engine", 0);
+    const marks = lineMarksOf(session.compiled.value, session.world.value, session.before.value, "engine", 0);
     const lines = session.run.value.scenario.texts.engine.split("\n");
     expect(marks.stands.map(({ line, letter }) => [lines[line - 1]?.includes("ask("), letter])).toEqual([[true, "L"]]);
     // Two statements on one line are distinguished by their start column.
@@ -105,19 +105,19 @@ describe("lineMarksOf", () => {
 
 describe("diff against the correct source", () => {
   it("marks lines that are not in the correct source as changed", () => {
-    expect(differenceOf("a\nb\nc", "a\nb\nc")).toEqual({ changed: [], gaps: [] });
-    expect(differenceOf("a\nx\nc", "a\nb\nc")).toEqual({ changed: [2], gaps: [] });
-    expect(differenceOf("a\nb\nx\nc\ny", "a\nb\nc")).toEqual({ changed: [3, 5], gaps: [] });
+    expect(diffLines("a\nb\nc", "a\nb\nc")).toEqual({ changed: [], gaps: [] });
+    expect(diffLines("a\nx\nc", "a\nb\nc")).toEqual({ changed: [2], gaps: [] });
+    expect(diffLines("a\nb\nx\nc\ny", "a\nb\nc")).toEqual({ changed: [3, 5], gaps: [] });
   });
 
   it("marks a gap where lines were deleted", () => {
-    expect(differenceOf("a\nc", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
-    expect(differenceOf("a\nb", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
+    expect(diffLines("a\nc", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
+    expect(diffLines("a\nb", "a\nb\nc")).toEqual({ changed: [], gaps: [2] });
   });
 
   it("finds exactly one difference in each broken preset and none in the others", () => {
     for (const { id, engine, rightEngine } of presets) {
-      const { changed, gaps } = differenceOf(engine, rightEngine);
+      const { changed, gaps } = diffLines(engine, rightEngine);
       expect([id, changed.length + gaps.length]).toEqual([id, engine === rightEngine ? 0 : 1]);
     }
   });

@@ -1,13 +1,13 @@
-import { type Value, describeValue, fieldsOf, looksSame } from "../../language/index.ts";
+import { type Value, describeValue, fieldsOf, isStructurallyEqual } from "../../language/index.ts";
 import {
   type General,
-  type Stage,
+  type CompiledScenario,
   type World,
   framesOfGeneral,
   positionOfGeneral,
   slotsOf,
 } from "../../world/index.ts";
-import type { LineMarks, Stand } from "./line-marks.ts";
+import type { LineMarks, ExecutionPoint } from "./line-marks.ts";
 
 /** A table cell: its text, and whether the last step changed it. */
 export interface Cell {
@@ -51,14 +51,14 @@ export function acceptorViews(world: World, before: World): readonly AcceptorVie
 function slotRow(key: string, slot: Value, old: Value): SlotRow {
   const [fields, before] = [fieldsOf(slot), fieldsOf(old)];
   if (typeof fields["promised"] !== "number") {
-    const isChanged = !looksSame(slot, old);
+    const isChanged = !isStructurallyEqual(slot, old);
     return { kind: "other", key, value: { text: describeValue(slot, 160), isChanged } };
   }
   const cell = (name: string): Cell => {
     const value = fields[name];
     return {
       text: value === undefined || value === 0 ? noValue : describeValue(value, 160),
-      isChanged: !looksSame(value, before[name]) && !(value === 0 && before[name] === undefined),
+      isChanged: !isStructurallyEqual(value, before[name]) && !(value === 0 && before[name] === undefined),
       ballot: typeof value === "number" && value > 0 ? value : undefined,
     };
   };
@@ -98,7 +98,7 @@ function namedCells(
   return entries.map(([name, value]) => ({
     name,
     text: describeValue(value, 160),
-    isChanged: before === undefined || !(name in before) || !looksSame(before[name], value),
+    isChanged: before === undefined || !(name in before) || !isStructurallyEqual(before[name], value),
   }));
 }
 
@@ -110,9 +110,13 @@ export interface FrameRows {
 }
 
 /** The call stack of a general, innermost call first, with the changes of the last step marked. */
-export function watchOf(stage: Stage, general: General, before: General | undefined): readonly FrameRows[] {
-  const frames = framesOfGeneral(stage, general);
-  const old = before === undefined ? [] : framesOfGeneral(stage, before);
+export function watchFrames(
+  compiled: CompiledScenario,
+  general: General,
+  before: General | undefined,
+): readonly FrameRows[] {
+  const frames = framesOfGeneral(compiled, general);
+  const old = before === undefined ? [] : framesOfGeneral(compiled, before);
   return frames.map(({ functionName, position, variables }, index) => {
     // Compare frames from the outermost one, which is stable while inner frames are pushed and popped.
     const match = old[old.length - (frames.length - index)];
@@ -128,14 +132,14 @@ export function letterOf(name: string): string {
 
 /** The marks of one source text: each general's position and the lines that an acceptor ran last. */
 export function lineMarksOf(
-  stage: Stage,
+  compiled: CompiledScenario,
   world: World,
   before: World,
   source: string,
   selected: number,
 ): Pick<LineMarks, "stands" | "ran"> {
-  const stands = world.generals.flatMap((general, index): readonly Stand[] => {
-    const position = positionOfGeneral(stage, general);
+  const stands = world.generals.flatMap((general, index): readonly ExecutionPoint[] => {
+    const position = positionOfGeneral(compiled, general);
     if (position?.source !== source) return [];
     const { line, column } = position;
     return [{ line, column, general: index, letter: letterOf(general.name), isSelected: index === selected }];
@@ -154,15 +158,15 @@ export interface Difference {
 }
 
 /** Diffs a text against the correct source, using the longest common subsequence of lines. */
-export function differenceOf(text: string, right: string): Difference {
-  const [a, b] = [text.split("\n"), right.split("\n")];
+export function diffLines(text: string, baseline: string): Difference {
+  const [a, b] = [text.split("\n"), baseline.split("\n")];
   const lengths = commonLengths(a, b);
   const changed: number[] = [];
   const gaps: number[] = [];
   let [i, j] = [0, 0];
   while (i < a.length || j < b.length) {
     if (i < a.length && a[i] === b[j]) [i, j] = [i + 1, j + 1];
-    else if (j < b.length && (i === a.length || at(lengths, i, j + 1) >= at(lengths, i + 1, j))) {
+    else if (j < b.length && (i === a.length || lengthAt(lengths, i, j + 1) >= lengthAt(lengths, i + 1, j))) {
       j++;
       gaps.push(Math.min(i + 1, a.length));
     } else changed.push(++i);
@@ -177,12 +181,15 @@ function commonLengths(a: readonly string[], b: readonly string[]): readonly Uin
   for (let i = a.length - 1; i >= 0; i--) {
     const row = lengths[i] as Uint16Array;
     for (let j = b.length - 1; j >= 0; j--) {
-      row[j] = a[i] === b[j] ? at(lengths, i + 1, j + 1) + 1 : Math.max(at(lengths, i + 1, j), at(lengths, i, j + 1));
+      row[j] =
+        a[i] === b[j]
+          ? lengthAt(lengths, i + 1, j + 1) + 1
+          : Math.max(lengthAt(lengths, i + 1, j), lengthAt(lengths, i, j + 1));
     }
   }
   return lengths;
 }
 
-function at(lengths: readonly Uint16Array[], i: number, j: number): number {
+function lengthAt(lengths: readonly Uint16Array[], i: number, j: number): number {
   return lengths[i]?.[j] ?? 0;
 }

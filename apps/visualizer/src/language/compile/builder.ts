@@ -1,8 +1,8 @@
 import { LimitReached } from "../errors.ts";
 import { limits } from "../limits.ts";
-import { type OperationName, numberOf } from "../operations/operations.ts";
+import { type OperationName, opcodes } from "../operations/operations.ts";
 import type { FunctionCode, Handler, HostNames, Problem, Value, VariableRange } from "../types.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 import { type Node, containsFunction, positionOfNode } from "./syntax.ts";
 
 /** The layout of a runtime scope: the slots currently allocated and the maximum needed. */
@@ -10,7 +10,7 @@ export interface SlotScope {
   readonly up: SlotScope | null;
   readonly level: number;
   next: number;
-  most: number;
+  slotCount: number;
 }
 
 /** A variable in scope: its slot, and whether its function may assign it. */
@@ -29,7 +29,7 @@ export interface Block {
   readonly up: Block | null;
   readonly builder: Builder;
   readonly names: Map<string, Local>;
-  readonly later: Set<string>;
+  readonly undeclared: Set<string>;
 }
 
 /** A construct that `break`, `continue` or `return` can exit: a loop, a switch, or a `try` with its handlers. */
@@ -39,7 +39,7 @@ export type Exit =
 
 /** The instruction ranges that a `try` handler covers, and its `finally` block, if any. */
 export interface Guard {
-  readonly pieces: { from: number; to: number }[];
+  readonly ranges: { from: number; to: number }[];
   openedAt: number;
   readonly finalizer: Node | undefined;
   readonly block: Block;
@@ -76,23 +76,23 @@ export class Builder {
     this.source = source;
     this.name = name;
     this.isAsync = isAsync;
-    this.root = { up: parent?.scope ?? null, level: 0, next: 0, most: 0 };
+    this.root = { up: parent?.scope ?? null, level: 0, next: 0, slotCount: 0 };
     this.scope = this.root;
-    this.block = { up: parent?.block ?? null, builder: this, names: new Map(), later: new Set() };
+    this.block = { up: parent?.block ?? null, builder: this, names: new Map(), undeclared: new Set() };
   }
 
   /** The index of the next instruction. */
-  get here(): number {
+  get nextAddress(): number {
     return this.#instructions.length;
   }
 
   /** Emits an instruction for a syntax node and returns its index. Throws LimitReached if there are too many. */
   emit(node: Node, operation: OperationName, a = 0, b = 0): number {
-    const at = this.here;
-    this.unit.room -= 1;
-    if (this.unit.room < 0) throw new LimitReached(words.textTooLarge);
+    const at = this.nextAddress;
+    this.unit.instructionBudget -= 1;
+    if (this.unit.instructionBudget < 0) throw new LimitReached(errorMessages.textTooLarge);
     const { line, column } = positionOfNode(this.source, node);
-    this.#instructions.push(numberOf[operation], a, b);
+    this.#instructions.push(opcodes[operation], a, b);
     this.#lines.push(line);
     this.#columns.push(column);
     this.#statements.push(this.#statement);
@@ -100,37 +100,37 @@ export class Builder {
   }
 
   /** Begins a statement. The debugger can pause at this boundary. */
-  mark(node: Node): void {
-    this.#statement = this.here;
+  beginStatement(node: Node): void {
+    this.#statement = this.nextAddress;
     this.emit(node, "statement");
   }
 
   /** Patches jumps to point to `target`, by default the next instruction. */
-  land(jumps: readonly number[], target: number = this.here): void {
+  patchJumps(jumps: readonly number[], target: number = this.nextAddress): void {
     for (const jump of jumps) this.#instructions[jump + 1] = target;
   }
 
-  literal(node: Node, value: undefined | null | boolean | number | string): void {
-    this.emit(node, "literal", this.unit.literal(value));
+  emitLiteral(node: Node, value: undefined | null | boolean | number | string): void {
+    this.emit(node, "literal", this.unit.internLiteral(value));
   }
 
-  problem(node: Node, message: string): void {
-    this.unit.problem(this.source, node, message);
+  reportProblem(node: Node, message: string): void {
+    this.unit.reportProblem(this.source, node, message);
   }
 
   /** Allocates slots in a scope until the end of the block. */
-  takeSlots(count: number, scope: SlotScope = this.scope): number {
+  allocateSlots(count: number, scope: SlotScope = this.scope): number {
     const slot = scope.next;
     scope.next += count;
-    scope.most = Math.max(scope.most, scope.next);
+    scope.slotCount = Math.max(scope.slotCount, scope.next);
     return slot;
   }
 
   /** Declares a variable in the block, from the next instruction on. */
-  declare(name: string, constant: boolean, isFunction = false, slot = this.takeSlots(1)): Local {
-    const local: Local = { name, scope: this.scope, slot, constant, isFunction, from: this.here };
+  declare(name: string, constant: boolean, isFunction = false, slot = this.allocateSlots(1)): Local {
+    const local: Local = { name, scope: this.scope, slot, constant, isFunction, from: this.nextAddress };
     this.block.names.set(name, local);
-    this.block.later.delete(name);
+    this.block.undeclared.delete(name);
     return local;
   }
 
@@ -138,46 +138,46 @@ export class Builder {
    * Compiles a block. At its end, its names go out of scope and its slots are freed and cleared, unless a closure may
    * still use them.
    */
-  inBlock(node: Node, later: readonly string[], body: () => void): void {
+  inBlock(node: Node, undeclared: readonly string[], body: () => void): void {
     const { next } = this.scope;
-    this.block = { up: this.block, builder: this, names: new Map(), later: new Set(later) };
+    this.block = { up: this.block, builder: this, names: new Map(), undeclared: new Set(undeclared) };
     body();
-    this.endNames();
+    this.closeVariableRanges();
     this.block = this.block.up as Block;
-    this.release(node, next);
+    this.releaseSlots(node, next);
   }
 
   /** Compiles code that gets its own runtime scope. The caller ends the scope with `popScopes`. */
   inScope(node: Node, body: () => void): void {
     const push = this.emit(node, "pushScope");
-    this.scope = { up: this.scope, level: this.scope.level + 1, next: 0, most: 0 };
+    this.scope = { up: this.scope, level: this.scope.level + 1, next: 0, slotCount: 0 };
     body();
-    this.#instructions[push + 1] = this.scope.most;
+    this.#instructions[push + 1] = this.scope.slotCount;
     this.scope = this.scope.up as SlotScope;
   }
 
   /** Frees the slots from `slot` upwards, unless a closure in `node` may still use them. */
-  release(node: Node, slot: number): void {
+  releaseSlots(node: Node, slot: number): void {
     if (containsFunction(node)) return;
-    this.clearFrom(node, slot);
+    this.clearSlotsFrom(node, slot);
     this.scope.next = slot;
   }
 
   /** Clears the used slots from `slot` upwards, so that equivalent states compare equal. */
-  clearFrom(node: Node, slot: number): void {
-    if (this.scope.most > slot) this.emit(node, "clear", slot, this.scope.most);
+  clearSlotsFrom(node: Node, slot: number): void {
+    if (this.scope.slotCount > slot) this.emit(node, "clear", slot, this.scope.slotCount);
   }
 
   /** The tables of the finished function. */
   finish(): FunctionCode {
-    this.endNames();
+    this.closeVariableRanges();
     return {
       name: this.name,
       source: this.source,
       isAsync: this.isAsync,
       parameterCount: this.parameterCount,
       hasRest: this.hasRest,
-      slotCount: this.root.most,
+      slotCount: this.root.slotCount,
       instructions: Int32Array.from(this.#instructions),
       lines: Int32Array.from(this.#lines),
       columns: Int32Array.from(this.#columns),
@@ -187,9 +187,9 @@ export class Builder {
     };
   }
 
-  private endNames(): void {
+  private closeVariableRanges(): void {
     for (const { name, scope, slot, from } of this.block.names.values()) {
-      this.#variables.push({ name, level: scope.level, slot, from, to: this.here });
+      this.#variables.push({ name, level: scope.level, slot, from, to: this.nextAddress });
     }
   }
 }
@@ -221,7 +221,7 @@ export class Unit {
   readonly top = new Map<string, TopName>();
   readonly problems: Problem[] = [];
   /** The remaining instruction budget. */
-  room: number = limits.instructions;
+  instructionBudget: number = limits.instructions;
   readonly #literalIndex = new Map<Value, number>();
 
   constructor(hostNames: HostNames, compilers: Compilers) {
@@ -229,7 +229,7 @@ export class Unit {
     this.compilers = compilers;
   }
 
-  problem(source: string, node: Node, message: string): void {
+  reportProblem(source: string, node: Node, message: string): void {
     const position = positionOfNode(source, node);
     const known = this.problems.some(
       (other) =>
@@ -242,7 +242,7 @@ export class Unit {
   }
 
   /** The index of a literal. Equal primitives share an index. */
-  literal(value: Value): number {
+  internLiteral(value: Value): number {
     // A Map treats -0 as 0.
     if (Object.is(value, -0)) return this.literals.push(value) - 1;
     const known = this.#literalIndex.get(value);

@@ -1,67 +1,67 @@
 import type { Builder } from "./builder.ts";
 import { loadName, storeName } from "./names.ts";
 import type { OperationName } from "../operations/operations.ts";
-import { bind, plainKey } from "./patterns.ts";
+import { bind, staticKeyOf } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 type Assignment = Extract<Node, { type: "AssignmentExpression" }>;
 type Update = Extract<Node, { type: "UpdateExpression" }>;
 type Member = Extract<Node, { type: "MemberExpression" }>;
 
 /** Compiles a simple or compound assignment. Leaves the value on the stack only if `isValueUsed`. */
-export function compileAssignment(builder: Builder, node: Assignment, wanted: boolean): void {
+export function compileAssignment(builder: Builder, node: Assignment, isValueUsed: boolean): void {
   const target = withoutTypes(node.left);
   const { expression } = builder.unit.compilers;
   if (node.operator === "=" && target.type !== "MemberExpression") {
     expression(builder, node.right);
-    if (wanted) builder.emit(node, "dup");
+    if (isValueUsed) builder.emit(node, "dup");
     return bind(builder, target, "assign");
   }
   const name = node.operator.slice(0, -1);
-  if (target.type === "MemberExpression") return assignMember(builder, node, target, wanted);
+  if (target.type === "MemberExpression") return assignMember(builder, node, target, isValueUsed);
   if (target.type !== "Identifier")
-    return builder.problem(target, words.notPart("This assignment target is", "use a variable"));
+    return builder.reportProblem(target, errorMessages.notPart("This assignment target is", "use a variable"));
   loadName(builder, target, target.name);
   if (isLogical(name)) {
     const decided = builder.emit(node, name);
     expression(builder, node.right);
-    builder.land([decided]);
+    builder.patchJumps([decided]);
   } else {
     expression(builder, node.right);
     builder.emit(node, name as OperationName);
   }
-  if (wanted) builder.emit(node, "dup");
+  if (isValueUsed) builder.emit(node, "dup");
   storeName(builder, target, target.name);
 }
 
 /** Compiles `target++` and `--target`. Leaves the value on the stack only if `isValueUsed`. */
-export function compileUpdate(builder: Builder, node: Update, wanted: boolean): void {
+export function compileUpdate(builder: Builder, node: Update, isValueUsed: boolean): void {
   const target = withoutTypes(node.argument);
-  const keepsOld = wanted && !node.prefix;
-  const change = (below: number): void => {
+  const keepsOld = isValueUsed && !node.prefix;
+  const emitIncrement = (below: number): void => {
     builder.emit(node, "toNumber");
     if (keepsOld) builder.emit(node, "tuck", below);
-    builder.literal(node, 1);
+    builder.emitLiteral(node, 1);
     builder.emit(node, node.operator === "++" ? "+" : "-");
   };
   if (target.type === "MemberExpression") {
     loadMember(builder, target);
     // The object and the key stay on the stack below the value until it is assigned.
-    change(2 + 1);
+    emitIncrement(2 + 1);
     builder.emit(node, "setAt");
-    if (keepsOld || !wanted) builder.emit(node, "pop");
+    if (keepsOld || !isValueUsed) builder.emit(node, "pop");
     return;
   }
   if (target.type !== "Identifier")
-    return builder.problem(target, words.notPart("This assignment target is", "use a variable"));
+    return builder.reportProblem(target, errorMessages.notPart("This assignment target is", "use a variable"));
   loadName(builder, target, target.name);
-  change(1);
-  if (wanted && node.prefix) builder.emit(node, "dup");
+  emitIncrement(1);
+  if (isValueUsed && node.prefix) builder.emit(node, "dup");
   storeName(builder, target, target.name);
 }
 
-function assignMember(builder: Builder, node: Assignment, target: Member, wanted: boolean): void {
+function assignMember(builder: Builder, node: Assignment, target: Member, isValueUsed: boolean): void {
   const { expression } = builder.unit.compilers;
   const name = node.operator.slice(0, -1) as "" | Exclude<OperationName, "">;
   let skipped: number | undefined;
@@ -78,14 +78,14 @@ function assignMember(builder: Builder, node: Assignment, target: Member, wanted
   if (skipped !== undefined) {
     // If the assignment is short-circuited, the object and the key remain on the stack below the field's value.
     const end = builder.emit(node, "jump");
-    builder.land([skipped]);
+    builder.patchJumps([skipped]);
     for (let below = 2; below > 0; below -= 1) {
       builder.emit(node, "lift", 1);
       builder.emit(node, "pop");
     }
-    builder.land([end]);
+    builder.patchJumps([end]);
   }
-  if (!wanted) builder.emit(node, "pop");
+  if (!isValueUsed) builder.emit(node, "pop");
 }
 
 /** Leaves the object, the key and the field's value on the stack. */
@@ -97,9 +97,9 @@ function loadMember(builder: Builder, target: Member): void {
 
 function loadOwnerAndKey(builder: Builder, target: Member): void {
   builder.unit.compilers.expression(builder, target.object);
-  const name = plainKey(builder, target.property, target.computed);
+  const name = staticKeyOf(builder, target.property, target.computed);
   if (name === undefined) builder.unit.compilers.expression(builder, target.property);
-  else builder.literal(target.property, name);
+  else builder.emitLiteral(target.property, name);
 }
 
 function isLogical(operator: string): operator is "&&" | "||" | "??" {

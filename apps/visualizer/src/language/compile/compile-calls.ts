@@ -1,41 +1,41 @@
 import type { Builder } from "./builder.ts";
-import { meaningOf, namespaces } from "./names.ts";
+import { resolveName, namespaces } from "./names.ts";
 import { nativeIndex } from "../library/natives-global.ts";
-import { callShape } from "../operations/operations-flow.ts";
-import { plainKey } from "./patterns.ts";
+import { encodeCallShape } from "../operations/operations-flow.ts";
+import { staticKeyOf } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
 /** Compiles `owner.name` and `owner[key]`; `ends` collects the jumps of `?.` to the end of the chain. */
 export function compileMember(builder: Builder, node: Of<"MemberExpression">, ends: number[]): void {
-  const native = nativeOf(builder, node);
+  const native = resolveNative(builder, node);
   if (native !== undefined) return void builder.emit(node, "native", native);
-  compileLink(builder, node.object, ends);
+  compileChainOperand(builder, node.object, ends);
   if (node.optional) ends.push(builder.emit(node, "endIfNothing"));
-  const name = plainKey(builder, node.property, node.computed);
+  const name = staticKeyOf(builder, node.property, node.computed);
   if (name === undefined) {
     builder.unit.compilers.expression(builder, node.property);
     builder.emit(node.property, "getAt");
   } else {
-    builder.emit(node.property, "get", builder.unit.literal(name));
+    builder.emit(node.property, "get", builder.unit.internLiteral(name));
   }
 }
 
 /** Compiles a call. `awaited` is set if the call follows `await` or is the return value of an async function. */
 export function compileCall(builder: Builder, node: Of<"CallExpression">, ends: number[], awaited: boolean): void {
   const callee = withoutTypes(node.callee);
-  if (callee.type === "Identifier" && callNamed(builder, node, callee.name, awaited)) return;
-  if (callee.type === "MemberExpression") return callMember(builder, node, callee, ends, awaited);
-  compileLink(builder, callee, ends);
+  if (callee.type === "Identifier" && tryCompileNamedCall(builder, node, callee.name, awaited)) return;
+  if (callee.type === "MemberExpression") return compileMethodCall(builder, node, callee, ends, awaited);
+  compileChainOperand(builder, callee, ends);
   if (node.optional) ends.push(builder.emit(node, "endIfNothing"));
   builder.emit(node, "call", 0, compileArguments(builder, node.arguments, awaited));
 }
 
 /** Compiles `await value` for a host call, a user-defined function or a plain value. */
 export function compileAwait(builder: Builder, node: Of<"AwaitExpression">): void {
-  if (!builder.isAsync) builder.problem(node, words.awaitOutside);
+  if (!builder.isAsync) builder.reportProblem(node, errorMessages.awaitOutside);
   compileAwaited(builder, node.argument);
 }
 
@@ -46,14 +46,14 @@ function compileAwaited(builder: Builder, annotated: Node): void {
   const call = value.type === "ChainExpression" ? withoutTypes(value.expression) : value;
   if (call.type === "CallExpression") compileCall(builder, call, ends, true);
   else builder.unit.compilers.expression(builder, value);
-  builder.land(ends);
+  builder.patchJumps(ends);
 }
 
 /** Compiles a return value. As in JavaScript, an async function awaits a returned call of a user-defined function. */
 export function compileReturned(builder: Builder, annotated: Node): void {
   const value = withoutTypes(annotated);
   const named = value.type === "CallExpression" && value.callee.type === "Identifier" ? value.callee.name : undefined;
-  const isHost = named !== undefined && meaningOf(builder, named).kind === "host";
+  const isHost = named !== undefined && resolveName(builder, named).kind === "host";
   // A host call always requires `await`, to make visible that it takes time.
   if (builder.isAsync && !isHost) compileAwaited(builder, value);
   else builder.unit.compilers.expression(builder, value);
@@ -63,39 +63,42 @@ export function compileReturned(builder: Builder, annotated: Node): void {
 export function compileNew(builder: Builder, node: Of<"NewExpression">): void {
   const isError = node.callee.type === "Identifier" && node.callee.name === "Error";
   if (!isError)
-    builder.problem(node, words.notPart("`new` is", "use plain objects and arrays; only `new Error(…)` works"));
+    builder.reportProblem(
+      node,
+      errorMessages.notPart("`new` is", "use plain objects and arrays; only `new Error(…)` works"),
+    );
   builder.emit(node, "callNative", nativeIndex.get("Error"), compileArguments(builder, node.arguments, false));
 }
 
 /** Compiles a call whose name resolves at compile time. Returns false if the name is an ordinary variable. */
-function callNamed(builder: Builder, node: Of<"CallExpression">, name: string, awaited: boolean): boolean {
-  const meaning = meaningOf(builder, name);
-  switch (meaning.kind) {
+function tryCompileNamedCall(builder: Builder, node: Of<"CallExpression">, name: string, awaited: boolean): boolean {
+  const resolution = resolveName(builder, name);
+  switch (resolution.kind) {
     case "host":
-      if (!awaited) builder.problem(node, words.notAwaited(name));
-      builder.emit(node, "callHost", meaning.index, compileArguments(builder, node.arguments, true));
+      if (!awaited) builder.reportProblem(node, errorMessages.notAwaited(name));
+      builder.emit(node, "callHost", resolution.index, compileArguments(builder, node.arguments, true));
       return true;
     case "native":
-      builder.emit(node, "callNative", meaning.index, compileArguments(builder, node.arguments, awaited));
+      builder.emit(node, "callNative", resolution.index, compileArguments(builder, node.arguments, awaited));
       return true;
     case "top":
-      if (meaning.top.code === undefined) return false;
-      if (meaning.top.isAsync && !awaited) builder.problem(node, words.notAwaited(name));
-      builder.emit(node, "callTop", meaning.top.code, compileArguments(builder, node.arguments, awaited));
+      if (resolution.top.code === undefined) return false;
+      if (resolution.top.isAsync && !awaited) builder.reportProblem(node, errorMessages.notAwaited(name));
+      builder.emit(node, "callTop", resolution.top.code, compileArguments(builder, node.arguments, awaited));
       return true;
     default:
       return false;
   }
 }
 
-function callMember(
+function compileMethodCall(
   builder: Builder,
   node: Of<"CallExpression">,
   callee: Of<"MemberExpression">,
   ends: number[],
   awaited: boolean,
 ): void {
-  const native = nativeOf(builder, callee);
+  const native = resolveNative(builder, callee);
   if (native !== undefined) {
     builder.emit(node, "callNative", native, compileArguments(builder, node.arguments, awaited));
     return;
@@ -106,20 +109,20 @@ function callMember(
     builder.emit(node, "call", 0, compileArguments(builder, node.arguments, awaited));
     return;
   }
-  compileLink(builder, callee.object, ends);
+  compileChainOperand(builder, callee.object, ends);
   if (callee.optional) ends.push(builder.emit(callee, "endIfNothing"));
-  const name = plainKey(builder, callee.property, callee.computed);
+  const name = staticKeyOf(builder, callee.property, callee.computed);
   if (name === undefined) {
     builder.unit.compilers.expression(builder, callee.property);
     builder.emit(callee.property, "callAt", 0, compileArguments(builder, node.arguments, awaited));
   } else {
     const shape = compileArguments(builder, node.arguments, awaited);
-    builder.emit(callee.property, "callMethod", builder.unit.literal(name), shape);
+    builder.emit(callee.property, "callMethod", builder.unit.internLiteral(name), shape);
   }
 }
 
 /** Compiles the operand to the left of a dot or bracket: part of the same chain, or any other expression. */
-function compileLink(builder: Builder, annotated: Node, ends: number[]): void {
+function compileChainOperand(builder: Builder, annotated: Node, ends: number[]): void {
   const node = withoutTypes(annotated);
   if (node.type === "MemberExpression") compileMember(builder, node, ends);
   else if (node.type === "CallExpression") compileCall(builder, node, ends, false);
@@ -127,14 +130,14 @@ function compileLink(builder: Builder, annotated: Node, ends: number[]): void {
 }
 
 /** Resolves a name such as `Math.max` to its built-in function. Reports an error if there is none. */
-function nativeOf(builder: Builder, node: Of<"MemberExpression">): number | undefined {
+function resolveNative(builder: Builder, node: Of<"MemberExpression">): number | undefined {
   const owner = withoutTypes(node.object);
   if (owner.type !== "Identifier" || node.computed || node.property.type !== "Identifier") return undefined;
-  if (!namespaces.has(owner.name) || !["unknown", "native"].includes(meaningOf(builder, owner.name).kind))
+  if (!namespaces.has(owner.name) || !["unknown", "native"].includes(resolveName(builder, owner.name).kind))
     return undefined;
   const name = `${owner.name}.${node.property.name}`;
   const index = nativeIndex.get(name);
-  if (index === undefined) builder.problem(node, words.noMethod(name));
+  if (index === undefined) builder.reportProblem(node, errorMessages.noMethod(name));
   return index ?? 0;
 }
 
@@ -143,7 +146,7 @@ function compileArguments(builder: Builder, args: Of<"CallExpression">["argument
   const { expression } = builder.unit.compilers;
   if (!args.some((arg) => arg.type === "SpreadElement")) {
     for (const arg of args) expression(builder, arg);
-    return callShape(args.length, awaited);
+    return encodeCallShape(args.length, awaited);
   }
   const [first] = args;
   if (first !== undefined) builder.emit(first, "array");
@@ -151,5 +154,5 @@ function compileArguments(builder: Builder, args: Of<"CallExpression">["argument
     expression(builder, arg.type === "SpreadElement" ? arg.argument : arg);
     builder.emit(arg, arg.type === "SpreadElement" ? "spreadArray" : "append");
   }
-  return callShape(-1, awaited);
+  return encodeCallShape(-1, awaited);
 }

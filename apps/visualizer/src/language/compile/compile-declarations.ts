@@ -2,15 +2,15 @@ import type { Builder } from "./builder.ts";
 import { storeLocal } from "./names.ts";
 import { bind } from "./patterns.ts";
 import { isMissing, type Node, withoutTypes } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
 /** Compiles `const` and `let`. The statement boundary has already been emitted. */
 export function compileDeclaration(builder: Builder, node: Of<"VariableDeclaration">): void {
-  if (node.kind === "var") builder.problem(node, words.notPart("`var` is", "use `const` or `let`"));
+  if (node.kind === "var") builder.reportProblem(node, errorMessages.notPart("`var` is", "use `const` or `let`"));
   else if (node.kind !== "const" && node.kind !== "let")
-    builder.problem(node, words.notPart("`using` is", "use `const`"));
+    builder.reportProblem(node, errorMessages.notPart("`using` is", "use `const`"));
   for (const { id, init } of node.declarations) {
     const value = isMissing(init) ? undefined : withoutTypes(init);
     const isFunction = value?.type === "ArrowFunctionExpression" || value?.type === "FunctionExpression";
@@ -18,7 +18,7 @@ export function compileDeclaration(builder: Builder, node: Of<"VariableDeclarati
       compileNamedFunction(builder, value, id.name, node.kind === "const", false);
       continue;
     }
-    if (value === undefined) builder.literal(id, undefined);
+    if (value === undefined) builder.emitLiteral(id, undefined);
     else builder.unit.compilers.expression(builder, value);
     bind(builder, id, node.kind === "const" ? "const" : "let");
   }

@@ -3,10 +3,10 @@ import type { Builder } from "./builder.ts";
 import { compileAssignment, compileUpdate } from "./compile-assignments.ts";
 import { compileAwait, compileCall, compileMember, compileNew } from "./compile-calls.ts";
 import { loadName } from "./names.ts";
-import { plainKey } from "./patterns.ts";
+import { staticKeyOf } from "./patterns.ts";
 import { isMissing, type Node, withoutTypes } from "./syntax.ts";
-import { rejected } from "./rejected.ts";
-import { words } from "../words.ts";
+import { unsupportedSyntaxMessage } from "./rejected.ts";
+import { errorMessages } from "../words.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
@@ -54,8 +54,8 @@ export function compileExpression(builder: Builder, annotated: Node): void {
         node.type === "FunctionExpression" ? (node.id?.name ?? "") : "",
       );
     default:
-      builder.problem(node, rejected(node));
-      builder.literal(node, undefined);
+      builder.reportProblem(node, unsupportedSyntaxMessage(node));
+      builder.emitLiteral(node, undefined);
   }
 }
 
@@ -71,22 +71,22 @@ export function compileEffect(builder: Builder, annotated: Node): void {
 function compileLiteral(builder: Builder, node: Of<"Literal">): void {
   const { value } = node;
   if (typeof value === "bigint" || value instanceof RegExp || !isMissing(node.regex) || !isMissing(node.bigint)) {
-    builder.problem(node, rejected(node));
-    return builder.literal(node, undefined);
+    builder.reportProblem(node, unsupportedSyntaxMessage(node));
+    return builder.emitLiteral(node, undefined);
   }
-  builder.literal(node, value);
+  builder.emitLiteral(node, value);
 }
 
 function compileIdentifier(builder: Builder, node: Of<"Identifier">): void {
-  if (node.name === "undefined") builder.literal(node, undefined);
-  else if (node.name === "Infinity") builder.literal(node, Number.POSITIVE_INFINITY);
-  else if (node.name === "NaN") builder.literal(node, Number.NaN);
+  if (node.name === "undefined") builder.emitLiteral(node, undefined);
+  else if (node.name === "Infinity") builder.emitLiteral(node, Number.POSITIVE_INFINITY);
+  else if (node.name === "NaN") builder.emitLiteral(node, Number.NaN);
   else loadName(builder, node, node.name);
 }
 
 function compileTemplate(builder: Builder, node: Of<"TemplateLiteral">): void {
   node.quasis.forEach((part, index) => {
-    builder.literal(part, part.value.cooked ?? part.value.raw);
+    builder.emitLiteral(part, part.value.cooked ?? part.value.raw);
     const expression = node.expressions[index];
     if (expression !== undefined) compileExpression(builder, expression);
   });
@@ -96,7 +96,8 @@ function compileTemplate(builder: Builder, node: Of<"TemplateLiteral">): void {
 function compileArray(builder: Builder, node: Of<"ArrayExpression">): void {
   builder.emit(node, "array");
   for (const element of node.elements) {
-    if (element === null) builder.problem(node, words.notPart("Arrays with holes are", "write `undefined`"));
+    if (element === null)
+      builder.reportProblem(node, errorMessages.notPart("Arrays with holes are", "write `undefined`"));
     else if (element.type === "SpreadElement") {
       compileExpression(builder, element.argument);
       builder.emit(element, "spreadArray");
@@ -115,15 +116,16 @@ function compileObject(builder: Builder, node: Of<"ObjectExpression">): void {
       builder.emit(part, "spreadObject");
       continue;
     }
-    if (part.kind !== "init") builder.problem(part, words.notPart("`get` and `set` are", "use a function"));
-    const name = plainKey(builder, part.key, part.computed);
+    if (part.kind !== "init")
+      builder.reportProblem(part, errorMessages.notPart("`get` and `set` are", "use a function"));
+    const name = staticKeyOf(builder, part.key, part.computed);
     if (name === undefined) compileExpression(builder, part.key);
     const value = withoutTypes(part.value);
     const isFunction = value.type === "ArrowFunctionExpression" || value.type === "FunctionExpression";
     if (isFunction) builder.unit.compilers.closure(builder, value, name ?? "");
     else compileExpression(builder, value);
     if (name === undefined) builder.emit(part, "setKey");
-    else builder.emit(part, "setField", builder.unit.literal(name));
+    else builder.emit(part, "setField", builder.unit.internLiteral(name));
   }
 }
 
@@ -132,13 +134,13 @@ const unaryOperations = { "!": "not", "-": "negate", "+": "toNumber", "~": "inve
 function compileUnary(builder: Builder, node: Of<"UnaryExpression">): void {
   if (node.operator === "delete") return compileDelete(builder, node);
   if (node.operator === "void") {
-    builder.problem(node, words.notPart("`void` is", "remove it"));
-    return builder.literal(node, undefined);
+    builder.reportProblem(node, errorMessages.notPart("`void` is", "remove it"));
+    return builder.emitLiteral(node, undefined);
   }
   const value = withoutTypes(node.argument);
   // Fold a negative literal into one value, so that it needs no runtime negation.
   if (node.operator === "-" && value.type === "Literal" && typeof value.value === "number") {
-    return builder.literal(node, -value.value);
+    return builder.emitLiteral(node, -value.value);
   }
   compileExpression(builder, value);
   builder.emit(node, unaryOperations[node.operator]);
@@ -147,21 +149,24 @@ function compileUnary(builder: Builder, node: Of<"UnaryExpression">): void {
 function compileDelete(builder: Builder, node: Of<"UnaryExpression">): void {
   const target = withoutTypes(node.argument);
   if (target.type !== "MemberExpression" || target.object.type === "Super") {
-    builder.problem(node, words.notPart("`delete` of anything but a field is", "write `delete object[key]`"));
-    return builder.literal(node, undefined);
+    builder.reportProblem(
+      node,
+      errorMessages.notPart("`delete` of anything but a field is", "write `delete object[key]`"),
+    );
+    return builder.emitLiteral(node, undefined);
   }
   compileExpression(builder, target.object);
-  const name = plainKey(builder, target.property, target.computed);
+  const name = staticKeyOf(builder, target.property, target.computed);
   if (name === undefined) compileExpression(builder, target.property);
-  else builder.literal(target.property, name);
+  else builder.emitLiteral(target.property, name);
   builder.emit(node, "deleteAt");
 }
 
 function compileBinary(builder: Builder, node: Of<"BinaryExpression">): void {
   if (node.operator === "==" || node.operator === "!=") return compileNullCheck(builder, node);
   if (node.operator === "instanceof") {
-    builder.problem(node, words.notPart("`instanceof` is", "check a field such as `kind`"));
-    return builder.literal(node, undefined);
+    builder.reportProblem(node, errorMessages.notPart("`instanceof` is", "check a field such as `kind`"));
+    return builder.emitLiteral(node, undefined);
   }
   compileExpression(builder, node.left);
   compileExpression(builder, node.right);
@@ -170,7 +175,7 @@ function compileBinary(builder: Builder, node: Of<"BinaryExpression">): void {
 
 function compileNullCheck(builder: Builder, node: Of<"BinaryExpression">): void {
   const isNull = (side: Node): boolean => side.type === "Literal" && side.value === null && side.raw === "null";
-  if (!isNull(node.right) && !isNull(node.left)) builder.problem(node, words.loose);
+  if (!isNull(node.right) && !isNull(node.left)) builder.reportProblem(node, errorMessages.loose);
   compileExpression(builder, isNull(node.right) ? node.left : node.right);
   builder.emit(node, "isNothing");
   if (node.operator === "!=") builder.emit(node, "not");
@@ -180,7 +185,7 @@ function compileLogical(builder: Builder, node: Of<"LogicalExpression">): void {
   compileExpression(builder, node.left);
   const decided = builder.emit(node, node.operator satisfies LogicalOperator);
   compileExpression(builder, node.right);
-  builder.land([decided]);
+  builder.patchJumps([decided]);
 }
 
 function compileConditional(builder: Builder, node: Of<"ConditionalExpression">): void {
@@ -188,9 +193,9 @@ function compileConditional(builder: Builder, node: Of<"ConditionalExpression">)
   const otherwise = builder.emit(node, "jumpIfFalse");
   compileExpression(builder, node.consequent);
   const end = builder.emit(node, "jump");
-  builder.land([otherwise]);
+  builder.patchJumps([otherwise]);
   compileExpression(builder, node.alternate);
-  builder.land([end]);
+  builder.patchJumps([end]);
 }
 
 function compileChain(builder: Builder, node: Of<"ChainExpression">): void {
@@ -198,5 +203,5 @@ function compileChain(builder: Builder, node: Of<"ChainExpression">): void {
   const chain = withoutTypes(node.expression);
   if (chain.type === "MemberExpression") compileMember(builder, chain, ends);
   else if (chain.type === "CallExpression") compileCall(builder, chain, ends, false);
-  builder.land(ends);
+  builder.patchJumps(ends);
 }

@@ -2,7 +2,7 @@ import { Builder } from "./builder.ts";
 import { compileReturned } from "./compile-calls.ts";
 import { bind } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 /** A function in the syntax tree. */
 export type FunctionNode = Extract<
@@ -20,14 +20,14 @@ export function compileClosure(builder: Builder, node: Node, name: string): void
 /** Compiles a function into its reserved index. Returns whether it captures outer variables. */
 export function compileFunction(parent: Builder, node: FunctionNode, name: string, index: number): boolean {
   const builder = new Builder(parent.unit, parent, parent.source, name, node.async);
-  if (node.generator) builder.problem(node, words.notPart("Generators are", "return an array"));
+  if (node.generator) builder.reportProblem(node, errorMessages.notPart("Generators are", "return an array"));
   compileParameters(builder, node.params);
   if (node.body.type === "BlockStatement") {
     builder.unit.compilers.statements(builder, node.body.body);
-    builder.literal(node, undefined);
+    builder.emitLiteral(node, undefined);
     builder.emit(node, "return");
   } else {
-    builder.mark(node.body);
+    builder.beginStatement(node.body);
     compileReturned(builder, node.body);
     builder.emit(node.body, "return");
   }
@@ -37,7 +37,7 @@ export function compileFunction(parent: Builder, node: FunctionNode, name: strin
 
 /** Calls put the arguments in the first slots. Defaults and destructuring patterns are applied from there. */
 function compileParameters(builder: Builder, parameters: readonly Node[]): void {
-  const first = builder.takeSlots(parameters.length);
+  const first = builder.allocateSlots(parameters.length);
   const rest = parameters.at(-1)?.type === "RestElement";
   builder.parameterCount = parameters.length - (rest ? 1 : 0);
   builder.hasRest = rest;
@@ -46,7 +46,7 @@ function compileParameters(builder: Builder, parameters: readonly Node[]): void 
     const target = parameter.type === "RestElement" ? parameter.argument : parameter;
     const plain = withoutTypes(target);
     if (plain.type === "Identifier") {
-      if (plain.name === "this") builder.problem(plain, words.reservedName("this"));
+      if (plain.name === "this") builder.reportProblem(plain, errorMessages.reservedName("this"));
       builder.declare(plain.name, false, false, slot);
       return;
     }

@@ -3,7 +3,7 @@ import { bind } from "./patterns.ts";
 import { compileDeclaration } from "./compile-declarations.ts";
 import { compileEffect } from "./compile-expressions.ts";
 import { isMissing, containsFunction, type Node } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 type Loop = Extract<Exit, { kind: "loop" | "switch" }>;
@@ -18,44 +18,44 @@ export function compileWhile(
   statement: CompileStatement,
 ): void {
   const loop = beginLoop(builder, "loop");
-  const top = builder.here;
+  const top = builder.nextAddress;
   const test = (): number => {
-    builder.mark(node.type === "WhileStatement" ? node : node.test);
+    builder.beginStatement(node.type === "WhileStatement" ? node : node.test);
     builder.unit.compilers.expression(builder, node.test);
     return builder.emit(node.test, "jumpIfFalse");
   };
   const first = node.type === "WhileStatement" ? test() : undefined;
-  compileRound(builder, loop, node.body, containsFunction(node.body), () => statement(builder, node.body));
+  compileIteration(builder, loop, node.body, containsFunction(node.body), () => statement(builder, node.body));
   const last = node.type === "DoWhileStatement" ? test() : undefined;
-  builder.land([builder.emit(node, "jump")], top);
-  builder.land([first ?? last ?? 0]);
+  builder.patchJumps([builder.emit(node, "jump")], top);
+  builder.patchJumps([first ?? last ?? 0]);
   endLoop(builder, loop, node);
 }
 
 /** Compiles `for (start; test; update)`: start and first test are one step, update and test another. */
 export function compileFor(builder: Builder, node: Of<"ForStatement">, statement: CompileStatement): void {
   const loop = beginLoop(builder, "loop");
-  const own = containsFunction(node);
-  const round = (): void => {
-    builder.mark(node);
+  const hasOwnScope = containsFunction(node);
+  const compileLoop = (): void => {
+    builder.beginStatement(node);
     if (node.init?.type === "VariableDeclaration") compileDeclaration(builder, node.init);
     else if (!isMissing(node.init)) compileEffect(builder, node.init);
-    const top = builder.here;
+    const top = builder.nextAddress;
     if (!isMissing(node.test)) {
       builder.unit.compilers.expression(builder, node.test);
       loop.breaks.push(builder.emit(node.test, "jumpIfFalse"));
     }
     builder.inBlock(node, [], () => {
       statement(builder, node.body);
-      builder.land(loop.continues);
+      builder.patchJumps(loop.continues);
     });
-    if (own) builder.emit(node, "freshScope");
-    builder.mark(node);
+    if (hasOwnScope) builder.emit(node, "freshScope");
+    builder.beginStatement(node);
     if (!isMissing(node.update)) compileEffect(builder, node.update);
-    builder.land([builder.emit(node, "jump")], top);
+    builder.patchJumps([builder.emit(node, "jump")], top);
   };
-  if (own) builder.inScope(node, () => builder.inBlock(node, [], round));
-  else builder.inBlock(node, [], round);
+  if (hasOwnScope) builder.inScope(node, () => builder.inBlock(node, [], compileLoop));
+  else builder.inBlock(node, [], compileLoop);
   endLoop(builder, loop, node);
 }
 
@@ -64,18 +64,18 @@ export function compileFor(builder: Builder, node: Of<"ForStatement">, statement
  * debugger step.
  */
 export function compileForOf(builder: Builder, node: Of<"ForOfStatement">, statement: CompileStatement): void {
-  if (node.await) builder.problem(node, words.notPart("`for await` is", "write `await` inside the loop"));
+  if (node.await) builder.reportProblem(node, errorMessages.notPart("`for await` is", "write `await` inside the loop"));
   const loop = beginLoop(builder, "loop");
-  const state = builder.takeSlots(2);
-  builder.mark(node);
+  const state = builder.allocateSlots(2);
+  builder.beginStatement(node);
   builder.unit.compilers.expression(builder, node.right);
   builder.emit(node.right, "iterate", state);
   const begin = builder.emit(node, "jump");
-  const top = builder.here;
-  builder.mark(node);
-  builder.land([begin]);
+  const top = builder.nextAddress;
+  builder.beginStatement(node);
+  builder.patchJumps([begin]);
   const end = builder.emit(node, "forOf", 0, state);
-  compileRound(builder, loop, node, containsFunction([node.left, node.body]), () => {
+  compileIteration(builder, loop, node, containsFunction([node.left, node.body]), () => {
     const { left } = node;
     if (left.type === "VariableDeclaration") {
       const [declared] = left.declarations;
@@ -85,8 +85,8 @@ export function compileForOf(builder: Builder, node: Of<"ForOfStatement">, state
     }
     statement(builder, node.body);
   });
-  builder.land([builder.emit(node, "jump")], top);
-  builder.land([end]);
+  builder.patchJumps([builder.emit(node, "jump")], top);
+  builder.patchJumps([end]);
   endLoop(builder, loop, node);
 }
 
@@ -97,8 +97,8 @@ export function compileSwitch(
   statements: (builder: Builder, nodes: readonly Node[]) => void,
 ): void {
   const exit = beginLoop(builder, "switch");
-  const slot = builder.takeSlots(1);
-  builder.mark(node);
+  const slot = builder.allocateSlots(1);
+  builder.beginStatement(node);
   builder.unit.compilers.expression(builder, node.discriminant);
   builder.emit(node, "store", slot);
   const jumps = node.cases.map((part) => {
@@ -114,25 +114,25 @@ export function compileSwitch(
     node.cases.forEach((part, index) => {
       const jump = jumps[index];
       hasDefault ||= jump === undefined;
-      builder.land([jump ?? otherwise]);
+      builder.patchJumps([jump ?? otherwise]);
       statements(builder, part.consequent);
     });
   });
-  if (!hasDefault) builder.land([otherwise]);
+  if (!hasDefault) builder.patchJumps([otherwise]);
   endLoop(builder, exit, node);
 }
 
 /** Compiles one loop iteration, in its own scope if closures created in it may outlive it. */
-function compileRound(builder: Builder, loop: Loop, part: Node, mayOutlive: boolean, body: () => void): void {
+function compileIteration(builder: Builder, loop: Loop, part: Node, mayOutlive: boolean, body: () => void): void {
   const { level } = builder.scope;
-  const round = (): void => {
+  const compileBody = (): void => {
     builder.inBlock(part, [], () => {
       body();
-      builder.land(loop.continues);
+      builder.patchJumps(loop.continues);
     });
   };
-  if (!mayOutlive) return round();
-  builder.inScope(part, round);
+  if (!mayOutlive) return compileBody();
+  builder.inScope(part, compileBody);
   builder.emit(part, "popScopes", level);
 }
 
@@ -145,10 +145,10 @@ function beginLoop(builder: Builder, kind: Loop["kind"]): Loop & { readonly firs
 /** Compiles the common exit of a loop: ends its scopes, and frees and clears its slots. */
 function endLoop(builder: Builder, loop: Loop & { readonly first: number }, node: Node): void {
   builder.exits.pop();
-  builder.land(loop.breaks);
+  builder.patchJumps(loop.breaks);
   builder.emit(node, "popScopes", builder.scope.level);
   // Closures created in a loop iteration keep that iteration's scope. Only closures in a switch use this scope's slots.
-  if (loop.kind === "switch") return builder.release(node, loop.first);
-  builder.clearFrom(node, loop.first);
+  if (loop.kind === "switch") return builder.releaseSlots(node, loop.first);
+  builder.clearSlotsFrom(node, loop.first);
   builder.scope.next = loop.first;
 }

@@ -1,6 +1,6 @@
 import type { Builder, Exit, Guard } from "./builder.ts";
 import type { CompileStatement } from "./compile-loops.ts";
-import { hopsTo } from "./names.ts";
+import { scopeDistanceTo } from "./names.ts";
 import { bind } from "./patterns.ts";
 import { isMissing, containsFunction, type Node } from "./syntax.ts";
 
@@ -11,41 +11,41 @@ export function compileTry(builder: Builder, node: Try, statement: CompileStatem
   const { next } = builder.scope;
   const { finalizer } = node;
   const outer = isMissing(finalizer) ? undefined : beginGuard(builder, finalizer);
-  compileCaught(builder, node, statement);
+  compileTryCatch(builder, node, statement);
   if (outer !== undefined && !isMissing(finalizer)) {
     endGuard(builder, outer);
     statement(builder, finalizer);
     const end = builder.emit(finalizer, "jump");
-    landGuard(builder, outer);
-    const slot = builder.takeSlots(1);
+    registerHandler(builder, outer);
+    const slot = builder.allocateSlots(1);
     builder.emit(finalizer, "store", slot);
     statement(builder, finalizer);
     builder.emit(finalizer, "load", slot);
     builder.emit(finalizer, "throw");
-    builder.land([end]);
+    builder.patchJumps([end]);
   }
-  builder.release(node, next);
+  builder.releaseSlots(node, next);
 }
 
 /** Compiles the `finally` blocks between the current position and the target of a `break` or `continue`. */
-export function leave(builder: Builder, node: Node, exit: Exit, statement: CompileStatement): void {
+export function compileFinalizersForJump(builder: Builder, node: Node, exit: Exit, statement: CompileStatement): void {
   finalizeDownTo(builder, node, builder.exits.indexOf(exit) + 1, statement);
 }
 
 /** Compiles all `finally` blocks that enclose a `return`. The return value is on the stack before and after them. */
-export function leaveAll(builder: Builder, node: Node, statement: CompileStatement): void {
+export function compileFinalizersForReturn(builder: Builder, node: Node, statement: CompileStatement): void {
   const finalizes = builder.exits.some((exit) => exit.kind === "guard" && exit.guard.finalizer !== undefined);
   if (!finalizes) return;
   // The stack does not survive a `catch` inside `finally`; a slot of the function's own scope does.
-  const slot = builder.takeSlots(1, builder.root);
-  builder.emit(node, "storeAbove", slot, hopsTo(builder, builder.root));
+  const slot = builder.allocateSlots(1, builder.root);
+  builder.emit(node, "storeAbove", slot, scopeDistanceTo(builder, builder.root));
   finalizeDownTo(builder, node, 0, statement);
   builder.emit(node, "popScopes", 0);
   builder.emit(node, "load", slot);
   builder.root.next -= 1;
 }
 
-function compileCaught(builder: Builder, node: Try, statement: CompileStatement): void {
+function compileTryCatch(builder: Builder, node: Try, statement: CompileStatement): void {
   const { handler } = node;
   if (isMissing(handler)) return statement(builder, node.block);
   const { next } = builder.scope;
@@ -53,33 +53,33 @@ function compileCaught(builder: Builder, node: Try, statement: CompileStatement)
   statement(builder, node.block);
   endGuard(builder, guard);
   const end = builder.emit(node, "jump");
-  landGuard(builder, guard);
+  registerHandler(builder, guard);
   // Clean up the state that the block left when it threw.
-  if (!containsFunction(node.block)) builder.clearFrom(handler, next);
+  if (!containsFunction(node.block)) builder.clearSlotsFrom(handler, next);
   builder.inBlock(handler, [], () => {
     if (isMissing(handler.param)) builder.emit(handler, "pop");
     else bind(builder, handler.param, "let");
     statement(builder, handler.body);
   });
-  builder.land([end]);
+  builder.patchJumps([end]);
 }
 
 function beginGuard(builder: Builder, finalizer: Node | undefined): Guard {
-  const { here, block, scope } = builder;
-  const guard: Guard = { pieces: [], openedAt: here, finalizer, block, scope };
+  const { nextAddress, block, scope } = builder;
+  const guard: Guard = { ranges: [], openedAt: nextAddress, finalizer, block, scope };
   builder.exits.push({ kind: "guard", guard });
   return guard;
 }
 
 function endGuard(builder: Builder, guard: Guard): void {
   builder.exits.pop();
-  guard.pieces.push({ from: guard.openedAt, to: builder.here });
+  guard.ranges.push({ from: guard.openedAt, to: builder.nextAddress });
 }
 
 /** Points the guarded ranges to this handler, which starts with the thrown value on the stack. */
-function landGuard(builder: Builder, guard: Guard): void {
-  for (const piece of guard.pieces) {
-    builder.handlers.push({ ...piece, target: builder.here, level: guard.scope.level });
+function registerHandler(builder: Builder, guard: Guard): void {
+  for (const piece of guard.ranges) {
+    builder.handlers.push({ ...piece, target: builder.nextAddress, level: guard.scope.level });
   }
 }
 
@@ -94,7 +94,7 @@ function finalizeDownTo(builder: Builder, node: Node, first: number, statement: 
     builder.exits.pop();
     if (exit.kind !== "guard") continue;
     const { guard } = exit;
-    guard.pieces.push({ from: guard.openedAt, to: builder.here });
+    guard.ranges.push({ from: guard.openedAt, to: builder.nextAddress });
     if (guard.finalizer === undefined) continue;
     builder.emit(node, "popScopes", guard.scope.level);
     builder.block = guard.block;
@@ -102,7 +102,7 @@ function finalizeDownTo(builder: Builder, node: Node, first: number, statement: 
     statement(builder, guard.finalizer);
   }
   builder.exits.push(...left);
-  for (const exit of left) if (exit.kind === "guard") exit.guard.openedAt = builder.here;
+  for (const exit of left) if (exit.kind === "guard") exit.guard.openedAt = builder.nextAddress;
   builder.block = block;
   builder.scope = scope;
 }

@@ -3,14 +3,14 @@ import { unset } from "../operations/operations-data.ts";
 import { callFunction } from "../threads.ts";
 import type { Compilation, FunctionCode, HostNames, Problem, Program, SourceText, Value } from "../types.ts";
 import { freezeDeep, isFunctionValue } from "../values.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 import { Builder, Unit } from "./builder.ts";
 import { compileExpression } from "./compile-expressions.ts";
 import { compileClosure, compileFunction } from "./compile-functions.ts";
 import { compileStatements } from "./compile-statements.ts";
 import { bind } from "./patterns.ts";
-import { rejected } from "./rejected.ts";
-import { type Node, type SyntaxTree, isMissing, isTypeOnly, namesIn, parse, withoutTypes } from "./syntax.ts";
+import { unsupportedSyntaxMessage } from "./rejected.ts";
+import { type Node, type SyntaxTree, isMissing, isTypeOnly, declaredNamesOf, parse, withoutTypes } from "./syntax.ts";
 
 /**
  * Compiles source texts into one program with a shared top-level scope, and evaluates its constants. Never throws: it
@@ -31,39 +31,41 @@ export function compile(sources: readonly SourceText[], hostNames: HostNames): C
     closure: compileClosure,
     statements: compileStatements,
   });
-  for (const [source, tree] of trees) collect(unit, source, tree);
-  const starts = trees.map(([source, tree]) => compiledTop(unit, source, tree));
+  for (const [source, tree] of trees) collectTopLevelNames(unit, source, tree);
+  const starts = trees.map(([source, tree]) => tryCompileTop(unit, source, tree));
   if (unit.problems.length > 0) return { kind: "problems", problems: unit.problems };
   return computeConstants(programOf(unit), starts);
 }
 
 /** Collects the top-level names before compilation, so that they can refer to each other in any order. */
-function collect(unit: Unit, source: string, tree: SyntaxTree): void {
+function collectTopLevelNames(unit: Unit, source: string, tree: SyntaxTree): void {
   const add = (name: string, node: Node, code: number | undefined, isAsync: boolean): void => {
     const known = unit.top.get(name);
     const isHost = unit.hostNames.globals.includes(name) || unit.hostNames.awaitable.includes(name);
-    if (known !== undefined) unit.problem(source, node, words.duplicate(name, `${known.source}, line ${known.line}`));
-    else if (isHost) unit.problem(source, node, words.duplicate(name, "the runtime"));
+    if (known !== undefined)
+      unit.reportProblem(source, node, errorMessages.duplicate(name, `${known.source}, line ${known.line}`));
+    else if (isHost) unit.reportProblem(source, node, errorMessages.duplicate(name, "the runtime"));
     else unit.top.set(name, { index: unit.top.size, source, line: node.loc?.start.line ?? 1, code, isAsync });
   };
   for (const statement of topStatements(tree)) {
     if (statement.type === "FunctionDeclaration") {
-      for (const [name, node] of namesIn(statement.id)) add(name, node, unit.reserveFunction(), statement.async);
+      for (const [name, node] of declaredNamesOf(statement.id))
+        add(name, node, unit.reserveFunction(), statement.async);
     } else if (statement.type === "VariableDeclaration") {
       for (const { id } of statement.declarations) {
-        for (const [name, node] of namesIn(id)) add(name, node, undefined, false);
+        for (const [name, node] of declaredNamesOf(id)) add(name, node, undefined, false);
       }
     }
   }
 }
 
 /** Like `compileTop`, but reports source that is too large or too deeply nested as a compile error. */
-function compiledTop(unit: Unit, source: string, tree: SyntaxTree): number {
+function tryCompileTop(unit: Unit, source: string, tree: SyntaxTree): number {
   try {
     return compileTop(unit, source, tree);
   } catch (error) {
     if (!(error instanceof LimitReached) && !(error instanceof RangeError)) throw error;
-    unit.problem(source, tree, words.textTooLarge);
+    unit.reportProblem(source, tree, errorMessages.textTooLarge);
     return 0;
   }
 }
@@ -80,22 +82,26 @@ function compileTop(unit: Unit, source: string, tree: SyntaxTree): number {
       compileConstants(builder, statement);
     } else if (statement.type !== "EmptyStatement") {
       const isPlain = statement.type.endsWith("Statement");
-      unit.problem(source, statement, isPlain ? words.topOnlyConstants : rejected(statement));
+      unit.reportProblem(
+        source,
+        statement,
+        isPlain ? errorMessages.topOnlyConstants : unsupportedSyntaxMessage(statement),
+      );
     }
   }
   const last = tree.body.at(-1) ?? tree;
-  builder.literal(last, undefined);
+  builder.emitLiteral(last, undefined);
   builder.emit(last, "return");
   return unit.functions.push(builder.finish()) - 1;
 }
 
 function compileConstants(builder: Builder, node: Extract<Node, { type: "VariableDeclaration" }>): void {
-  if (node.kind !== "const") builder.problem(node, words.topLet);
-  builder.mark(node);
+  if (node.kind !== "const") builder.reportProblem(node, errorMessages.topLet);
+  builder.beginStatement(node);
   for (const { id, init } of node.declarations) {
     const value = isMissing(init) ? undefined : withoutTypes(init);
     const isFunction = value?.type === "ArrowFunctionExpression" || value?.type === "FunctionExpression";
-    if (value === undefined) builder.literal(id, undefined);
+    if (value === undefined) builder.emitLiteral(id, undefined);
     else if (isFunction) builder.unit.compilers.closure(builder, value, id.type === "Identifier" ? id.name : "");
     else builder.unit.compilers.expression(builder, value);
     bind(builder, id, "top");
@@ -125,7 +131,10 @@ function computeConstants(program: Program, starts: readonly number[]): Compilat
   for (const code of starts) {
     const result = callFunction(program, { prototype: "function", name: "", code, scope: null }, []);
     if (result.kind === "failed") {
-      return { kind: "problems", problems: [{ position: result.position, message: words.topFailed(result.message) }] };
+      return {
+        kind: "problems",
+        problems: [{ position: result.position, message: errorMessages.topFailed(result.message) }],
+      };
     }
   }
   for (const value of program.topValues) freezeDeep(value);

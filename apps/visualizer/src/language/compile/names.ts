@@ -1,11 +1,11 @@
 import { nativeIndex } from "../library/natives-global.ts";
-import { refusedNames } from "../library/properties.ts";
-import { words } from "../words.ts";
+import { forbiddenNames } from "../library/properties.ts";
+import { errorMessages } from "../words.ts";
 import type { Block, Builder, Local, SlotScope, TopName } from "./builder.ts";
 import type { Node } from "./syntax.ts";
 
 /** What a name resolves to at a position in the source. */
-export type Meaning =
+export type Resolution =
   | { readonly kind: "local"; readonly local: Local }
   | { readonly kind: "top"; readonly top: TopName }
   | { readonly kind: "global" | "host" | "native"; readonly index: number }
@@ -20,7 +20,7 @@ export const namespaces: ReadonlySet<string> = new Set(
  * Resolves a name: variables from the innermost scope outwards, then top-level names, host names and built-in
  * functions.
  */
-export function meaningOf(builder: Builder, name: string): Meaning {
+export function resolveName(builder: Builder, name: string): Resolution {
   for (let block: Block | null = builder.block; block !== null; block = block.up) {
     const local = block.names.get(name);
     if (local !== undefined) {
@@ -29,7 +29,7 @@ export function meaningOf(builder: Builder, name: string): Meaning {
       }
       return { kind: "local", local };
     }
-    if (block.later.has(name)) return { kind: "early" };
+    if (block.undeclared.has(name)) return { kind: "early" };
   }
   const top = builder.unit.top.get(name);
   if (top !== undefined) return { kind: "top", top };
@@ -42,73 +42,78 @@ export function meaningOf(builder: Builder, name: string): Meaning {
 
 /** Puts the value of a name on the stack. */
 export function loadName(builder: Builder, node: Node, name: string): void {
-  const meaning = meaningOf(builder, name);
-  switch (meaning.kind) {
+  const resolution = resolveName(builder, name);
+  switch (resolution.kind) {
     case "local": {
-      const hops = hopsTo(builder, meaning.local.scope);
-      if (hops === 0) builder.emit(node, "load", meaning.local.slot);
-      else builder.emit(node, "loadAbove", meaning.local.slot, hops);
+      const hops = scopeDistanceTo(builder, resolution.local.scope);
+      if (hops === 0) builder.emit(node, "load", resolution.local.slot);
+      else builder.emit(node, "loadAbove", resolution.local.slot, hops);
       return;
     }
     case "top":
-      builder.emit(node, "loadTop", meaning.top.index);
+      builder.emit(node, "loadTop", resolution.top.index);
       return;
     case "global":
-      builder.emit(node, "loadGlobal", meaning.index);
+      builder.emit(node, "loadGlobal", resolution.index);
       return;
     case "native":
-      builder.emit(node, "native", meaning.index);
+      builder.emit(node, "native", resolution.index);
       return;
     case "host":
-      builder.problem(node, words.notAwaited(name));
-      return builder.literal(node, undefined);
+      builder.reportProblem(node, errorMessages.notAwaited(name));
+      return builder.emitLiteral(node, undefined);
     case "early":
     case "unknown":
-      reportUnusable(builder, node, name, meaning.kind);
-      return builder.literal(node, undefined);
+      reportUnusable(builder, node, name, resolution.kind);
+      return builder.emitLiteral(node, undefined);
   }
 }
 
 /** Compiles an assignment of the top of the stack to a named variable. */
 export function storeName(builder: Builder, node: Node, name: string): void {
-  const meaning = meaningOf(builder, name);
-  if (meaning.kind === "local") {
-    if (meaning.local.isFunction) builder.problem(node, words.assignedFunction(name));
-    else if (meaning.local.constant) builder.problem(node, words.assignedConstant(name));
-    return storeLocal(builder, node, meaning.local);
+  const resolution = resolveName(builder, name);
+  if (resolution.kind === "local") {
+    if (resolution.local.isFunction) builder.reportProblem(node, errorMessages.assignedFunction(name));
+    else if (resolution.local.constant) builder.reportProblem(node, errorMessages.assignedConstant(name));
+    return storeLocal(builder, node, resolution.local);
   }
-  if (meaning.kind === "early" || meaning.kind === "unknown") reportUnusable(builder, node, name, meaning.kind);
-  else if (meaning.kind === "top" && meaning.top.code === undefined) builder.problem(node, words.assignedTop(name));
-  else if (meaning.kind === "global") builder.problem(node, words.assignedGlobal(name));
-  else builder.problem(node, words.assignedFunction(name));
+  if (resolution.kind === "early" || resolution.kind === "unknown")
+    reportUnusable(builder, node, name, resolution.kind);
+  else if (resolution.kind === "top" && resolution.top.code === undefined)
+    builder.reportProblem(node, errorMessages.assignedTop(name));
+  else if (resolution.kind === "global") builder.reportProblem(node, errorMessages.assignedGlobal(name));
+  else builder.reportProblem(node, errorMessages.assignedFunction(name));
   builder.emit(node, "pop");
 }
 
 /** Pops the top of the stack into a variable. */
 export function storeLocal(builder: Builder, node: Node, local: Local): void {
-  const hops = hopsTo(builder, local.scope);
+  const hops = scopeDistanceTo(builder, local.scope);
   if (hops === 0) builder.emit(node, "store", local.slot);
   else builder.emit(node, "storeAbove", local.slot, hops);
 }
 
 /** Reports a compile error for a field name, such as `__proto__`, that would expose JavaScript internals. */
 export function checkFieldName(builder: Builder, node: Node, name: string): void {
-  if (refusedNames.has(name)) builder.problem(node, words.refusedName(name));
+  if (forbiddenNames.has(name)) builder.reportProblem(node, errorMessages.refusedName(name));
 }
 
 /** The number of scopes between the current scope and `wanted`. */
-export function hopsTo(builder: Builder, wanted: SlotScope): number {
+export function scopeDistanceTo(builder: Builder, wanted: SlotScope): number {
   let hops = 0;
   for (let scope: SlotScope | null = builder.scope; scope !== wanted && scope !== null; scope = scope.up) hops += 1;
   return hops;
 }
 
 function reportUnusable(builder: Builder, node: Node, name: string, kind: "early" | "unknown"): void {
-  builder.problem(node, kind === "early" ? words.usedEarly(name) : words.unknown(name, nearest(builder, name)));
+  builder.reportProblem(
+    node,
+    kind === "early" ? errorMessages.usedEarly(name) : errorMessages.unknown(name, findSimilarName(builder, name)),
+  );
 }
 
 /** The most similar name in scope, if any is close. */
-function nearest(builder: Builder, name: string): string | undefined {
+function findSimilarName(builder: Builder, name: string): string | undefined {
   const { top, hostNames } = builder.unit;
   const reachable = [...top.keys(), ...hostNames.globals, ...hostNames.awaitable, ...nativeIndex.keys(), ...namespaces];
   for (let block: Block | null = builder.block; block !== null; block = block.up) reachable.push(...block.names.keys());

@@ -1,7 +1,7 @@
 import type { Builder } from "./builder.ts";
 import { checkFieldName, storeLocal, storeName } from "./names.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 /** Whether the names of a pattern are new variables, variables that exist, or names of the top level. */
 export type Binding = "const" | "let" | "assign" | "top";
@@ -17,7 +17,7 @@ export function bind(builder: Builder, pattern: Node, binding: Binding): void {
     case "AssignmentPattern": {
       const given = builder.emit(target, "unlessUndefined");
       builder.unit.compilers.expression(builder, target.right);
-      builder.land([given]);
+      builder.patchJumps([given]);
       return bind(builder, target.left, binding);
     }
     case "ObjectPattern":
@@ -25,16 +25,16 @@ export function bind(builder: Builder, pattern: Node, binding: Binding): void {
     case "ArrayPattern":
       return bindArray(builder, target, binding);
     default:
-      builder.problem(
+      builder.reportProblem(
         target,
-        words.notPart("This assignment target is", "use a variable, a field or a destructuring pattern"),
+        errorMessages.notPart("This assignment target is", "use a variable, a field or a destructuring pattern"),
       );
       builder.emit(target, "pop");
   }
 }
 
 /** The key of a field in an object, a pattern or a member access: a name, or undefined for a computed one. */
-export function plainKey(builder: Builder, key: Node, computed: boolean): string | undefined {
+export function staticKeyOf(builder: Builder, key: Node, computed: boolean): string | undefined {
   let name: string | undefined;
   if (!computed && key.type === "Identifier") ({ name } = key);
   else if (key.type === "Literal" && typeof key.value === "string") name = key.value;
@@ -51,9 +51,9 @@ function bindName(builder: Builder, node: Node, name: string, binding: Binding):
 
 function bindMember(builder: Builder, node: Extract<Node, { type: "MemberExpression" }>): void {
   builder.unit.compilers.expression(builder, node.object);
-  const name = plainKey(builder, node.property, node.computed);
+  const name = staticKeyOf(builder, node.property, node.computed);
   if (name === undefined) builder.unit.compilers.expression(builder, node.property);
-  else builder.literal(node.property, name);
+  else builder.emitLiteral(node.property, name);
   builder.emit(node, "lift", 2);
   builder.emit(node, "setAt");
   builder.emit(node, "pop");
@@ -66,22 +66,22 @@ function bindObject(builder: Builder, pattern: Extract<Node, { type: "ObjectPatt
     builder.emit(part, "dup");
     if (part.type === "RestElement") {
       if (hasComputed)
-        builder.problem(
+        builder.reportProblem(
           part,
-          words.notPart("A rest element next to a computed key is", "copy the object and `delete` the field"),
+          errorMessages.notPart("A rest element next to a computed key is", "copy the object and `delete` the field"),
         );
       builder.emit(part, "restFields", builder.unit.literals.push(Object.freeze(names)) - 1);
       bind(builder, part.argument, binding);
       continue;
     }
-    const name = plainKey(builder, part.key, part.computed);
+    const name = staticKeyOf(builder, part.key, part.computed);
     if (name === undefined) {
       hasComputed = true;
       builder.unit.compilers.expression(builder, part.key);
       builder.emit(part, "getAt");
     } else {
       names.push(name);
-      builder.emit(part, "get", builder.unit.literal(name));
+      builder.emit(part, "get", builder.unit.internLiteral(name));
     }
     bind(builder, part.value, binding);
   }

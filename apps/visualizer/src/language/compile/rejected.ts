@@ -1,5 +1,5 @@
 import type { Node } from "./syntax.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 const explanations: Readonly<Record<string, readonly [what: string, instead: string]>> = {
   ClassDeclaration: ["Classes are", "use functions and plain objects"],
@@ -23,12 +23,12 @@ const explanations: Readonly<Record<string, readonly [what: string, instead: str
 };
 
 /** The error message for unsupported syntax. */
-export function rejected(node: Node): string {
+export function unsupportedSyntaxMessage(node: Node): string {
   if (node.type === "Literal") {
     return node.regex
-      ? words.notPart("Regular expressions are", "use string methods")
-      : words.notPart("BigInt values are", "use numbers");
+      ? errorMessages.notPart("Regular expressions are", "use string methods")
+      : errorMessages.notPart("BigInt values are", "use numbers");
   }
   const [what, instead] = explanations[node.type] ?? [`${node.type} is`, "use simpler constructs"];
-  return words.notPart(what, instead);
+  return errorMessages.notPart(what, instead);
 }

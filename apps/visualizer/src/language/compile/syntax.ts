@@ -43,23 +43,26 @@ export function containsFunction(part: unknown): boolean {
   if (Array.isArray(part)) return part.some(containsFunction);
   if (typeof part !== "object" || part === null) return false;
   const { type } = part as Partial<Node>;
-  if (type === undefined || type.startsWith("TS")) return type !== undefined && typeWrappers.has(type) && inside(part);
-  return functionTypes.has(type) || inside(part);
+  if (type === undefined || type.startsWith("TS"))
+    return type !== undefined && typeWrappers.has(type) && hasFunctionInChildren(part);
+  return functionTypes.has(type) || hasFunctionInChildren(part);
 }
 
 /** The names that a pattern declares, with their nodes. */
-export function namesIn(pattern: Node | null): readonly (readonly [name: string, node: Node])[] {
+export function declaredNamesOf(pattern: Node | null): readonly (readonly [name: string, node: Node])[] {
   switch (pattern?.type) {
     case "Identifier":
       return [[pattern.name, pattern]];
     case "ObjectPattern":
-      return pattern.properties.flatMap((part) => namesIn(part.type === "Property" ? part.value : part.argument));
+      return pattern.properties.flatMap((part) =>
+        declaredNamesOf(part.type === "Property" ? part.value : part.argument),
+      );
     case "ArrayPattern":
-      return pattern.elements.flatMap(namesIn);
+      return pattern.elements.flatMap(declaredNamesOf);
     case "AssignmentPattern":
-      return namesIn(pattern.left);
+      return declaredNamesOf(pattern.left);
     case "RestElement":
-      return namesIn(pattern.argument);
+      return declaredNamesOf(pattern.argument);
     default:
       return [];
   }
@@ -87,7 +90,7 @@ const functionTypes: ReadonlySet<string> = new Set([
   "FunctionDeclaration",
 ]);
 
-function inside(part: object): boolean {
+function hasFunctionInChildren(part: object): boolean {
   return Object.entries(part).some(([name, child]) => name !== "loc" && containsFunction(child));
 }
 

@@ -1,63 +1,69 @@
 import { fail, LimitReached } from "../errors.ts";
 import { limits } from "../limits.ts";
-import { callBack, charge, chargeList, type Machine, requireChangeable } from "../machine.ts";
+import { invokeCallback, charge, chargeList, type Machine, requireMutable } from "../machine.ts";
 import { joinText, textOf } from "./text.ts";
 import type { FunctionValue, Value } from "../types.ts";
-import { describeValue, isFunctionValue, isSame } from "../values.ts";
-import { words } from "../words.ts";
+import { describeValue, isFunctionValue, isStrictlyEqual } from "../values.ts";
+import { errorMessages } from "../words.ts";
 
 /** A built-in array method. */
 export type ArrayMethod = (machine: Machine, list: Value[], args: readonly Value[]) => Value;
 
 /** Checks that an argument of a native is a function, and fails otherwise. */
-export function functionArgument(value: Value, caller: string): FunctionValue {
-  return isFunctionValue(value) ? value : fail(words.needsFunction(caller, describeValue(value, 60)));
+export function requireFunction(value: Value, caller: string): FunctionValue {
+  return isFunctionValue(value) ? value : fail(errorMessages.needsFunction(caller, describeValue(value, 60)));
 }
 
-type Visit = (element: Value, answer: Value, index: number) => boolean;
+type Visit = (element: Value, result: Value, index: number) => boolean;
 
 /** Calls the function with each element, its index and the list, until `visit` stops the iteration. */
-function each(machine: Machine, list: readonly Value[], args: readonly Value[], caller: string, visit: Visit): void {
-  const callee = functionArgument(args[0], caller);
+function visitElements(
+  machine: Machine,
+  list: readonly Value[],
+  args: readonly Value[],
+  caller: string,
+  visit: Visit,
+): void {
+  const callee = requireFunction(args[0], caller);
   const { length } = list;
   charge(machine, length);
   for (let index = 0; index < length && index < list.length; index += 1) {
     const element = list[index];
-    if (visit(element, callBack(machine, callee, [element, index, list], caller), index)) return;
+    if (visit(element, invokeCallback(machine, callee, [element, index, list], caller), index)) return;
   }
 }
 
-function numberOr(value: Value, missing: number): number {
-  return value === undefined ? missing : Number(typeof value === "object" ? Number.NaN : value);
+function numberOr(value: Value, fallback: number): number {
+  return value === undefined ? fallback : Number(typeof value === "object" ? Number.NaN : value);
 }
 
-function flattened(machine: Machine, list: readonly Value[], depth: number, level = 0): Value[] {
-  if (level > limits.valueDepth) throw new LimitReached(words.tooDeepValue);
+function flatten(machine: Machine, list: readonly Value[], depth: number, level = 0): Value[] {
+  if (level > limits.valueDepth) throw new LimitReached(errorMessages.tooDeepValue);
   const flat: Value[] = [];
   for (const element of list) {
     charge(machine, 1);
-    if (Array.isArray(element) && depth >= 1) flat.push(...flattened(machine, element, depth - 1, level + 1));
+    if (Array.isArray(element) && depth >= 1) flat.push(...flatten(machine, element, depth - 1, level + 1));
     else flat.push(element);
-    if (flat.length > limits.arrayLength) throw new LimitReached(words.listTooLong(limits.arrayLength));
+    if (flat.length > limits.arrayLength) throw new LimitReached(errorMessages.listTooLong(limits.arrayLength));
   }
   return flat;
 }
 
-function sorted(machine: Machine, list: readonly Value[], args: readonly Value[], caller: string): Value[] {
-  if (args[0] === undefined) fail(words.needsComparison);
-  const callee = functionArgument(args[0], caller);
+function sortedCopy(machine: Machine, list: readonly Value[], args: readonly Value[], caller: string): Value[] {
+  if (args[0] === undefined) fail(errorMessages.needsComparison);
+  const callee = requireFunction(args[0], caller);
   charge(machine, list.length);
-  return list.toSorted((left, right) => numberOr(callBack(machine, callee, [left, right], caller), Number.NaN));
+  return list.toSorted((left, right) => numberOr(invokeCallback(machine, callee, [left, right], caller), Number.NaN));
 }
 
 function reduce(machine: Machine, list: readonly Value[], args: readonly Value[]): Value {
-  const callee = functionArgument(args[0], "reduce");
-  if (list.length === 0 && args.length < 2) fail(words.emptyReduce);
+  const callee = requireFunction(args[0], "reduce");
+  if (list.length === 0 && args.length < 2) fail(errorMessages.emptyReduce);
   charge(machine, list.length);
   let total = args.length < 2 ? list[0] : args[1];
   for (let index = args.length < 2 ? 1 : 0; index < list.length; index += 1) {
     charge(machine, 1);
-    total = callBack(machine, callee, [total, list[index], index, list], "reduce");
+    total = invokeCallback(machine, callee, [total, list[index], index, list], "reduce");
   }
   return total;
 }
@@ -67,22 +73,22 @@ function indexOf(machine: Machine, list: readonly Value[], [wanted, from]: reado
   const least = Math.trunc(numberOr(from, 0)) || 0;
   const first = least < 0 ? list.length + least : least;
   return list.findIndex(
-    (element, index) => index >= first && (isSame(element, wanted) || (alsoNaN && Object.is(element, wanted))),
+    (element, index) => index >= first && (isStrictlyEqual(element, wanted) || (alsoNaN && Object.is(element, wanted))),
   );
 }
 
 function push(machine: Machine, list: Value[], args: readonly Value[]): number {
-  requireChangeable(list);
+  requireMutable(list);
   chargeList(machine, list.length + args.length);
   return list.push(...args);
 }
 
-const searching: readonly (readonly [string, ArrayMethod])[] = [
+const searchMethods: readonly (readonly [string, ArrayMethod])[] = [
   [
     "some",
     (machine, list, args) => {
       let found = false;
-      each(machine, list, args, "some", (_, answer) => (found = Boolean(answer)));
+      visitElements(machine, list, args, "some", (_, result) => (found = Boolean(result)));
       return found;
     },
   ],
@@ -90,7 +96,7 @@ const searching: readonly (readonly [string, ArrayMethod])[] = [
     "every",
     (machine, list, args) => {
       let all = true;
-      each(machine, list, args, "every", (_, answer) => !(all = Boolean(answer)));
+      visitElements(machine, list, args, "every", (_, result) => !(all = Boolean(result)));
       return all;
     },
   ],
@@ -98,9 +104,9 @@ const searching: readonly (readonly [string, ArrayMethod])[] = [
     "find",
     (machine, list, args) => {
       let found: Value;
-      each(machine, list, args, "find", (element, answer) => {
-        if (answer) found = element;
-        return Boolean(answer);
+      visitElements(machine, list, args, "find", (element, result) => {
+        if (result) found = element;
+        return Boolean(result);
       });
       return found;
     },
@@ -109,9 +115,9 @@ const searching: readonly (readonly [string, ArrayMethod])[] = [
     "findIndex",
     (machine, list, args) => {
       let found = -1;
-      each(machine, list, args, "findIndex", (_, answer, index) => {
-        if (answer) found = index;
-        return Boolean(answer);
+      visitElements(machine, list, args, "findIndex", (_, result, index) => {
+        if (result) found = index;
+        return Boolean(result);
       });
       return found;
     },
@@ -121,32 +127,32 @@ const searching: readonly (readonly [string, ArrayMethod])[] = [
   ["at", (_machine, list, args) => list.at(numberOr(args[0], 0))],
 ];
 
-const making: readonly (readonly [string, ArrayMethod])[] = [
+const transformMethods: readonly (readonly [string, ArrayMethod])[] = [
   [
     "map",
     (machine, list, args) => {
-      const made: Value[] = [];
-      each(machine, list, args, "map", (_, answer) => made.push(answer) < 0);
-      return made;
+      const results: Value[] = [];
+      visitElements(machine, list, args, "map", (_, result) => results.push(result) < 0);
+      return results;
     },
   ],
   [
     "filter",
     (machine, list, args) => {
-      const made: Value[] = [];
-      each(machine, list, args, "filter", (element, answer) => Boolean(answer) && made.push(element) < 0);
-      return made;
+      const results: Value[] = [];
+      visitElements(machine, list, args, "filter", (element, result) => Boolean(result) && results.push(element) < 0);
+      return results;
     },
   ],
   [
     "flatMap",
     (machine, list, args) => {
-      const made: Value[] = [];
-      each(machine, list, args, "flatMap", (_, answer) => made.push(answer) < 0);
-      return flattened(machine, made, 1);
+      const results: Value[] = [];
+      visitElements(machine, list, args, "flatMap", (_, result) => results.push(result) < 0);
+      return flatten(machine, results, 1);
     },
   ],
-  ["flat", (machine, list, args) => flattened(machine, list, numberOr(args[0], 1))],
+  ["flat", (machine, list, args) => flatten(machine, list, numberOr(args[0], 1))],
   [
     "slice",
     (machine, list, args) => {
@@ -164,24 +170,24 @@ const making: readonly (readonly [string, ArrayMethod])[] = [
     },
   ],
   ["join", (machine, list, args) => joinText(machine, list, args[0] === undefined ? "," : textOf(machine, args[0]))],
-  ["toSorted", (machine, list, args) => sorted(machine, list, args, "toSorted")],
+  ["toSorted", (machine, list, args) => sortedCopy(machine, list, args, "toSorted")],
   ["reduce", reduce],
-  ["forEach", (machine, list, args) => each(machine, list, args, "forEach", () => false) as undefined],
+  ["forEach", (machine, list, args) => visitElements(machine, list, args, "forEach", () => false) as undefined],
 ];
 
-const changing: readonly (readonly [string, ArrayMethod])[] = [
+const mutatingMethods: readonly (readonly [string, ArrayMethod])[] = [
   ["push", push],
   [
     "pop",
     (_machine, list) => {
-      requireChangeable(list);
+      requireMutable(list);
       return list.pop();
     },
   ],
   [
     "shift",
     (machine, list) => {
-      requireChangeable(list);
+      requireMutable(list);
       charge(machine, list.length);
       return list.shift();
     },
@@ -189,8 +195,8 @@ const changing: readonly (readonly [string, ArrayMethod])[] = [
   [
     "sort",
     (machine, list, args) => {
-      requireChangeable(list);
-      const order = sorted(machine, list, args, "sort");
+      requireMutable(list);
+      const order = sortedCopy(machine, list, args, "sort");
       for (let index = 0; index < order.length; index += 1) list[index] = order[index];
       return list;
     },
@@ -198,4 +204,8 @@ const changing: readonly (readonly [string, ArrayMethod])[] = [
 ];
 
 /** The built-in array methods, by name. */
-export const arrayMethods: ReadonlyMap<string, ArrayMethod> = new Map([...searching, ...making, ...changing]);
+export const arrayMethods: ReadonlyMap<string, ArrayMethod> = new Map([
+  ...searchMethods,
+  ...transformMethods,
+  ...mutatingMethods,
+]);

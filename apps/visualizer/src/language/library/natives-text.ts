@@ -1,31 +1,31 @@
 import { fail } from "../errors.ts";
 import { charge, chargeList, chargeText, type Machine } from "../machine.ts";
-import { shortText } from "./text.ts";
+import { previewValue } from "./text.ts";
 import type { Value } from "../types.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 /** A built-in string or number method. */
 export type TextMethod<T> = (machine: Machine, owner: T, args: readonly Value[], name: string) => Value;
 
-function text(value: Value, caller: string): string {
-  return typeof value === "string" ? value : fail(words.needsArgument(caller, "a string", shortText(value)));
+function stringArgument(value: Value, caller: string): string {
+  return typeof value === "string" ? value : fail(errorMessages.needsArgument(caller, "a string", previewValue(value)));
 }
 
-function number(value: Value, caller: string, missing: number): number {
-  if (value === undefined) return missing;
-  return typeof value === "number" ? value : fail(words.needsArgument(caller, "a number", shortText(value)));
+function numberArgument(value: Value, caller: string, fallback: number): number {
+  if (value === undefined) return fallback;
+  return typeof value === "number" ? value : fail(errorMessages.needsArgument(caller, "a number", previewValue(value)));
 }
 
-function padded(machine: Machine, owner: string, args: readonly Value[], name: string): string {
-  const length = number(args[0], name, 0);
+function pad(machine: Machine, owner: string, args: readonly Value[], name: string): string {
+  const length = numberArgument(args[0], name, 0);
   chargeText(machine, Math.max(length, owner.length));
-  const filler = args[1] === undefined ? " " : text(args[1], name);
+  const filler = args[1] === undefined ? " " : stringArgument(args[1], name);
   return name === "padStart" ? owner.padStart(length, filler) : owner.padEnd(length, filler);
 }
 
-function repeated(machine: Machine, owner: string, args: readonly Value[], name: string): string {
-  const count = Math.trunc(number(args[0], name, 0));
-  if (!(count >= 0)) fail(words.needsArgument(name, "a non-negative number", shortText(args[0])));
+function repeat(machine: Machine, owner: string, args: readonly Value[], name: string): string {
+  const count = Math.trunc(numberArgument(args[0], name, 0));
+  if (!(count >= 0)) fail(errorMessages.needsArgument(name, "a non-negative number", previewValue(args[0])));
   chargeText(machine, count * owner.length);
   return owner.repeat(owner === "" ? 0 : count);
 }
@@ -34,50 +34,64 @@ function split(machine: Machine, owner: string, args: readonly Value[], name: st
   const parts =
     args[0] === undefined
       ? [owner]
-      : owner.split(text(args[0], name), args[1] === undefined ? undefined : number(args[1], name, 0));
+      : owner.split(
+          stringArgument(args[0], name),
+          args[1] === undefined ? undefined : numberArgument(args[1], name, 0),
+        );
   chargeList(machine, parts.length);
   return parts;
 }
 
-function made(machine: Machine, result: string, touched: number = result.length): string {
+function chargeForResult(machine: Machine, result: string, touched: number = result.length): string {
   chargeText(machine, touched);
   return result;
 }
 
-function found(machine: Machine, owner: string, args: readonly Value[], name: string): number {
-  const wanted = text(args[0], name);
+function findSubstring(machine: Machine, owner: string, args: readonly Value[], name: string): number {
+  const wanted = stringArgument(args[0], name);
   // In the worst case, a search reads each character once per character of the pattern.
   charge(machine, (owner.length >> 4) * (1 + (wanted.length >> 4)));
-  return owner.indexOf(wanted, number(args[1], name, 0));
+  return owner.indexOf(wanted, numberArgument(args[1], name, 0));
 }
 
-function digits(owner: number, args: readonly Value[], name: string): string {
-  const radix = number(args[0], name, 10);
+function toRadixString(owner: number, args: readonly Value[], name: string): string {
+  const radix = numberArgument(args[0], name, 10);
   return radix >= 2 && radix < 37
     ? owner.toString(radix)
-    : fail(words.needsArgument(name, "a radix from 2 to 36", shortText(args[0])));
+    : fail(errorMessages.needsArgument(name, "a radix from 2 to 36", previewValue(args[0])));
 }
 
 /** The built-in string methods, by name. */
 export const stringMethods: ReadonlyMap<string, TextMethod<string>> = new Map<string, TextMethod<string>>([
-  ["includes", (machine, owner, args, name) => found(machine, owner, args, name) >= 0],
-  ["startsWith", (_, owner, args, name) => owner.startsWith(text(args[0], name), number(args[1], name, 0))],
-  ["endsWith", (_, owner, args, name) => owner.endsWith(text(args[0], name), number(args[1], name, owner.length))],
-  ["indexOf", found],
-  ["at", (_, owner, args, name) => owner.at(number(args[0], name, 0))],
-  ["slice", (_, owner, args, name) => owner.slice(number(args[0], name, 0), number(args[1], name, owner.length))],
+  ["includes", (machine, owner, args, name) => findSubstring(machine, owner, args, name) >= 0],
+  [
+    "startsWith",
+    (_, owner, args, name) => owner.startsWith(stringArgument(args[0], name), numberArgument(args[1], name, 0)),
+  ],
+  [
+    "endsWith",
+    (_, owner, args, name) =>
+      owner.endsWith(stringArgument(args[0], name), numberArgument(args[1], name, owner.length)),
+  ],
+  ["indexOf", findSubstring],
+  ["at", (_, owner, args, name) => owner.at(numberArgument(args[0], name, 0))],
+  [
+    "slice",
+    (_, owner, args, name) =>
+      owner.slice(numberArgument(args[0], name, 0), numberArgument(args[1], name, owner.length)),
+  ],
   ["split", split],
-  ["toUpperCase", (machine, owner) => made(machine, owner.toUpperCase())],
-  ["toLowerCase", (machine, owner) => made(machine, owner.toLowerCase())],
-  ["trim", (machine, owner) => made(machine, owner.trim(), owner.length)],
-  ["padStart", padded],
-  ["padEnd", padded],
-  ["repeat", repeated],
+  ["toUpperCase", (machine, owner) => chargeForResult(machine, owner.toUpperCase())],
+  ["toLowerCase", (machine, owner) => chargeForResult(machine, owner.toLowerCase())],
+  ["trim", (machine, owner) => chargeForResult(machine, owner.trim(), owner.length)],
+  ["padStart", pad],
+  ["padEnd", pad],
+  ["repeat", repeat],
   ["toString", (_, owner) => owner],
 ]);
 
 /** The built-in number methods, by name. */
 export const numberMethods: ReadonlyMap<string, TextMethod<number>> = new Map<string, TextMethod<number>>([
-  ["toFixed", (_, owner, args, name) => owner.toFixed(Math.min(100, Math.max(0, number(args[0], name, 0))))],
-  ["toString", (_, owner, args, name) => digits(owner, args, name)],
+  ["toFixed", (_, owner, args, name) => owner.toFixed(Math.min(100, Math.max(0, numberArgument(args[0], name, 0))))],
+  ["toString", (_, owner, args, name) => toRadixString(owner, args, name)],
 ]);

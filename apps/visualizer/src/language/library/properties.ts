@@ -1,21 +1,21 @@
 import { fail } from "../errors.ts";
-import { chargeList, chargeText, type Machine, requireChangeable } from "../machine.ts";
+import { chargeList, chargeText, type Machine, requireMutable } from "../machine.ts";
 import { arrayMethods } from "./natives-array.ts";
 import type { Value } from "../types.ts";
 import { type Container, describeValue, isContainer, isFunctionValue, isPrimitive } from "../values.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
-const shortText = 60;
+const previewLength = 60;
 
 /** Field names that would expose JavaScript internals. Programs cannot use them. */
-export const refusedNames: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"]);
+export const forbiddenNames: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"]);
 
 /** Converts a computed key to a field name. Fails for non-primitive keys and forbidden names. */
-export function keyText(key: Value): string {
+export function toFieldName(key: Value): string {
   if (typeof key === "number") return String(key);
-  if (!isPrimitive(key)) return fail(words.badKey(describeValue(key, shortText)));
+  if (!isPrimitive(key)) return fail(errorMessages.badKey(describeValue(key, previewLength)));
   if (typeof key !== "string") return String(key);
-  return refusedNames.has(key) ? fail(words.refusedName(key)) : key;
+  return forbiddenNames.has(key) ? fail(errorMessages.refusedName(key)) : key;
 }
 
 /** Reads a field by name: own fields of objects, `length`; anything else is undefined, as in JavaScript. */
@@ -27,29 +27,29 @@ export function getField(owner: Value, name: string): Value {
     // Properties inherited from JavaScript prototypes are not part of the language.
     return typeof value === "function" ? undefined : (value as Value);
   }
-  if (owner === undefined || owner === null) return fail(words.readOfNothing(name, String(owner)));
+  if (owner === undefined || owner === null) return fail(errorMessages.readOfNothing(name, String(owner)));
   return typeof owner === "string" ? stringField(owner, name) : undefined;
 }
 
 /** Reads a field by a computed key. */
 export function getAt(owner: Value, key: Value): Value {
   if (typeof key === "number" && (Array.isArray(owner) || typeof owner === "string")) return owner[key] as Value;
-  return getField(owner, keyText(key));
+  return getField(owner, toFieldName(key));
 }
 
 /** Sets a field of an object, an element of an array, or makes an array shorter through `length`. */
 export function setAt(machine: Machine, owner: Value, key: Value, value: Value): void {
-  const container = changeable(owner, key);
-  machine.thread.made += 1;
+  const container = requireMutableContainer(owner, key);
+  machine.thread.allocated += 1;
   if (!Array.isArray(container)) {
-    const name = keyText(key);
+    const name = toFieldName(key);
     chargeText(machine, name.length);
     container[name] = value;
   } else if (key === "length") setLength(container, value);
   else {
-    const index = typeof key === "number" ? key : Number(keyText(key));
+    const index = typeof key === "number" ? key : Number(toFieldName(key));
     if (!Number.isInteger(index) || index < 0 || index > container.length) {
-      fail(words.badIndex(describeValue(key, shortText), container.length));
+      fail(errorMessages.badIndex(describeValue(key, previewLength), container.length));
     }
     if (index === container.length) chargeList(machine, index + 1);
     container[index] = value;
@@ -58,23 +58,25 @@ export function setAt(machine: Machine, owner: Value, key: Value, value: Value):
 
 /** Deletes a field of an object. */
 export function deleteAt(owner: Value, key: Value): void {
-  const container = changeable(owner, key);
-  if (Array.isArray(container)) fail(words.noDelete);
-  delete container[keyText(key)];
+  const container = requireMutableContainer(owner, key);
+  if (Array.isArray(container)) fail(errorMessages.noDelete);
+  delete container[toFieldName(key)];
 }
 
 /** Whether the field is an own property of an object or array. */
 export function hasField(owner: Value, key: Value): boolean {
-  if (!isContainer(owner) || isFunctionValue(owner)) return fail(words.notInObject(describeValue(owner, shortText)));
-  return Object.hasOwn(owner, keyText(key));
+  if (!isContainer(owner) || isFunctionValue(owner))
+    return fail(errorMessages.notInObject(describeValue(owner, previewLength)));
+  return Object.hasOwn(owner, toFieldName(key));
 }
 
-function changeable(owner: Value, key: Value): Container {
+function requireMutableContainer(owner: Value, key: Value): Container {
   if (owner === undefined || owner === null) {
-    return fail(words.writeOfNothing(keyText(key), String(owner)));
+    return fail(errorMessages.writeOfNothing(toFieldName(key), String(owner)));
   }
-  if (!isContainer(owner) || isFunctionValue(owner)) return fail(words.notAContainer(describeValue(owner, shortText)));
-  requireChangeable(owner);
+  if (!isContainer(owner) || isFunctionValue(owner))
+    return fail(errorMessages.notAContainer(describeValue(owner, previewLength)));
+  requireMutable(owner);
   return owner;
 }
 
@@ -84,7 +86,7 @@ function isInternal(owner: Value, name: string): boolean {
 
 function arrayField(list: readonly Value[], name: string): Value {
   if (name === "length") return list.length;
-  if (arrayMethods.has(name)) fail(words.methodAsValue(name));
+  if (arrayMethods.has(name)) fail(errorMessages.methodAsValue(name));
   const index = Number(name);
   return Number.isInteger(index) && String(index) === name ? list[index] : undefined;
 }
@@ -97,7 +99,7 @@ function stringField(text: string, name: string): Value {
 
 function setLength(list: Value[], length: Value): void {
   if (typeof length !== "number" || !Number.isInteger(length) || length < 0 || length > list.length) {
-    return fail(words.badLength(describeValue(length, shortText)));
+    return fail(errorMessages.badLength(describeValue(length, previewLength)));
   }
   list.length = length;
 }

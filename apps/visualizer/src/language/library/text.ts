@@ -3,20 +3,20 @@ import { limits } from "../limits.ts";
 import { charge, chargeText, type Machine } from "../machine.ts";
 import type { Value } from "../types.ts";
 import { describeValue, isContainer, isFunctionValue, isPrimitive, type Primitive } from "../values.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 /** Converts a value to a string as JavaScript does, but rejects functions. */
 export function textOf(machine: Machine, value: Value, depth = 0): string {
   if (typeof value === "string") return value;
   if (isPrimitive(value)) return String(value);
-  if (isFunctionValue(value)) return fail(words.functionNotCopied(value.name));
+  if (isFunctionValue(value)) return fail(errorMessages.functionNotCopied(value.name));
   if (!Array.isArray(value)) return "[object Object]";
   return joinText(machine, value, ",", depth + 1);
 }
 
 /** The elements of a list as one string. Throws LimitReached for a list that contains itself. */
 export function joinText(machine: Machine, list: readonly Value[], separator: string, depth = 0): string {
-  if (depth > limits.valueDepth) throw new LimitReached(words.tooDeepValue);
+  if (depth > limits.valueDepth) throw new LimitReached(errorMessages.tooDeepValue);
   charge(machine, list.length);
   let text = "";
   for (let index = 0; index < list.length; index += 1) {
@@ -36,25 +36,27 @@ export function primitiveOf(machine: Machine, value: Value): Primitive {
 
 /** `value` as JSON, functions and undefined left out as in JavaScript. */
 export function jsonOf(machine: Machine, value: Value, indent: Value): string | undefined {
-  const plain = jsonPart(machine, value, 0);
+  const plain = toJsonValue(machine, value, 0);
   const text = JSON.stringify(plain, null, typeof indent === "number" ? Math.min(indent, 10) : 0) as string | undefined;
   if (text !== undefined) chargeText(machine, text.length);
   return text;
 }
 
-function jsonPart(machine: Machine, value: Value, depth: number): unknown {
+function toJsonValue(machine: Machine, value: Value, depth: number): unknown {
   if (!isContainer(value)) {
     if (typeof value === "string") chargeText(machine, value.length);
     return value;
   }
   if (isFunctionValue(value)) return undefined;
-  if (depth > limits.valueDepth) return fail(words.tooDeepValue);
+  if (depth > limits.valueDepth) return fail(errorMessages.tooDeepValue);
   charge(machine, 1 + (Array.isArray(value) ? value : Object.keys(value)).length);
-  if (Array.isArray(value)) return value.map((element) => jsonPart(machine, element, depth + 1));
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, jsonPart(machine, field, depth + 1)]));
+  if (Array.isArray(value)) return value.map((element) => toJsonValue(machine, element, depth + 1));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, toJsonValue(machine, field, depth + 1)]),
+  );
 }
 
 /** Formats a value briefly for an error message. */
-export function shortText(value: Value): string {
+export function previewValue(value: Value): string {
   return describeValue(value, 60);
 }

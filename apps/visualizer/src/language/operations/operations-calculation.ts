@@ -2,10 +2,10 @@ import { fail } from "../errors.ts";
 import { chargeText, type Machine } from "../machine.ts";
 import type { Operation } from "./operations-data.ts";
 import { hasField } from "../library/properties.ts";
-import { primitiveOf, shortText } from "../library/text.ts";
+import { primitiveOf, previewValue } from "../library/text.ts";
 import type { Value } from "../types.ts";
-import { isContainer, isFunctionValue, isSame, type Primitive } from "../values.ts";
-import { words } from "../words.ts";
+import { isContainer, isFunctionValue, isStrictlyEqual, type Primitive } from "../values.ts";
+import { errorMessages } from "../words.ts";
 
 function binary(calculate: (machine: Machine, left: Value, right: Value) => Value): Operation {
   return (machine) => {
@@ -25,7 +25,7 @@ function unary(calculate: (machine: Machine, value: Value) => Value): Operation 
 
 function numberOf(machine: Machine, value: Value): number {
   if (typeof value === "number") return value;
-  if (isContainer(value)) return fail(words.notANumber(shortText(value)));
+  if (isContainer(value)) return fail(errorMessages.notANumber(previewValue(value)));
   return Number(primitiveOf(machine, value));
 }
 
@@ -35,8 +35,8 @@ function arithmetic(calculate: (left: number, right: number) => number): Operati
 
 function comparison(compare: (left: Primitive, right: Primitive) => boolean): Operation {
   return binary((_machine, left, right) => {
-    if (isContainer(left)) return fail(words.notANumber(shortText(left)));
-    if (isContainer(right)) return fail(words.notANumber(shortText(right)));
+    if (isContainer(left)) return fail(errorMessages.notANumber(previewValue(left)));
+    if (isContainer(right)) return fail(errorMessages.notANumber(previewValue(right)));
     return compare(left as Primitive, right as Primitive);
   });
 }
@@ -70,8 +70,8 @@ export const calculationOperations = {
   "<=": comparison((left, right) => (left as number) <= (right as number)),
   ">": comparison((left, right) => (left as number) > (right as number)),
   ">=": comparison((left, right) => (left as number) >= (right as number)),
-  "===": binary((_machine, left, right) => isSame(left, right)),
-  "!==": binary((_machine, left, right) => !isSame(left, right)),
+  "===": binary((_machine, left, right) => isStrictlyEqual(left, right)),
+  "!==": binary((_machine, left, right) => !isStrictlyEqual(left, right)),
   in: binary((_machine, key, owner) => hasField(owner, key)),
   isNothing: unary((_machine, value) => value === undefined || value === null),
   not: unary((_machine, value) => !value),

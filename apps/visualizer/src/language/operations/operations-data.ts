@@ -1,10 +1,10 @@
 import { fail, Thrown } from "../errors.ts";
-import { charge, chargeList, chargeText, type Machine, requireChangeable } from "../machine.ts";
-import { deleteAt, getAt, getField, keyText, setAt } from "../library/properties.ts";
-import { shortText, textOf } from "../library/text.ts";
+import { charge, chargeList, chargeText, type Machine, requireMutable } from "../machine.ts";
+import { deleteAt, getAt, getField, toFieldName, setAt } from "../library/properties.ts";
+import { previewValue, textOf } from "../library/text.ts";
 import type { Scope, Value } from "../types.ts";
 import { isContainer, isFunctionValue } from "../values.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 /** One instruction of the stack machine, with its two operands. */
 export type Operation = (machine: Machine, a: number, b: number) => void;
@@ -35,9 +35,9 @@ function literal(machine: Machine, index: number): Value {
   return machine.program.literals[index];
 }
 
-function elements(machine: Machine, value: Value): readonly Value[] {
+function iterableElements(machine: Machine, value: Value): readonly Value[] {
   if (Array.isArray(value)) return value as readonly Value[];
-  if (typeof value !== "string") return fail(words.notIterable(shortText(value)));
+  if (typeof value !== "string") return fail(errorMessages.notIterable(previewValue(value)));
   chargeList(machine, value.length);
   return Array.from(value);
 }
@@ -77,7 +77,7 @@ export const variableOperations = {
   },
   storeAbove: (m, slot, hops) => {
     const { slots } = scopeAbove(m.frame.scope, hops);
-    requireChangeable(slots);
+    requireMutable(slots);
     slots[slot] = pop(m);
   },
   clear: (m, from, to) => {
@@ -85,7 +85,7 @@ export const variableOperations = {
   },
   loadTop: (m, index) => {
     const value = m.program.topValues[index];
-    if (value === unset) fail(words.unset(m.program.topNames[index] as string));
+    if (value === unset) fail(errorMessages.unset(m.program.topNames[index] as string));
     push(m, value);
   },
   storeTop: (m, index) => {
@@ -93,7 +93,7 @@ export const variableOperations = {
   },
   loadGlobal: (m, index) => {
     const value = m.thread.globals[index];
-    if (value === undefined) fail(words.noGlobal(m.program.hostNames.globals[index] as string));
+    if (value === undefined) fail(errorMessages.noGlobal(m.program.hostNames.globals[index] as string));
     push(m, value);
   },
   pushScope: (m, size) => {
@@ -114,7 +114,7 @@ export const variableOperations = {
 /** Objects, arrays and destructuring. */
 export const dataOperations = {
   object: (m) => {
-    m.thread.made += 1;
+    m.thread.allocated += 1;
     push(m, {});
   },
   setField: (m, name) => {
@@ -123,18 +123,18 @@ export const dataOperations = {
   },
   setKey: (m) => {
     const value = pop(m);
-    const key = keyText(pop(m));
+    const key = toFieldName(pop(m));
     chargeText(m, key.length);
     (top(m) as { [name: string]: Value })[key] = value;
   },
   spreadObject: (m) => {
     const source = pop(m);
     if (source === undefined || source === null) return;
-    if (!isContainer(source) || isFunctionValue(source)) fail(words.notSpreadable(shortText(source)));
+    if (!isContainer(source) || isFunctionValue(source)) fail(errorMessages.notSpreadable(previewValue(source)));
     copyFields(m, source as Fields, top(m) as { [name: string]: Value });
   },
   array: (m) => {
-    m.thread.made += 1;
+    m.thread.allocated += 1;
     push(m, []);
   },
   append: (m) => {
@@ -142,7 +142,7 @@ export const dataOperations = {
     (top(m) as Value[]).push(value);
   },
   spreadArray: (m) => {
-    const added = elements(m, pop(m));
+    const added = iterableElements(m, pop(m));
     const list = top(m) as Value[];
     chargeList(m, list.length + added.length);
     list.push(...added);
@@ -172,16 +172,16 @@ export const dataOperations = {
     deleteAt(pop(m), key);
     push(m, true);
   },
-  element: (m, index) => push(m, elements(m, pop(m))[index]),
+  element: (m, index) => push(m, iterableElements(m, pop(m))[index]),
   restElements: (m, from) => {
-    const list = elements(m, pop(m));
+    const list = iterableElements(m, pop(m));
     chargeList(m, list.length);
     push(m, list.slice(from));
   },
   restFields: (m, names) => {
     const source = pop(m);
     const rest: { [name: string]: Value } = {};
-    if (!isContainer(source) || isFunctionValue(source)) fail(words.notSpreadable(shortText(source)));
+    if (!isContainer(source) || isFunctionValue(source)) fail(errorMessages.notSpreadable(previewValue(source)));
     const taken = literal(m, names) as readonly string[];
     copyFields(m, source as Fields, rest);
     for (const name of taken) delete rest[name];
@@ -190,7 +190,7 @@ export const dataOperations = {
   /** Validates the iterable of a `for` loop, and stores it and the index 0 in two slots. */
   iterate: (m, slot) => {
     const { slots } = m.frame.scope;
-    slots[slot] = elements(m, pop(m));
+    slots[slot] = iterableElements(m, pop(m));
     slots[slot + 1] = 0;
   },
   throw: (m) => {

@@ -6,14 +6,14 @@ import { arrayMethods } from "../library/natives-array.ts";
 import { natives } from "../library/natives-global.ts";
 import { numberMethods, stringMethods } from "../library/natives-text.ts";
 import type { Operation } from "./operations-data.ts";
-import { getField, keyText } from "../library/properties.ts";
-import { shortText } from "../library/text.ts";
+import { getField, toFieldName } from "../library/properties.ts";
+import { previewValue } from "../library/text.ts";
 import type { FunctionValue, Value } from "../types.ts";
 import { isFunctionValue } from "../values.ts";
-import { words } from "../words.ts";
+import { errorMessages } from "../words.ts";
 
 /** Encodes a call in one operand: the argument count (-1 for a list on the stack) and whether the call is awaited. */
-export function callShape(count: number, awaited: boolean): number {
+export function encodeCallShape(count: number, awaited: boolean): number {
   return ((count + 1) << 1) | (awaited ? 1 : 0);
 }
 
@@ -27,7 +27,7 @@ function argumentCount(machine: Machine, shape: number): number {
   return list.length;
 }
 
-function taken(machine: Machine, count: number, extra: number): Value[] {
+function popArguments(machine: Machine, count: number, extra: number): Value[] {
   const { stack } = machine.thread;
   const args: Value[] = [];
   for (let index = stack.length - count; index < stack.length; index += 1) args.push(stack[index]);
@@ -35,7 +35,7 @@ function taken(machine: Machine, count: number, extra: number): Value[] {
   return args;
 }
 
-function callText(
+function callUserFunction(
   m: Machine,
   callee: { code: number; scope: FunctionValue["scope"] },
   shape: number,
@@ -43,14 +43,14 @@ function callText(
   extra: number,
 ): void {
   const code = codeAt(m.program, callee.code);
-  if (code.isAsync && (shape & 1) === 0) fail(words.notAwaitedCall(code.name));
+  if (code.isAsync && (shape & 1) === 0) fail(errorMessages.notAwaitedCall(code.name));
   beginCall(m, callee.code, callee.scope, count, extra);
 }
 
 function callValue(m: Machine, callee: Value, what: string, shape: number, count: number, extra: number): void {
-  if (!isFunctionValue(callee)) return fail(words.notAFunction(what, shortText(callee)));
-  if (callee.code >= 0) callText(m, callee, shape, count, extra);
-  else m.thread.stack.push(m.callNative(m, callee, taken(m, count, extra)));
+  if (!isFunctionValue(callee)) return fail(errorMessages.notAFunction(what, previewValue(callee)));
+  if (callee.code >= 0) callUserFunction(m, callee, shape, count, extra);
+  else m.thread.stack.push(m.callNative(m, callee, popArguments(m, count, extra)));
 }
 
 function callMethod(m: Machine, name: string, shape: number, count: number, extra: number): void {
@@ -58,14 +58,14 @@ function callMethod(m: Machine, name: string, shape: number, count: number, extr
   const owner = stack[stack.length - count - extra];
   charge(m, 1);
   if (Array.isArray(owner)) {
-    const method = arrayMethods.get(name) ?? fail(words.methodMissing(name, "an array"));
-    stack.push(method(m, owner, taken(m, count, extra)));
+    const method = arrayMethods.get(name) ?? fail(errorMessages.methodMissing(name, "an array"));
+    stack.push(method(m, owner, popArguments(m, count, extra)));
   } else if (typeof owner === "string") {
-    const method = stringMethods.get(name) ?? fail(words.methodMissing(name, "a string"));
-    stack.push(method(m, owner, taken(m, count, extra), name));
+    const method = stringMethods.get(name) ?? fail(errorMessages.methodMissing(name, "a string"));
+    stack.push(method(m, owner, popArguments(m, count, extra), name));
   } else if (typeof owner === "number") {
-    const method = numberMethods.get(name) ?? fail(words.methodMissing(name, "a number"));
-    stack.push(method(m, owner, taken(m, count, extra), name));
+    const method = numberMethods.get(name) ?? fail(errorMessages.methodMissing(name, "a number"));
+    stack.push(method(m, owner, popArguments(m, count, extra), name));
   } else {
     callValue(m, getField(owner, name), `\`${name}\``, shape, count, extra);
   }
@@ -73,7 +73,7 @@ function callMethod(m: Machine, name: string, shape: number, count: number, extr
 
 /** Calls, returns and function values. */
 export const callOperations = {
-  callTop: (m, code, shape) => callText(m, { code, scope: null }, shape, argumentCount(m, shape), 0),
+  callTop: (m, code, shape) => callUserFunction(m, { code, scope: null }, shape, argumentCount(m, shape), 0),
   call: (m, _, shape) => {
     const { stack } = m.thread;
     const count = argumentCount(m, shape);
@@ -89,17 +89,17 @@ export const callOperations = {
     const key = stack[stack.length - count - 1];
     const owner = stack[stack.length - count - 2];
     if (Array.isArray(owner) && typeof key === "number") callValue(m, owner[key], "The called value", shape, count, 2);
-    else callMethod(m, keyText(key), shape, count, 2);
+    else callMethod(m, toFieldName(key), shape, count, 2);
   },
   callNative: (m, index, shape) => {
     charge(m, 1);
     const native = natives[index] as (typeof natives)[number];
-    m.thread.stack.push(native.call(m, taken(m, argumentCount(m, shape), 0)));
+    m.thread.stack.push(native.call(m, popArguments(m, argumentCount(m, shape), 0)));
   },
   callHost: (m, index, shape) => {
     const host = m.program.hostNames.awaitable[index] as string;
-    if (m.nesting > 0) fail(words.hostInOneGo(host));
-    m.thread.state = { kind: "waiting", host, args: taken(m, argumentCount(m, shape), 0) };
+    if (m.nesting > 0) fail(errorMessages.hostInOneGo(host));
+    m.thread.state = { kind: "waiting", host, args: popArguments(m, argumentCount(m, shape), 0) };
     m.running = false;
   },
   return: (m) => {
@@ -124,7 +124,7 @@ export const callOperations = {
   /** `usesOuter` is 1 for functions that capture outer variables. */
   closure: (m, code, usesOuter) => {
     const { name } = codeAt(m.program, code);
-    m.thread.made += 1;
+    m.thread.allocated += 1;
     m.thread.stack.push({ prototype: "function", name, code, scope: usesOuter === 1 ? m.frame.scope : null });
   },
 } satisfies Record<string, Operation>;
@@ -132,7 +132,7 @@ export const callOperations = {
 /** Statement boundaries, jumps and loops. */
 export const flowOperations = {
   statement: (m) => {
-    if (m.trace !== undefined) trace(m);
+    if (m.trace !== undefined) traceLine(m);
     if (m.nesting > 0) return;
     checkSize(m.thread);
     if (m.steps > 0) {
@@ -150,10 +150,10 @@ export const flowOperations = {
     if (!m.thread.stack.pop()) m.frame.pc = target;
   },
   /** Short-circuit operators: if the value determines the result, keep it and jump; otherwise drop it. */
-  "&&": (m, target) => decide(m, target, (value) => !value),
-  "||": (m, target) => decide(m, target, Boolean),
-  "??": (m, target) => decide(m, target, (value) => value !== undefined && value !== null),
-  unlessUndefined: (m, target) => decide(m, target, (value) => value !== undefined),
+  "&&": (m, target) => shortCircuit(m, target, (value) => !value),
+  "||": (m, target) => shortCircuit(m, target, Boolean),
+  "??": (m, target) => shortCircuit(m, target, (value) => value !== undefined && value !== null),
+  unlessUndefined: (m, target) => shortCircuit(m, target, (value) => value !== undefined),
   /** Short-circuits an optional chain: a nullish value becomes undefined. */
   endIfNothing: (m, target) => {
     const { stack } = m.thread;
@@ -175,13 +175,13 @@ export const flowOperations = {
   },
 } satisfies Record<string, Operation>;
 
-function decide(machine: Machine, target: number, decides: (value: Value) => boolean): void {
+function shortCircuit(machine: Machine, target: number, decides: (value: Value) => boolean): void {
   const { stack } = machine.thread;
   if (decides(stack[stack.length - 1])) machine.frame.pc = target;
   else stack.pop();
 }
 
-function trace(machine: Machine): void {
+function traceLine(machine: Machine): void {
   const code = codeAt(machine.program, machine.frame.code);
   const line = code.lines[(machine.frame.pc - 3) / 3] as number;
   const lines = machine.trace as NonNullable<Machine["trace"]>;

@@ -17,6 +17,6 @@ export type OperationName = keyof typeof all;
 export const operations: readonly Operation[] = Object.values(all);
 
 /** The opcode of each instruction. */
-export const numberOf: Readonly<Record<OperationName, number>> = Object.fromEntries(
+export const opcodes: Readonly<Record<OperationName, number>> = Object.fromEntries(
   Object.keys(all).map((name, index) => [name, index]),
 ) as Record<OperationName, number>;

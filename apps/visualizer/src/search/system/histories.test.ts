@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { type Value, functionValue } from "../../language/index.ts";
-import { Player, stageFor } from "../../run/runs.test-support.ts";
-import { startOf } from "../../world/index.ts";
+import { type Value, getFunction } from "../../language/index.ts";
+import { RunBuilder, compilePreset } from "../../run/runs.test-support.ts";
+import { initialWorld } from "../../world/index.ts";
 import type { Move } from "./generals.ts";
 import { Histories } from "./histories.ts";
 
-const stage = stageFor("launch");
+const compiled = compilePreset("launch");
 const names = ["Lee", "Ross"];
 
 /** The number of the history in which these generals, in turn, call an operation or receive its result. */
-function numberOf(
+function historyIdOf(
   histories: Histories,
   events: readonly (readonly [general: number, told?: Value, message?: string])[],
 ): number {
@@ -19,7 +19,7 @@ function numberOf(
       general,
       key: "launch",
       action: "sign",
-      actionValue: functionValue(stage.program, "sign"),
+      actionValue: getFunction(compiled.program, "sign"),
       message,
     };
     const operation = { ...common, called: 0, returned: undefined, result: undefined };
@@ -41,20 +41,20 @@ function signed(...by: string[]): Value {
 }
 
 describe("interned operation histories", () => {
-  const histories = new Histories(stage, startOf(stage));
+  const histories = new Histories(compiled, initialWorld(compiled));
   const lee = signed("Ross", "Lee");
   const ross = signed("Ross");
 
   it("are equal regardless of the call and return order of two concurrent operations", () => {
-    const number = numberOf(histories, [[0], [1], [0, lee], [1, ross]]);
-    expect(numberOf(histories, [[1], [0], [1, ross], [0, lee]])).toBe(number);
+    const number = historyIdOf(histories, [[0], [1], [0, lee], [1, ross]]);
+    expect(historyIdOf(histories, [[1], [0], [1, ross], [0, lee]])).toBe(number);
     expect(histories.violation(number)).toBeUndefined();
   });
 
   it("differ if one operation returned before the other was called, and get their own verdicts", () => {
-    const after = numberOf(histories, [[1], [1, ross], [0], [0, lee]]);
-    const before = numberOf(histories, [[0], [0, lee], [1], [1, ross]]);
-    const together = numberOf(histories, [[0], [1], [0, lee], [1, ross]]);
+    const after = historyIdOf(histories, [[1], [1, ross], [0], [0, lee]]);
+    const before = historyIdOf(histories, [[0], [0, lee], [1], [1, ross]]);
+    const together = historyIdOf(histories, [[0], [1], [0, lee], [1, ross]]);
     expect(new Set([after, before, together]).size).toBe(3);
     expect(histories.violation(after)).toBeUndefined();
     expect(histories.violation(before)).toContain("Lee received");
@@ -64,7 +64,7 @@ describe("interned operation histories", () => {
     const both = ["Lee", "Ross"] as const;
     const told = both.map((last) => {
       const first = last === "Lee" ? "Ross" : "Lee";
-      return numberOf(histories, [
+      return historyIdOf(histories, [
         [0, undefined, first],
         [0, "unknown"],
         [0, undefined, last],
@@ -78,7 +78,7 @@ describe("interned operation histories", () => {
     const engine =
       'const proposer = { counter: 0 };\nasync function execute(key, action, message) { return "unknown"; }';
     const machine = "async function general() { for (const n of [1, 2]) await execute('k', () => n, ''); }";
-    const player = new Player(stageFor("launch", { texts: { engine, machine } })).start(0);
+    const player = new RunBuilder(compilePreset("launch", { texts: { engine, machine } })).start(0);
     const numbers = player.world.operations.map((operation) =>
       histories.after(histories.empty(), 0, moveOf({ kind: "called", operation })),
     );
@@ -86,20 +86,20 @@ describe("interned operation histories", () => {
   });
 
   it("report why a history could not be checked", () => {
-    const machine = `${stage.scenario.texts.machine}\nfunction count(state, name) { self.counter += 1; return name; }`;
-    const on = stageFor("launch", { texts: { ...stage.scenario.texts, machine } });
-    const unjudged = new Histories(on, startOf(on));
-    const actionValue = functionValue(on.program, "count");
+    const machine = `${compiled.scenario.texts.machine}\nfunction count(state, name) { self.counter += 1; return name; }`;
+    const on = compilePreset("launch", { texts: { ...compiled.scenario.texts, machine } });
+    const uncheckable = new Histories(on, initialWorld(on));
+    const actionValue = getFunction(on.program, "count");
     const common = { general: 0, key: "k", action: "count", actionValue, message: "Lee" };
     const operation = { ...common, called: 0, returned: undefined, result: undefined };
-    const called = unjudged.after(unjudged.empty(), 0, moveOf({ kind: "called", operation }));
-    const history = unjudged.after(called, 0, moveOf({ kind: "returned", result: "Lee" }));
-    expect(unjudged.violation(history)).toBeUndefined();
-    expect(unjudged.undecided).toMatch(/^No verdict: count failed when the checker replayed it: /);
+    const called = uncheckable.after(uncheckable.empty(), 0, moveOf({ kind: "called", operation }));
+    const history = uncheckable.after(called, 0, moveOf({ kind: "returned", result: "Lee" }));
+    expect(uncheckable.violation(history)).toBeUndefined();
+    expect(uncheckable.undecided).toMatch(/^No verdict: count failed when the checker replayed it: /);
   });
 
   it("treat an unknown outcome like an operation that has not returned", () => {
-    const open = numberOf(histories, [[0], [1], [1, ross]]);
-    expect(numberOf(histories, [[0], [0, "unknown"], [1], [1, ross]])).toBe(open);
+    const open = historyIdOf(histories, [[0], [1], [1, ross]]);
+    expect(historyIdOf(histories, [[0], [0, "unknown"], [1], [1, ross]])).toBe(open);
   });
 });

@@ -1,8 +1,8 @@
 import { graphKey, valueKey } from "../../language/index.ts";
-import type { Operation, Stage, World } from "../../world/index.ts";
-import type { Event, Move } from "./generals.ts";
-import { Interned, Pairs } from "./intern.ts";
-import { verdictOf } from "../verdict.ts";
+import type { Operation, CompiledScenario, World } from "../../world/index.ts";
+import type { OperationEvent, Move } from "./generals.ts";
+import { InternTable, PairCache } from "./intern.ts";
+import { checkLinearizability } from "../verdict.ts";
 
 interface History {
   /** The operations in call order. Their timestamps count calls and returns. */
@@ -15,22 +15,22 @@ interface History {
  * returns precede each call. Nothing else affects linearizability.
  */
 export class Histories {
-  readonly #stage: Stage;
+  readonly #compiled: CompiledScenario;
   readonly #start: Pick<World, "generals">;
-  readonly #histories = new Interned<History>();
-  readonly #after = new Pairs<number>();
+  readonly #histories = new InternTable<History>();
+  readonly #after = new PairCache<number>();
   readonly #violations = new Map<number, string | undefined>();
   /** The reason why the first undecided history could not be checked. */
   undecided: string | undefined;
 
-  constructor(stage: Stage, start: Pick<World, "generals">) {
-    this.#stage = stage;
+  constructor(compiled: CompiledScenario, start: Pick<World, "generals">) {
+    this.#compiled = compiled;
     this.#start = start;
   }
 
   /** The id of the empty history. */
   empty(): number {
-    return this.#numberOf({ operations: [], events: 0 });
+    return this.#intern({ operations: [], events: 0 });
   }
 
   /** The id of the history after a general's move. */
@@ -38,8 +38,8 @@ export class Histories {
     if (move.events.length === 0) return history;
     return this.#after.get(history, move.number, () => {
       let next = this.#histories.at(history);
-      for (const event of move.events) next = afterEvent(next, general, event);
-      return this.#numberOf(next);
+      for (const event of move.events) next = appendEvent(next, general, event);
+      return this.#intern(next);
     });
   }
 
@@ -47,19 +47,19 @@ export class Histories {
   violation(history: number): string | undefined {
     if (this.#violations.has(history)) return this.#violations.get(history);
     const { operations } = this.#histories.at(history);
-    const verdict = verdictOf(this.#stage, { generals: this.#start.generals, operations });
+    const verdict = checkLinearizability(this.#compiled, { generals: this.#start.generals, operations });
     if (verdict.kind === "undecided") this.undecided ??= verdict.words;
     const violation = verdict.kind === "violation" ? verdict.words : undefined;
     this.#violations.set(history, violation);
     return violation;
   }
 
-  #numberOf(history: History): number {
+  #intern(history: History): number {
     return this.#histories.number(keyOfHistory(history.operations), () => history);
   }
 }
 
-function afterEvent({ operations, events }: History, general: number, event: Event): History {
+function appendEvent({ operations, events }: History, general: number, event: OperationEvent): History {
   const moment = events + 1;
   if (event.kind === "called") {
     const operation = { ...event.operation, general, called: moment, returned: undefined, result: undefined };
@@ -83,8 +83,8 @@ function keyOfHistory(operations: readonly Operation[]): string {
       }
       // A general's next result belongs to its last operation, so the key must identify that operation too.
       const place = operations.slice(0, index).filter((other) => other.general === general).length;
-      const told = returned === undefined || result === "unknown" ? "" : valueKey(result);
-      return `${general} ${place} ${key} ${action} ${graphKey(actionValue)} ${valueKey(message)} ${told} ${before.join()}`;
+      const resultKey = returned === undefined || result === "unknown" ? "" : valueKey(result);
+      return `${general} ${place} ${key} ${action} ${graphKey(actionValue)} ${valueKey(message)} ${resultKey} ${before.join()}`;
     })
     .toSorted()
     .join("\n");

@@ -1,5 +1,5 @@
 /** Assigns consecutive numbers from 0 to distinct keys, and stores the item first created for each. */
-export class Interned<Item> {
+export class InternTable<Item> {
   readonly #numbers = new Map<string, number>();
   readonly #items: Item[] = [];
 
@@ -24,7 +24,7 @@ export class Interned<Item> {
 }
 
 /** A cache keyed by pairs of numbers below 2^26. */
-export class Pairs<Result> {
+export class PairCache<Result> {
   readonly #results = new Map<number, Result>();
 
   get(first: number, second: number, make: () => Result): Result {

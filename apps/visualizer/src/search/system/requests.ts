@@ -1,6 +1,6 @@
 import { valueKey } from "../../language/index.ts";
 import type { Message } from "../../world/index.ts";
-import { Interned } from "./intern.ts";
+import { InternTable } from "./intern.ts";
 
 /** An in-flight request, reduced to the fields that affect its behaviour. */
 export interface Request {
@@ -15,14 +15,14 @@ export interface Request {
 
 /** Interns the requests of a search. */
 export class Requests {
-  readonly #interned = new Interned<Request>();
+  readonly #interned = new InternTable<Request>();
 
   at(number: number): Request {
     return this.#interned.at(number);
   }
 
   /** The id of a request that a general sent to an acceptor. */
-  numberOf(message: Message, general: number, acceptor: number): number {
+  intern(message: Message, general: number, acceptor: number): number {
     const { handler, body } = message;
     const key = `${handler} ${acceptor} ${valueKey(body)}`;
     const late = this.#interned.number(key, (number) => ({ general: -1, acceptor, message, late: number }));

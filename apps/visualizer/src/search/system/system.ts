@@ -1,5 +1,5 @@
 import type { Emit, System } from "@quorate/simulator/explorer";
-import { type Stage, startOf } from "../../world/index.ts";
+import { type CompiledScenario, initialWorld } from "../../world/index.ts";
 import type { SearchOptions } from "../bounds.ts";
 import { Acceptors } from "./acceptors.ts";
 import type { Choice } from "./choice.ts";
@@ -28,10 +28,10 @@ const none = -1;
  * no response, are postponed until just before that acceptor responds: once such a chain of steps has started, only
  * steps at that acceptor are enabled.
  */
-export class StageSystem implements System<SearchState> {
+export class SearchSystem implements System<SearchState> {
   readonly initial: readonly SearchState[];
   /** The number of transitions pruned because a counter exceeded its bound. */
-  cuts = 0;
+  prunedCount = 0;
   readonly #options: SearchOptions;
   readonly #requests = new Requests();
   readonly #acceptors: Acceptors;
@@ -40,16 +40,16 @@ export class StageSystem implements System<SearchState> {
   readonly #choices: Choice[] = [];
   readonly #counts: { readonly generals: number; readonly acceptors: number; readonly pending: number };
 
-  constructor(stage: Stage, options: SearchOptions) {
-    const start = startOf(stage);
+  constructor(compiled: CompiledScenario, options: SearchOptions) {
+    const start = initialWorld(compiled);
     this.#options = options;
-    this.#acceptors = new Acceptors(stage, this.#requests);
-    this.#generals = new Generals(stage, this.#requests, options);
-    this.#histories = new Histories(stage, start);
+    this.#acceptors = new Acceptors(compiled, this.#requests);
+    this.#generals = new Generals(compiled, this.#requests, options);
+    this.#histories = new Histories(compiled, start);
     const [generals, acceptors] = [start.generals.length, start.acceptors.length];
     this.#counts = { generals, acceptors, pending: generals + acceptors + 5 };
-    const state = start.generals.map((_, index) => this.#generals.idle(index));
-    for (const index of start.acceptors.keys()) state.push(this.#acceptors.blank(index));
+    const state = start.generals.map((_, index) => this.#generals.initialState(index));
+    for (const index of start.acceptors.keys()) state.push(this.#acceptors.initialState(index));
     state.push(this.#histories.empty(), 0, 0, 0, none);
     this.initial = [state];
   }
@@ -57,20 +57,20 @@ export class StageSystem implements System<SearchState> {
   readonly key = (state: SearchState): SearchState => state;
 
   readonly invariant = (state: SearchState): string | undefined => {
-    const violation = this.#histories.violation(state[this.#history] as number);
+    const violation = this.#histories.violation(state[this.#historyIndex] as number);
     return violation && reasons.violation + violation;
   };
 
   readonly expand = (state: SearchState, emit: Emit<SearchState>): void => {
-    if (!this.#mayTell(state)) return;
+    if (!this.#canStillReturnResult(state)) return;
     if (state[this.#chain] === none) {
-      for (let general = 0; general < this.#counts.generals; general++) this.#act(state, general, emit);
+      for (let general = 0; general < this.#counts.generals; general++) this.#emitGeneralMoves(state, general, emit);
     }
-    this.#wipe(state, emit);
+    this.#emitDiskWipes(state, emit);
     let last = -1;
-    for (let place = this.#counts.pending; place < state.length; place++) {
-      const request = state[place] as number;
-      if (request !== last) this.#deliver(state, place, request, emit);
+    for (let index = this.#counts.pending; index < state.length; index++) {
+      const request = state[index] as number;
+      if (request !== last) this.#deliver(state, index, request, emit);
       last = request;
     }
   };
@@ -90,17 +90,17 @@ export class StageSystem implements System<SearchState> {
     return state[this.#chain] !== none;
   }
 
-  get #history(): number {
+  get #historyIndex(): number {
     return this.#counts.generals + this.#counts.acceptors;
   }
 
   get #chain(): number {
-    return this.#history + 4;
+    return this.#historyIndex + 4;
   }
 
   /** Whether any general can still receive a result. Only a new result can violate linearizability. */
-  #mayTell(state: SearchState): boolean {
-    if ((state[this.#history + 1] as number) < this.#options.restarts) return true;
+  #canStillReturnResult(state: SearchState): boolean {
+    if ((state[this.#historyIndex + 1] as number) < this.#options.restarts) return true;
     for (let general = 0; general < this.#counts.generals; general++) {
       const { phase, runs } = this.#generals.at(state[general] as number);
       if (phase === "waiting" || phase === "ready" || runs < this.#options.runs) return true;
@@ -113,89 +113,89 @@ export class StageSystem implements System<SearchState> {
   }
 
   /** Whether an acceptor may take a step, which requires that no other acceptor is in a chain of silent steps. */
-  #isOpen(state: SearchState, acceptor: number): boolean {
+  #mayAcceptorStep(state: SearchState, acceptor: number): boolean {
     const chain = state[this.#chain];
     return chain === none || chain === acceptor;
   }
 
-  #act(state: SearchState, general: number, emit: Emit<SearchState>): void {
+  #emitGeneralMoves(state: SearchState, general: number, emit: Emit<SearchState>): void {
     const number = state[general] as number;
     const { phase, runs, giveUps } = this.#generals.at(number);
-    const act = (kind: "start" | "call" | "give-up"): void =>
-      this.#emitMove(state, general, this.#generals.acted(number, kind), { kind, general }, emit);
-    if ((phase === "idle" || phase === "ended") && runs < this.#options.runs) act("start");
-    if (phase === "ready") act("call");
-    if (phase === "waiting" && giveUps < this.#options.giveUps) act("give-up");
-    const restarts = state[this.#history + 1] as number;
+    const emitGeneralMoves = (kind: "start" | "call" | "give-up"): void =>
+      this.#emitMove(state, general, this.#generals.moveOnAction(number, kind), { kind, general }, emit);
+    if ((phase === "idle" || phase === "ended") && runs < this.#options.runs) emitGeneralMoves("start");
+    if (phase === "ready") emitGeneralMoves("call");
+    if (phase === "waiting" && giveUps < this.#options.giveUps) emitGeneralMoves("give-up");
+    const restarts = state[this.#historyIndex + 1] as number;
     if (restarts >= this.#options.restarts || phase === "idle") return;
-    const move = this.#generals.restarted(number, this.#counts.generals + restarts);
-    const counted = (state as number[]).with(this.#history + 1, restarts + 1);
+    const move = this.#generals.moveOnRestart(number, this.#counts.generals + restarts);
+    const counted = (state as number[]).with(this.#historyIndex + 1, restarts + 1);
     this.#emitMove(counted, general, move, { kind: "restart", general }, emit);
   }
 
-  #wipe(state: SearchState, emit: Emit<SearchState>): void {
-    const spent = this.#history + 2;
-    const wipes = state[spent] as number;
+  #emitDiskWipes(state: SearchState, emit: Emit<SearchState>): void {
+    const budgetIndex = this.#historyIndex + 2;
+    const wipes = state[budgetIndex] as number;
     if (wipes >= this.#options.wipes) return;
     for (let acceptor = 0; acceptor < this.#counts.acceptors; acceptor++) {
-      const place = this.#counts.generals + acceptor;
-      const blank = this.#acceptors.blank(acceptor);
-      if (state[place] === blank || !this.#isOpen(state, acceptor)) continue;
-      const next = (state as number[]).with(place, blank);
-      next[spent] = wipes + 1;
+      const index = this.#counts.generals + acceptor;
+      const blank = this.#acceptors.initialState(acceptor);
+      if (state[index] === blank || !this.#mayAcceptorStep(state, acceptor)) continue;
+      const next = (state as number[]).with(index, blank);
+      next[budgetIndex] = wipes + 1;
       next[this.#chain] = acceptor;
       emit(next, this.#label({ kind: "wipe", acceptor }));
     }
   }
 
-  #deliver(state: SearchState, place: number, request: number, emit: Emit<SearchState>): void {
-    this.#serve((state as number[]).toSpliced(place, 1), request, false, emit);
-    const spent = this.#history + 3;
-    const duplicates = state[spent] as number;
+  #deliver(state: SearchState, index: number, request: number, emit: Emit<SearchState>): void {
+    this.#serve((state as number[]).toSpliced(index, 1), request, false, emit);
+    const budgetIndex = this.#historyIndex + 3;
+    const duplicates = state[budgetIndex] as number;
     if (duplicates >= this.#options.duplicates) return;
-    this.#serve((state as number[]).with(spent, duplicates + 1), request, true, emit);
+    this.#serve((state as number[]).with(budgetIndex, duplicates + 1), request, true, emit);
   }
 
   /** Serves a request at an acceptor. The request has already been removed from the state, unless it is a copy. */
   #serve(before: SearchState, request: number, isCopied: boolean, emit: Emit<SearchState>): void {
-    const asked = this.#requests.at(request);
-    const { general, acceptor, message } = asked;
-    if (!this.#isOpen(before, acceptor)) return;
-    const place = this.#counts.generals + acceptor;
-    const served = this.#acceptors.serve(before[place] as number, request);
-    const state = (before as number[]).with(place, served.acceptor);
+    const pendingRequest = this.#requests.at(request);
+    const { general, acceptor, message } = pendingRequest;
+    if (!this.#mayAcceptorStep(before, acceptor)) return;
+    const index = this.#counts.generals + acceptor;
+    const served = this.#acceptors.serve(before[index] as number, request);
+    const state = (before as number[]).with(index, served.acceptor);
     const choice = { kind: "deliver", acceptor, message, general, isCopied } as const;
     const broken = served.failure && reasons.failure + served.failure;
     const silent = state.with(this.#chain, acceptor);
     // If nothing was written, this is equivalent to the request still being in flight.
-    if (state[place] !== before[place] || broken) emit(silent, this.#label({ ...choice, isAnswered: false }), broken);
-    if (general < 0 || served.answer === undefined) return;
-    const answer = this.#acceptors.answerAt(served.answer);
-    const move = this.#generals.answered(state[general] as number, asked, served.answer, answer);
+    if (state[index] !== before[index] || broken) emit(silent, this.#label({ ...choice, isAnswered: false }), broken);
+    if (general < 0 || served.response === undefined) return;
+    const response = this.#acceptors.responseAt(served.response);
+    const move = this.#generals.moveOnResponse(state[general] as number, pendingRequest, served.response, response);
     this.#emitMove(state, general, move, { ...choice, isAnswered: true }, emit);
   }
 
   #emitMove(state: SearchState, general: number, move: Move, choice: Choice, emit: Emit<SearchState>): void {
     // A general's result counts even if the general does not continue.
-    if (this.#generals.at(move.to).isCut && !move.events.some(({ kind }) => kind === "returned")) {
-      this.cuts++;
+    if (this.#generals.at(move.to).isPruned && !move.events.some(({ kind }) => kind === "returned")) {
+      this.prunedCount++;
       return;
     }
     const next = [...state];
     next[general] = move.to;
     next[this.#chain] = none;
-    next[this.#history] = this.#histories.after(state[this.#history] as number, general, move);
-    if (move.isDecided) this.#retire(next, general);
+    next[this.#historyIndex] = this.#histories.after(state[this.#historyIndex] as number, general, move);
+    if (move.isDecided) this.#markRequestsLate(next, general);
     if (move.sent.length > 0) next.push(...move.sent);
     sortFrom(next, this.#counts.pending);
     emit(next, this.#label(choice), move.failure && reasons.failure + move.failure);
   }
 
   /** Marks a general's earlier requests as late, so that their responses are ignored. */
-  #retire(state: number[], general: number): void {
-    for (let place = this.#counts.pending; place < state.length; place++) {
-      const request = this.#requests.at(state[place] as number);
-      if (request.general === general) state[place] = request.late;
+  #markRequestsLate(state: number[], general: number): void {
+    for (let index = this.#counts.pending; index < state.length; index++) {
+      const request = this.#requests.at(state[index] as number);
+      if (request.general === general) state[index] = request.late;
     }
   }
 }
@@ -204,9 +204,9 @@ export class StageSystem implements System<SearchState> {
 function sortFrom(numbers: number[], first: number): void {
   for (let end = first + 1; end < numbers.length; end++) {
     const number = numbers[end] as number;
-    let place = end;
-    for (; place > first && (numbers[place - 1] as number) > number; place--)
-      numbers[place] = numbers[place - 1] as number;
-    numbers[place] = number;
+    let index = end;
+    for (; index > first && (numbers[index - 1] as number) > number; index--)
+      numbers[index] = numbers[index - 1] as number;
+    numbers[index] = number;
   }
 }

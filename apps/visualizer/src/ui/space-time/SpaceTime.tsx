@@ -9,12 +9,12 @@ import {
   columnsOf,
   layoutOf,
   rowAfterKey,
-  rowsOf,
+  rowCountOf,
   textsOf,
   visibleRows,
-  wordsOf,
+  describeRow,
 } from "./model.ts";
-import { words } from "./words.ts";
+import { labels } from "./words.ts";
 import "./space-time.css";
 
 /** What the space-time diagram shows; a click or a key jumps to the step of a row. */
@@ -36,15 +36,15 @@ const columnPxMax = 150;
  */
 export function SpaceTime({ processes, marks, arrows, cursor, onJump }: SpaceTimeProps): JSX.Element {
   const diagram = useMemo(() => ({ processes, marks, arrows }), [processes, marks, arrows]);
-  const rows = useMemo(() => rowsOf(diagram), [diagram]);
+  const rows = useMemo(() => rowCountOf(diagram), [diagram]);
   const frame = useRef<HTMLDivElement>(null);
-  const { topPx, widthPx, heightPx, onScroll } = useView(frame);
+  const { topPx, widthPx, heightPx, onScroll } = useViewport(frame);
   const hasText = widthPx >= textFromPx;
   const linesPx = hasText ? Math.min(widthPx - textSharePx, processes.length * columnPxMax) : widthPx;
-  const seen = visibleRows(topPx, heightPx, rowPx, rows);
-  const place = rows === 0 ? words.empty : words.place(cursor, rows, wordsOf(diagram, cursor));
+  const visible = visibleRows(topPx, heightPx, rowPx, rows);
+  const cursorText = rows === 0 ? labels.empty : labels.place(cursor, rows, describeRow(diagram, cursor));
 
-  useEffect(() => follow(frame.current, cursor), [cursor]);
+  useEffect(() => scrollToRow(frame.current, cursor), [cursor]);
 
   const onKeyDown = (event: KeyboardEvent) => {
     const row = rowAfterKey(event.key, cursor, rows, Math.max(1, Math.floor(heightPx / rowPx) - 1));
@@ -66,13 +66,13 @@ export function SpaceTime({ processes, marks, arrows, cursor, onJump }: SpaceTim
         class="space-time-frame"
         role="slider"
         tabIndex={0}
-        aria-label={words.title}
-        aria-description={words.keys}
+        aria-label={labels.title}
+        aria-description={labels.keys}
         aria-orientation="vertical"
         aria-valuemin={0}
         aria-valuemax={Math.max(0, rows - 1)}
         aria-valuenow={cursor}
-        aria-valuetext={place}
+        aria-valuetext={cursorText}
         onScroll={onScroll}
         onKeyDown={onKeyDown}
         onClick={onClick}
@@ -86,20 +86,20 @@ export function SpaceTime({ processes, marks, arrows, cursor, onJump }: SpaceTim
         </div>
         <div class="space-time-body" aria-hidden="true" style={{ height: `${rows * rowPx}px` }}>
           {rows === 0 ? (
-            <p class="space-time-empty">{words.empty}</p>
+            <p class="space-time-empty">{labels.empty}</p>
           ) : (
-            <Drawing diagram={diagram} seen={seen} cursor={cursor} widthPx={widthPx} linesPx={linesPx} />
+            <Drawing diagram={diagram} visible={visible} cursor={cursor} widthPx={widthPx} linesPx={linesPx} />
           )}
         </div>
       </div>
-      <p class="space-time-now">{place}</p>
+      <p class="space-time-now">{cursorText}</p>
     </div>
   );
 }
 
 interface DrawingProps {
   readonly diagram: Diagram;
-  readonly seen: Rows;
+  readonly visible: Rows;
   readonly cursor: number;
   readonly widthPx: number;
   /** The width used by the lines. Row text takes the rest. */
@@ -107,14 +107,14 @@ interface DrawingProps {
 }
 
 /** Draws the visible rows. */
-function Drawing({ diagram, seen, cursor, widthPx, linesPx }: DrawingProps): JSX.Element {
-  const layout = layoutOf(diagram, { widthPx: linesPx, rowPx }, seen);
+function Drawing({ diagram, visible, cursor, widthPx, linesPx }: DrawingProps): JSX.Element {
+  const layout = layoutOf(diagram, { widthPx: linesPx, rowPx }, visible);
   return (
     <svg
       width={widthPx}
-      height={(seen.last - seen.first + 1) * rowPx}
-      viewBox={`0 ${seen.first * rowPx} ${widthPx} ${(seen.last - seen.first + 1) * rowPx}`}
-      style={{ top: `${seen.first * rowPx}px` }}
+      height={(visible.last - visible.first + 1) * rowPx}
+      viewBox={`0 ${visible.first * rowPx} ${widthPx} ${(visible.last - visible.first + 1) * rowPx}`}
+      style={{ top: `${visible.first * rowPx}px` }}
     >
       <rect class="space-time-cursor" x="0" y={cursor * rowPx} width={widthPx} height={rowPx} />
       {layout.processes.map(({ process, x }) => (
@@ -124,15 +124,15 @@ function Drawing({ diagram, seen, cursor, widthPx, linesPx }: DrawingProps): JSX
           stroke={process.colour}
           x1={x}
           x2={x}
-          y1={seen.first * rowPx}
-          y2={(seen.last + 1) * rowPx}
+          y1={visible.first * rowPx}
+          y2={(visible.last + 1) * rowPx}
         />
       ))}
       {layout.arrows.map(drawArrow)}
       {layout.marks.map((placed) =>
         drawMark(placed, diagram.processes.find(({ id }) => id === placed.mark.process)?.colour),
       )}
-      {linesPx < widthPx && drawWords(textsOf(layout), linesPx, widthPx)}
+      {linesPx < widthPx && drawRowTexts(textsOf(layout), linesPx, widthPx)}
     </svg>
   );
 }
@@ -140,7 +140,7 @@ function Drawing({ diagram, seen, cursor, widthPx, linesPx }: DrawingProps): JSX
 const headPx = 28;
 
 /** Tracks the frame's scroll position and size. */
-function useView(frame: { readonly current: HTMLDivElement | null }): {
+function useViewport(frame: { readonly current: HTMLDivElement | null }): {
   readonly topPx: number;
   readonly widthPx: number;
   readonly heightPx: number;
@@ -166,7 +166,7 @@ function useView(frame: { readonly current: HTMLDivElement | null }): {
 }
 
 /** Scrolls the minimum distance that reveals the cursor's row. */
-function follow(frame: HTMLDivElement | null, row: number): void {
+function scrollToRow(frame: HTMLDivElement | null, row: number): void {
   if (frame === null) return;
   const top = row * rowPx;
   const seenPx = frame.clientHeight - headPx;
@@ -179,15 +179,15 @@ function drawArrow({ arrow, x1, y1, x2, y2 }: PlacedArrow): JSX.Element {
   const key = `${arrow.from} ${arrow.fromAt} ${arrow.to} ${arrow.toAt ?? ""} ${arrow.label} ${arrow.state}`;
   return (
     <g key={key} class={`arrow arrow-${arrow.kind} is-${arrow.state}`}>
-      <title>{`${arrow.label} (${words.states[arrow.state]})`}</title>
+      <title>{`${arrow.label} (${labels.states[arrow.state]})`}</title>
       <line x1={x1} y1={y1} x2={x2} y2={y2} />
-      <g transform={`translate(${x2} ${y2}) rotate(${angle})`}>{headOf(arrow.state)}</g>
+      <g transform={`translate(${x2} ${y2}) rotate(${angle})`}>{drawArrowHead(arrow.state)}</g>
     </g>
   );
 }
 
 /** The end of an arrow: a head if delivered, a cross if lost, an open circle if in flight. */
-function headOf(state: PlacedArrow["arrow"]["state"]): JSX.Element {
+function drawArrowHead(state: PlacedArrow["arrow"]["state"]): JSX.Element {
   if (state === "lost") return <path class="arrow-cross" d="M-4 -4L4 4M-4 4L4 -4" />;
   if (state === "waiting") return <circle class="arrow-open" r="3.5" />;
   return <path class="arrow-head" d="M-4 0L-11 -3.5L-11 3.5Z" />;
@@ -208,7 +208,7 @@ function drawMark({ mark, x, y }: PlacedMark, colour: string | undefined): JSX.E
 }
 
 /** Draws each row's text to the right of the lines. */
-function drawWords(texts: readonly RowText[], fromPx: number, toPx: number): readonly JSX.Element[] {
+function drawRowTexts(texts: readonly RowText[], fromPx: number, toPx: number): readonly JSX.Element[] {
   const lettersMax = Math.floor((toPx - fromPx - 20) / 6.4);
   return texts.map(({ y, text, kind }) => (
     <text key={y} class={`space-time-text mark-${kind}`} x={fromPx + 12} y={y + 4}>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Diagram, layoutOf, rowAfterKey, rowsOf, textsOf, visibleRows, wordsOf } from "./model.ts";
+import { type Diagram, layoutOf, rowAfterKey, rowCountOf, textsOf, visibleRows, describeRow } from "./model.ts";
 
 const processes = ["a", "b", "c"].map((id) => ({ id, label: id.toUpperCase(), colour: "red" }));
 
@@ -22,8 +22,8 @@ const sizes = { widthPx: 300, rowPx: 20 };
 
 describe("space-time diagram layout", () => {
   it("has a row for every step up to the last mark or arrival", () => {
-    expect(rowsOf(diagram)).toBe(61);
-    expect(rowsOf({ processes, marks: [], arrows: [] })).toBe(0);
+    expect(rowCountOf(diagram)).toBe(61);
+    expect(rowCountOf({ processes, marks: [], arrows: [] })).toBe(0);
   });
 
   it("spreads processes over the width and puts marks on their lines", () => {
@@ -55,7 +55,7 @@ describe("space-time diagram layout", () => {
       marks: Array.from({ length: 100_000 }, (_, at) => ({ process: "a", at, kind: "k", label: String(at) })),
       arrows: [],
     };
-    const drawn = layoutOf(many, sizes, visibleRows(1_000_000, 400, 20, rowsOf(many))).marks;
+    const drawn = layoutOf(many, sizes, visibleRows(1_000_000, 400, 20, rowCountOf(many))).marks;
     expect(drawn.length).toBeLessThan(40);
     expect(drawn[0]?.mark.at).toBeLessThanOrEqual(50_000);
     expect(drawn.at(-1)?.mark.at).toBeGreaterThanOrEqual(50_019);
@@ -75,9 +75,9 @@ describe("space-time diagram layout", () => {
   });
 
   it("describes the marks and messages of a row as text", () => {
-    expect(wordsOf(diagram, 4)).toBe("B: promises; C: too");
-    expect(wordsOf(diagram, 3)).toBe("A → B: prepare");
-    expect(wordsOf(diagram, 30)).toBe("");
+    expect(describeRow(diagram, 4)).toBe("B: promises; C: too");
+    expect(describeRow(diagram, 3)).toBe("A → B: prepare");
+    expect(describeRow(diagram, 30)).toBe("");
     const texts = textsOf(layoutOf(diagram, sizes, { first: 0, last: 5 }));
     expect(texts.map(({ text }) => text)).toEqual([
       "starts",

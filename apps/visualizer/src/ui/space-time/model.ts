@@ -79,11 +79,11 @@ export interface Layout {
 /** The maximum number of marks, and of arrows, in one window. More would be unreadable. */
 const drawnMax = 600;
 /** The length of an arrow that never arrives: the fraction of its path, and the number of rows. */
-const stubShare = 0.45;
+const stubFraction = 0.45;
 const stubRows = 1.4;
 
 /** How many rows a diagram has: one more than its last step. */
-export function rowsOf({ marks, arrows }: Diagram): number {
+export function rowCountOf({ marks, arrows }: Diagram): number {
   let last = marks.at(-1)?.at ?? -1;
   for (const { fromAt, toAt } of arrows) last = Math.max(last, fromAt, toAt ?? fromAt);
   return last + 1;
@@ -108,7 +108,7 @@ export function layoutOf(diagram: Diagram, { widthPx, rowPx }: Sizes, rows: Rows
   const xOf = new Map(processes.map(({ process, x }) => [process.id, x]));
   const yOf = (row: number) => (row + 0.5) * rowPx;
   const marks: PlacedMark[] = [];
-  for (let index = firstAt(diagram.marks, rows.first); index < diagram.marks.length; index++) {
+  for (let index = firstMarkIndex(diagram.marks, rows.first); index < diagram.marks.length; index++) {
     const mark = diagram.marks[index] as Mark;
     if (mark.at > rows.last || marks.length >= drawnMax) break;
     const x = xOf.get(mark.process);
@@ -120,8 +120,8 @@ export function layoutOf(diagram: Diagram, { widthPx, rowPx }: Sizes, rows: Rows
     const [x1, to] = [xOf.get(arrow.from), xOf.get(arrow.to)];
     if (x1 === undefined || to === undefined) continue;
     const y1 = yOf(arrow.fromAt);
-    const isWhole = arrow.toAt !== undefined;
-    const x2 = isWhole ? to : x1 + (to - x1) * stubShare;
+    const hasArrived = arrow.toAt !== undefined;
+    const x2 = hasArrived ? to : x1 + (to - x1) * stubFraction;
     arrows.push({ arrow, x1, y1, x2, y2: arrow.toAt === undefined ? y1 + stubRows * rowPx : yOf(arrow.toAt) });
     if (arrows.length >= drawnMax) break;
   }
@@ -154,14 +154,14 @@ export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
 }
 
 function marksAt({ marks }: Diagram, row: number): readonly Mark[] {
-  const first = firstAt(marks, row);
+  const first = firstMarkIndex(marks, row);
   let end = first;
   while (marks[end]?.at === row) end++;
   return marks.slice(first, end);
 }
 
 /** Describes a row: its marks, then the messages sent and received. */
-export function wordsOf(diagram: Diagram, row: number): string {
+export function describeRow(diagram: Diagram, row: number): string {
   const labels = diagram.processes.reduce((known, { id, label }) => known.set(id, label), new Map<string, string>());
   const marks = marksAt(diagram, row).map(({ process, label }) => `${labels.get(process) ?? process}: ${label}`);
   if (marks.length > 0) return marks.join("; ");
@@ -192,7 +192,7 @@ export function rowAfterKey(key: string, row: number, rows: number, page: number
 }
 
 /** The index of the first mark at or below a row. */
-function firstAt(marks: readonly Mark[], row: number): number {
+function firstMarkIndex(marks: readonly Mark[], row: number): number {
   let low = 0;
   let high = marks.length;
   while (low < high) {

@@ -1,5 +1,5 @@
 /** The UI strings of the space-time diagram. */
-export const words = {
+export const labels = {
   title: "Space-time diagram",
   /** The cursor position as announced by screen readers. */
   place: (row: number, rows: number, what: string): string =>
