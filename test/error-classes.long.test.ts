@@ -28,7 +28,7 @@ async function loadErrorClasses(): Promise<ReadonlyMap<string, ErrorClass>> {
   return classes;
 }
 
-const instanceOf = (errorClass: ErrorClass): unknown => Object.create(errorClass.prototype as object);
+const createInstance = (errorClass: ErrorClass): unknown => Object.create(errorClass.prototype as object);
 
 let first: ReadonlyMap<string, ErrorClass>;
 let second: ReadonlyMap<string, ErrorClass>;
@@ -42,7 +42,7 @@ it("instanceof accepts the same error class of another copy of its package, and 
   expect([...first.keys()]).toEqual(expect.arrayContaining(["QuorateError", "OperationError", "StoreError"]));
   for (const [name, errorClass] of first) {
     expect(second.get(name)).not.toBe(errorClass);
-    const accepted = [...second].filter(([, other]) => instanceOf(other) instanceof errorClass);
+    const accepted = [...second].filter(([, other]) => createInstance(other) instanceof errorClass);
     expect(accepted.map(([otherName]) => otherName)).toEqual([name]);
     for (const other of [new Error(name), { name }, name, null, undefined])
       expect(other).not.toBeInstanceOf(errorClass);
@@ -52,8 +52,8 @@ it("instanceof accepts the same error class of another copy of its package, and 
 it("an instance of a subclass matches its base class from every copy of the package, but not the reverse", () => {
   for (const [name, base] of first) {
     class Subclass extends base {}
-    expect(instanceOf(Subclass)).toBeInstanceOf(Subclass);
-    expect(instanceOf(Subclass)).toBeInstanceOf(second.get(name));
-    expect(instanceOf(base)).not.toBeInstanceOf(Subclass);
+    expect(createInstance(Subclass)).toBeInstanceOf(Subclass);
+    expect(createInstance(Subclass)).toBeInstanceOf(second.get(name));
+    expect(createInstance(base)).not.toBeInstanceOf(Subclass);
   }
 });

@@ -44,7 +44,7 @@ function clientAt(name: string, token?: string, discovery = true): Client {
   return made;
 }
 
-async function valueOf(key: string, from: Client = client): Promise<string | undefined> {
+async function getText(key: string, from: Client = client): Promise<string | undefined> {
   const entry = await from.get(key);
   return entry && Buffer.from(entry.value).toString();
 }
@@ -75,7 +75,7 @@ it("puts, compares, lists and deletes keys through different nodes", async () =>
   const { revision } = await client.put("kv/a", "1");
   await clientAt("n2").compareAndSet("kv/a", { revision }, "2");
   await expect(client.compareAndSet("kv/a", { revision }, "3")).rejects.toMatchObject({ outcome: "not-applied" });
-  expect(await valueOf("kv/a", clientAt("n3"))).toBe("2");
+  expect(await getText("kv/a", clientAt("n3"))).toBe("2");
   await client.put("kv/b", "1");
   await client.delete("kv/a");
   const keys: string[] = [];
@@ -114,9 +114,9 @@ it("deletes a key when its TTL expires or its lease is revoked", async () => {
   await client.put("expiring", "x", { ttlMs: 1_000 });
   const { id } = await client.leases.grant(60_000);
   await client.put("leased", "x", { lease: id });
-  expect(await valueOf("leased")).toBe("x");
+  expect(await getText("leased")).toBe("x");
   await client.leases.revoke(id);
-  await expect.poll(async () => [await valueOf("leased"), await valueOf("expiring")]).toEqual([undefined, undefined]);
+  await expect.poll(async () => [await getText("leased"), await getText("expiring")]).toEqual([undefined, undefined]);
 });
 
 it("hands over a lock and a leadership with a higher fencing token", async () => {
@@ -146,7 +146,7 @@ it("denies a user without permission", async () => {
   await expect(clientAt("n1", token).put("k", "x")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
 });
 
-async function tokenOfNewUser(user: string, role?: string): Promise<string | undefined> {
+async function createUserToken(user: string, role?: string): Promise<string | undefined> {
   await client.auth.change({ addUser: user });
   if (role !== undefined) await client.auth.change({ giveRole: { user, role } });
   return (await client.auth.change({ addToken: user })).token;
@@ -163,9 +163,9 @@ it("forwards contended writes to one node under the caller's identity, and still
   await client.auth.change({ grant: { role: "writer", permission: { right: "write", on: "kv/hot/", prefix: true } } });
   // Clients that fail over could all end up at one node, which would leave nothing to forward.
   const clientsOf = (token: string | undefined) => names.map((name) => clientAt(name, token, false));
-  const ann = clientsOf(await tokenOfNewUser("ann", "writer"));
-  const bob = clientsOf(await tokenOfNewUser("bob", "writer"));
-  const eve = clientsOf(await tokenOfNewUser("eve"));
+  const ann = clientsOf(await createUserToken("ann", "writer"));
+  const bob = clientsOf(await createUserToken("bob", "writer"));
+  const eve = clientsOf(await createUserToken("eve"));
   // oxlint-disable-next-line unicorn/no-thenable -- a transaction has a list of that name
   const both = (other: string) => ({ then: ["hot/a", other].map((key) => ({ put: { key, value: "x" } })) });
   const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
@@ -216,7 +216,7 @@ it("survives an interrupted backup, and restores a complete one into a new clust
   await cli("backup", "save", "all.backup");
   const restored = await cluster.start("restored", ["--form", "--restore", join(cluster.directory, "all.backup")]);
   onTestFinished(async () => void (await restored.stop()));
-  expect(await valueOf("saved", clientAt("restored"))).toBe("x");
+  expect(await getText("saved", clientAt("restored"))).toBe("x");
 });
 
 it("serves while a member is dead, and replaces it with an embedded node", async () => {
@@ -234,5 +234,5 @@ it("serves while a member is dead, and replaces it with an embedded node", async
   await client.removeMember("n3");
   expect((await client.members()).members.map(({ name }) => name)).toEqual(["n1", "n2", "n4"]);
   await cluster.node("n2").kill();
-  expect(await valueOf("degraded", embedded)).toBe("x");
+  expect(await getText("degraded", embedded)).toBe("x");
 });

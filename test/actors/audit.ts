@@ -63,7 +63,7 @@ export class Audit {
   }
 
   /** Describes the work that is left; undefined if all orders are closed and nothing is pending. */
-  unfinished(): string | undefined {
+  describePendingWork(): string | undefined {
     const open = [...this.orders].filter(([, { isClosed }]) => !isClosed);
     if (open.length === 0 && Object.values(this.pending).every((count) => count === 0)) return undefined;
     const example = this.#example === "" ? JSON.stringify(open[0]) : this.#example;
@@ -110,11 +110,11 @@ export class Audit {
       if (transition === "review") addRejectable();
       if (transition === "review" || transition === "mailed" || transition === "proceed") continue;
       const pair = `${id} ${to}`;
-      this.#inFlight.set(pair, [...this.#between(pair), { ...(JSON.parse(input) as Numbered), transition }]);
+      this.#inFlight.set(pair, [...this.#inFlightMessages(pair), { ...(JSON.parse(input) as Numbered), transition }]);
     }
   }
 
-  #between(pair: string): readonly InFlight[] {
+  #inFlightMessages(pair: string): readonly InFlight[] {
     return this.#inFlight.get(pair) ?? [];
   }
 
@@ -122,7 +122,7 @@ export class Audit {
     const totals = new Map([...this.articles].map(([sku, { stock, sold }]) => [sku, stock + sold]));
     for (const [id, { placement, held }] of this.orders) {
       const sku = placement?.sku ?? "none";
-      const messages = [...this.#between(`${id} ${sku}`), ...this.#between(`${sku} ${id}`)];
+      const messages = [...this.#inFlightMessages(`${id} ${sku}`), ...this.#inFlightMessages(`${sku} ${id}`)];
       const moving = messages.reduce((sum, { transition, count }) => sum + (transition === "reserve" ? 0 : count), 0);
       totals.set(sku, (totals.get(sku) ?? initialStock) + held + moving);
     }
@@ -138,7 +138,7 @@ export class Audit {
       [id, sku, order.sent, customer.received],
       [sku, id, customer.sent, order.received],
     ] as const) {
-      const pending = this.#between(`${from} ${to}`).map(({ number }) => number);
+      const pending = this.#inFlightMessages(`${from} ${to}`).map(({ number }) => number);
       const numbers = [...received, ...pending];
       if (numbers.length === sent && numbers.every((number, index) => number === index + 1)) continue;
       const detail = `${from} sent ${sent} to ${to}; applied [${received.join()}], pending [${pending.join()}]`;

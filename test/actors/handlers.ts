@@ -9,15 +9,15 @@ export interface EffectRun {
 }
 
 /** The handlers of a worker. They call `onRun` first, so that a crash cannot hide an attempt that has a result. */
-export function handlersOf(onRun: (run: EffectRun) => void): EffectHandlers<typeof order> {
-  const begin = async (name: string, { id, effectId }: EffectContext, longestMs: number): Promise<void> => {
+export function createHandlers(onRun: (run: EffectRun) => void): EffectHandlers<typeof order> {
+  const recordRunAndSleep = async (name: string, { id, effectId }: EffectContext, longestMs: number): Promise<void> => {
     onRun({ order: id, name, effectId });
     await sleep(Math.random() * longestMs);
   };
   return {
     async charge({ fate }, context) {
       // The slow charges race with the expiry, which cancels them.
-      await begin("charge", context, fate === "expired" ? 400 : 40);
+      await recordRunAndSleep("charge", context, fate === "expired" ? 400 : 40);
       // Outlasts the expiry, and due alarms fire before a result is applied.
       if (fate === "late") await sleep(400);
       if (fate === "declined") reject("DECLINED");
@@ -25,7 +25,7 @@ export function handlersOf(onRun: (run: EffectRun) => void): EffectHandlers<type
       return { effectId: context.effectId };
     },
     async mail({ fate }, context) {
-      await begin("mail", context, 40);
+      await recordRunAndSleep("mail", context, 40);
       if (fate === "bounced" && Math.random() < 0.5) throw new Error("the mail bounced");
       return { effectId: context.effectId };
     },

@@ -54,7 +54,7 @@ const orderState = z.object({
 export type Order = z.infer<typeof orderState>;
 
 /** What an article knows about one order. `archived` is the last state of an order that deleted itself. */
-export interface Customer {
+export interface OrderAccount {
   sent: number;
   received: number[];
   reviews: number;
@@ -65,7 +65,7 @@ export interface Customer {
 export interface Article {
   stock: number;
   sold: number;
-  orders: Record<string, Customer>;
+  orders: Record<string, OrderAccount>;
 }
 
 const newArticle: Article = { stock: initialStock, sold: 0, orders: {} };
@@ -81,17 +81,23 @@ const newOrder: Order = {
   isClosed: false,
 };
 
-function customerOf(state: Article, id: string): Customer {
+function orderAccountOf(state: Article, id: string): OrderAccount {
   return (state.orders[id] ??= { sent: 0, received: [], reviews: 0 });
 }
 
-function receivedBy(state: Article, { from, number }: Numbered): Article {
-  customerOf(state, from).received.push(number);
+function recordReceived(state: Article, { from, number }: Numbered): Article {
+  orderAccountOf(state, from).received.push(number);
   return state;
 }
 
-function toOrder(state: Article, sku: string, id: string, name: "quote" | "reserved" | "soldOut", count = 0): Message {
-  return message(order, id, name, { from: sku, number: ++customerOf(state, id).sent, count });
+function messageToOrder(
+  state: Article,
+  sku: string,
+  id: string,
+  name: "quote" | "reserved" | "soldOut",
+  count = 0,
+): Message {
+  return message(order, id, name, { from: sku, number: ++orderAccountOf(state, id).sent, count });
 }
 
 export const article = defineMachine({
@@ -105,36 +111,36 @@ export const article = defineMachine({
         const count = input.count <= state.stock ? input.count : 0;
         state.stock -= count;
         const send = [
-          toOrder(state, id, input.from, "quote"),
-          toOrder(state, id, input.from, count > 0 ? "reserved" : "soldOut", count),
+          messageToOrder(state, id, input.from, "quote"),
+          messageToOrder(state, id, input.from, count > 0 ? "reserved" : "soldOut", count),
         ];
-        return { state: receivedBy(state, input), send };
+        return { state: recordReceived(state, input), send };
       },
     },
-    note: { internal: true, input: numbered, apply: (state, input) => ({ state: receivedBy(state, input) }) },
+    note: { internal: true, input: numbered, apply: (state, input) => ({ state: recordReceived(state, input) }) },
     sell: {
       internal: true,
       input: numbered,
-      apply: (state, input) => ({ state: { ...receivedBy(state, input), sold: state.sold + input.count } }),
+      apply: (state, input) => ({ state: { ...recordReceived(state, input), sold: state.sold + input.count } }),
     },
     restock: {
       internal: true,
       input: numbered,
-      apply: (state, input) => ({ state: { ...receivedBy(state, input), stock: state.stock + input.count } }),
+      apply: (state, input) => ({ state: { ...recordReceived(state, input), stock: state.stock + input.count } }),
     },
     archive: {
       internal: true,
       input: numbered.extend({ order: orderState }),
       apply(state, input) {
-        customerOf(state, input.from).archived = input.order;
-        return { state: receivedBy(state, input) };
+        orderAccountOf(state, input.from).archived = input.order;
+        return { state: recordReceived(state, input) };
       },
     },
     review: {
       internal: true,
       input: z.string(),
       apply(state, from) {
-        const customer = customerOf(state, from);
+        const customer = orderAccountOf(state, from);
         if (customer.isAllowed !== true) reject("NOT_ALLOWED");
         customer.reviews++;
         return { state };
@@ -143,7 +149,7 @@ export const article = defineMachine({
     allow: {
       input: z.string(),
       apply(state, from) {
-        customerOf(state, from).isAllowed = true;
+        orderAccountOf(state, from).isAllowed = true;
         return { state };
       },
     },
@@ -158,32 +164,32 @@ function placementOf(state: Order): Placement {
   return state.placement ?? { sku: "none", count: 0, fate: "paid", isDeleted: false };
 }
 
-function toArticle(state: Order, id: string, name: "reserve" | "note" | "sell" | "restock", count = 0): Message {
+function messageToArticle(state: Order, id: string, name: "reserve" | "note" | "sell" | "restock", count = 0): Message {
   return message(article, placementOf(state).sku, name, { from: id, number: ++state.sent, count });
 }
 
-function toSelf(id: string): Message {
+function messageToSelf(id: string): Message {
   return message(order, id, "proceed", null);
 }
 
 /** Starts the work that calls `proceed`. The order never closes if it is lost, and reserves twice if it is duplicated. */
-function waiting(state: Order, id: string) {
+function startPendingWork(state: Order, id: string) {
   const { waitsWith } = placementOf(state);
   const alarm = { afterMs: 200, transition: "proceed", input: null } as const;
   const retry = { ...policy.retry, attempts: 1_000_000 };
   const effect = { type: "pause", input: null, onDone: "proceed", ...policy, retry } as const;
   return {
     state,
-    send: waitsWith === "message" ? [toSelf(id)] : [],
+    send: waitsWith === "message" ? [messageToSelf(id)] : [],
     alarms: { wait: waitsWith === "alarm" ? alarm : null },
     effects: { wait: waitsWith === "effect" ? effect : null },
   };
 }
 
 /** Passes on the units that the order holds, and sends the final mail. */
-function settled(state: Order, id: string, status: Order["status"]) {
+function settleOrder(state: Order, id: string, status: Order["status"]) {
   const { fate } = placementOf(state);
-  const send = [toArticle(state, id, status === "paid" ? "sell" : "restock", state.held)];
+  const send = [messageToArticle(state, id, status === "paid" ? "sell" : "restock", state.held)];
   const retry = fate === "bounced" ? { attempts: 1 } : policy.retry;
   const mail = { type: "mail", input: { fate }, onDone: "mailed", ...policy, retry } as const;
   return { state: { ...state, status, held: 0 }, send, effects: { mail, charge: null } };
@@ -206,9 +212,13 @@ export const order = defineMachine({
       input: placement,
       apply(old, input, { id }) {
         const state: Order = { ...old, status: "placed", placement: input };
-        if (input.waitsWith !== undefined) return waiting(state, id);
+        if (input.waitsWith !== undefined) return startPendingWork(state, id);
         const review = input.fate === "reviewed" ? [message(article, input.sku, "review", id)] : [];
-        const send = [toArticle(state, id, "note"), ...review, toArticle(state, id, "reserve", input.count)];
+        const send = [
+          messageToArticle(state, id, "note"),
+          ...review,
+          messageToArticle(state, id, "reserve", input.count),
+        ];
         if (input.fate !== "reminded") return { state, send };
         return { state, send, alarms: { remind: { afterMs: 50, transition: "remind" } } };
       },
@@ -218,8 +228,14 @@ export const order = defineMachine({
       input: z.null(),
       apply: (state, _, { id }) =>
         state.isAllowed
-          ? { state, send: [toArticle(state, id, "note"), toArticle(state, id, "reserve", placementOf(state).count)] }
-          : waiting(state, id),
+          ? {
+              state,
+              send: [
+                messageToArticle(state, id, "note"),
+                messageToArticle(state, id, "reserve", placementOf(state).count),
+              ],
+            }
+          : startPendingWork(state, id),
     },
     remind: {
       internal: true,
@@ -231,7 +247,7 @@ export const order = defineMachine({
     soldOut: {
       internal: true,
       input: numbered,
-      apply: (state, input, { id }) => settled(withReceived(state, input), id, "soldOut"),
+      apply: (state, input, { id }) => settleOrder(withReceived(state, input), id, "soldOut"),
     },
     reserved: {
       internal: true,
@@ -249,7 +265,7 @@ export const order = defineMachine({
       internal: true,
       input: receipt,
       apply: (state, { effectId }, context) => ({
-        ...settled(withResult(state, context, effectId), context.id, "paid"),
+        ...settleOrder(withResult(state, context, effectId), context.id, "paid"),
         alarms: { expire: null },
       }),
     },
@@ -257,11 +273,11 @@ export const order = defineMachine({
       internal: true,
       input: effectError,
       apply: (state, _, context) => ({
-        ...settled(withResult(state, context, null), context.id, "declined"),
+        ...settleOrder(withResult(state, context, null), context.id, "declined"),
         alarms: { expire: null },
       }),
     },
-    expire: { internal: true, apply: (state, _, { id }) => settled(state, id, "expired") },
+    expire: { internal: true, apply: (state, _, { id }) => settleOrder(state, id, "expired") },
     mailed: {
       internal: true,
       input: receipt,

@@ -3,7 +3,7 @@ import { collect } from "../chaos/load/collect.ts";
 import { type Placement, article, fates, initialStock, order } from "./machines.ts";
 
 /** Draws an order for one of `articles` articles. `below` returns an integer below its argument. */
-export function drawPlacement(below: (limit: number) => number, articles: number): Placement {
+export function randomPlacement(below: (limit: number) => number, articles: number): Placement {
   const fate = fates.at(below(fates.length))!;
   const count = fate === "soldOut" ? initialStock + 1 : 1 + below(3);
   // The alarm of a deleted order cannot be retried.
@@ -11,7 +11,7 @@ export function drawPlacement(below: (limit: number) => number, articles: number
 }
 
 /** Reads all registers in one consistent snapshot. */
-export async function snapshotOf(client: Client): Promise<readonly BackupEntry[]> {
+export async function readSnapshot(client: Client): Promise<readonly BackupEntry[]> {
   return (await collect((await client.backup()).entries)).flat();
 }
 

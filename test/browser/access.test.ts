@@ -2,12 +2,12 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { press, region } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { type Contrast, contrastsOf } from "./support/contrast.ts";
-import { expectText, soon } from "./support/expecting.ts";
-import { editor, textIn } from "./support/typing.ts";
+import { useBrowser } from "./support/bed.ts";
+import { type Contrast, measureContrasts } from "./support/contrast.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
+import { editor, editorText } from "./support/typing.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 const CONTRAST_MIN = 4.5;
 const phone = { width: 390, height: 844 };
 const desktop = { width: 1280, height: 800 };
@@ -23,25 +23,25 @@ const pages = [
 
 describe.each(pages)("accessibility of the page %s", (hash, panel) => {
   it("labels every control, has enough contrast in both themes, and fits a phone and a desktop", async () => {
-    const page = await opened(hash, panel);
-    expect(await nameless(page)).toEqual([]);
-    if (panel === "Network") await fill(page);
+    const page = await openPage(hash, panel);
+    expect(await findUnlabelledControls(page)).toEqual([]);
+    if (panel === "Network") await populatePanels(page);
     if (panel === "Lesson") for (let step = 0; step < 2; step++) await press(page, "Lesson", "Finish step");
     for (const viewport of [desktop, phone]) {
       await page.setViewportSize(viewport);
-      await drawn(page);
+      await waitForRepaint(page);
       for (const colorScheme of ["light", "dark"] as const) {
         await page.emulateMedia({ colorScheme });
-        expect((await contrastsOf(page)).length).toBeGreaterThan(3);
-        await soon(() => weakTexts(page)).toEqual([]);
+        expect((await measureContrasts(page)).length).toBeGreaterThan(3);
+        await expectEventually(() => findLowContrastTexts(page)).toEqual([]);
       }
-      expect(await tooWide(page), `${viewport.width} px`).toEqual([]);
+      expect(await findOverflowingElements(page), `${viewport.width} px`).toEqual([]);
     }
   });
 });
 
 it("reaches the Network panel's buttons with Tab and activates one with Enter", async () => {
-  const page = await opened("#code", "Network");
+  const page = await openPage("#code", "Network");
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
   const first = region(page, "Network").getByRole("button", { name: "Deliver prepare 100 · Lee → A0" });
@@ -56,16 +56,16 @@ it("reaches the Network panel's buttons with Tab and activates one with Enter", 
 });
 
 it("moves the focus out of a code editor on Tab without changing its text", async () => {
-  const page = await opened("#code", "Network");
-  const before = await textIn(page, "Engine");
+  const page = await openPage("#code", "Network");
+  const before = await editorText(page, "Engine");
   await editor(page, "Engine").focus();
   await page.keyboard.press("Tab");
   expect(await editor(page, "Engine").evaluate((text) => text.contains(document.activeElement))).toBe(false);
-  expect(await textIn(page, "Engine")).toBe(before);
+  expect(await editorText(page, "Engine")).toBe(before);
 });
 
 it("is usable on a phone, with the panels in tabs and the controls in a bottom bar", async () => {
-  const page = await visits.visit("#code", { viewport: phone, hasTouch: true, isMobile: true });
+  const page = await browserFixture.visit("#code", { viewport: phone, hasTouch: true, isMobile: true });
   const bar = region(page, "Selected general");
   await bar.getByRole("button", { name: "Start", exact: true }).tap();
   await bar.getByRole("button", { name: "To next message", exact: true }).tap();
@@ -81,36 +81,36 @@ it("is usable on a phone, with the panels in tabs and the controls in a bottom b
   await expectText(page, "Acceptors", "A0 launch 100");
   await bar.getByRole("button", { name: "Back", exact: true }).tap();
   await expectText(page, "Acceptors", "A0 empty disk");
-  expect(await tooWide(page)).toEqual([]);
+  expect(await findOverflowingElements(page)).toEqual([]);
 });
 
 it("runs no animation if the user prefers reduced motion, even during a search", async () => {
-  const page = await opened("#code", "Network");
+  const page = await openPage("#code", "Network");
   await press(page, "Verdict", "Find a violation");
   await expectText(page, "Verdict", "states/s");
-  expect(await moving(page)).toEqual([]);
+  expect(await findRunningAnimations(page)).toEqual([]);
   await press(page, "Verdict", "Cancel");
 });
 
 it("remembers the selected theme after a reload", async () => {
-  const page = await visits.visit("#code", { colorScheme: "light" });
+  const page = await browserFixture.visit("#code", { colorScheme: "light" });
   const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
   const light = await background();
   await page.getByRole("combobox", { name: "Theme" }).selectOption("Dark");
-  await soon(background).not.toBe(light);
+  await expectEventually(background).not.toBe(light);
   const dark = await background();
   await page.reload();
-  await soon(background).toBe(dark);
+  await expectEventually(background).toBe(dark);
 });
 
 /** Advances the run so that the panels show messages, state and operations. */
-async function fill(page: Page): Promise<void> {
+async function populatePanels(page: Page): Promise<void> {
   for (const key of ["s", "n", "d", "d", "d", "d", "d", "d", "n", "2", "s", "n"]) await page.keyboard.press(key);
   await expectText(page, "Ross", /waiting for \d more/);
 }
 
-async function opened(hash: string, panel: string | undefined): Promise<Page> {
-  const page = await visits.visit(hash);
+async function openPage(hash: string, panel: string | undefined): Promise<Page> {
+  const page = await browserFixture.visit(hash);
   await (panel === undefined
     ? page.getByRole("main")
     : page.getByRole("region", { name: panel, exact: true, includeHidden: true })
@@ -122,17 +122,17 @@ async function opened(hash: string, panel: string | undefined): Promise<Page> {
 }
 
 /** Returns the texts whose contrast is too low. */
-async function weakTexts(page: Page): Promise<readonly Contrast[]> {
-  return (await contrastsOf(page)).filter(({ ratio }) => ratio < CONTRAST_MIN);
+async function findLowContrastTexts(page: Page): Promise<readonly Contrast[]> {
+  return (await measureContrasts(page)).filter(({ ratio }) => ratio < CONTRAST_MIN);
 }
 
 /** Waits for the next repaint, because the layout follows a resize one frame later. */
-async function drawn(page: Page): Promise<void> {
+async function waitForRepaint(page: Page): Promise<void> {
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 }
 
 /** Returns the controls and panels that have no accessible name. */
-async function nameless(page: Page): Promise<readonly string[]> {
+async function findUnlabelledControls(page: Page): Promise<readonly string[]> {
   const snapshot = await page.locator("body").ariaSnapshot();
   const lines = snapshot.split("\n").map((line) => line.trim());
   return lines.filter((line) =>
@@ -141,7 +141,7 @@ async function nameless(page: Page): Promise<readonly string[]> {
 }
 
 /** Returns the elements that overflow the right edge of the window. */
-async function tooWide(page: Page): Promise<readonly string[]> {
+async function findOverflowingElements(page: Page): Promise<readonly string[]> {
   return await page.evaluate(() => {
     const { scrollWidth = 0 } = document.scrollingElement ?? {};
     if (scrollWidth <= innerWidth) return [];
@@ -156,7 +156,7 @@ async function tooWide(page: Page): Promise<readonly string[]> {
 }
 
 /** Returns the running animations. There should be none if the user prefers reduced motion. */
-async function moving(page: Page): Promise<readonly string[]> {
+async function findRunningAnimations(page: Page): Promise<readonly string[]> {
   return await page.evaluate(() =>
     document.getAnimations().flatMap(({ playState, effect }) => {
       const { duration } = effect?.getComputedTiming() ?? {};

@@ -1,13 +1,13 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { button, press, region, textOf } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
-import { layoutOf } from "./support/layout.ts";
-import { isReached, mainButton } from "./support/lesson.ts";
+import { button, press, region, panelText } from "./support/acting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
+import { measureLayout } from "./support/layout.ts";
+import { isGoalReached, mainButton } from "./support/lesson.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 /** More than any lesson has, so that a lesson that never ends fails. */
 const ACTIONS_MAX = 150;
 const STEPS_MAX = 12;
@@ -20,16 +20,18 @@ const CONTROLS_MAX = 14;
 const PLAYBACK_CONTROLS = 4;
 
 it("reaches the goal of every lesson with the Enter key alone", { timeout: 300_000 }, async () => {
-  const page = await visits.visit("#lessons");
+  const page = await browserFixture.visit("#lessons");
   for (const href of await lessonLinks(page)) {
-    await open(page, href);
+    await openLesson(page, href);
     await mainButton(page).focus();
-    for (let count = 0; !(await isReached(page)); count++) {
+    for (let count = 0; !(await isGoalReached(page)); count++) {
       expect(count, `actions of ${href}`).toBeLessThan(ACTIONS_MAX);
       await page.keyboard.press("Enter");
-      await searchEnded(page);
+      await waitForSearchEnd(page);
     }
-    await soon(() => page.evaluate(() => document.activeElement?.textContent.slice(0, 12))).toBe("Goal reached");
+    await expectEventually(() => page.evaluate(() => document.activeElement?.textContent.slice(0, 12))).toBe(
+      "Goal reached",
+    );
   }
 });
 
@@ -40,36 +42,36 @@ it.each([
   "gives the diagram at least $diagramMin of $width x $height in every step of every lesson",
   { timeout: 300_000 },
   async ({ diagramMin, ...viewport }) => {
-    const page = await visits.visit("#lessons", { viewport });
+    const page = await browserFixture.visit("#lessons", { viewport });
     for (const href of await lessonLinks(page)) {
-      await open(page, href);
+      await openLesson(page, href);
       for (let step = 1; ; step++) {
         const where = `${href}, step ${step}`;
         expect(step, where).toBeLessThan(STEPS_MAX);
         // The diagram is resized one frame after its container.
-        await soon(async () => [where, await layoutProblems(page, diagramMin)]).toEqual([where, []]);
-        if (await isReached(page)) break;
+        await expectEventually(async () => [where, await layoutProblems(page, diagramMin)]).toEqual([where, []]);
+        if (await isGoalReached(page)) break;
         await press(page, "Lesson", "Finish step");
-        await searchEnded(page);
+        await waitForSearchEnd(page);
       }
     }
   },
 );
 
 it("shows the code and all controls on demand, and keeps two columns in the Code view", async () => {
-  const page = await visits.visit("#lesson=one-proposer", { viewport: projector });
+  const page = await browserFixture.visit("#lesson=one-proposer", { viewport: projector });
   await press(page, "Lesson", "Finish step");
   await press(page, "Diagram", "Show code");
   const waitingAt = region(page, "Engine").getByText("const promises = await ask");
-  await soon(async () => (await layoutOf(page)).code).toBeGreaterThan(0.15);
-  await soon(() => waitingAt.evaluate(isUncovered)).toBe(true);
-  const { diagram, code } = await layoutOf(page);
+  await expectEventually(async () => (await measureLayout(page)).code).toBeGreaterThan(0.15);
+  await expectEventually(() => waitingAt.evaluate(isUncovered)).toBe(true);
+  const { diagram, code } = await measureLayout(page);
   expect(diagram).toBeGreaterThan(code);
 
   await press(page, "Diagram", "All controls");
   await press(page, "Network", "Deliver", "prepare 100 · Lee → A0");
-  await soon(() => mainButton(page).innerText()).toBe("Deliver promise 100 · A0 → Lee");
-  expect((await layoutOf(page)).code).toBe(0);
+  await expectEventually(() => mainButton(page).innerText()).toBe("Deliver promise 100 · A0 → Lee");
+  expect((await measureLayout(page)).code).toBe(0);
 
   await press(page, "Diagram", "Exit lesson");
   const [engine, lee] = [await region(page, "Engine").boundingBox(), await region(page, "Lee").boundingBox()];
@@ -78,21 +80,21 @@ it("shows the code and all controls on demand, and keeps two columns in the Code
 });
 
 it("performs an action when its highlighted target is clicked, and undoes it with Back", async () => {
-  const page = await visits.visit("#lesson=one-proposer");
+  const page = await browserFixture.visit("#lesson=one-proposer");
   for (const next of ["Let Lee continue", "Deliver prepare 100 · Lee → A0", "Deliver promise 100 · A0 → Lee"]) {
     await region(page, "Diagram")
       .locator(".is-target > .diagram-node, .is-target .diagram-pill")
       .click({ force: true });
-    await soon(() => mainButton(page).innerText()).toBe(next);
+    await expectEventually(() => mainButton(page).innerText()).toBe(next);
   }
   await expectText(page, "Diagram", "promised 100");
   await press(page, "Lesson", "Back");
-  await soon(() => mainButton(page).innerText()).toBe("Deliver prepare 100 · Lee → A0");
-  expect(await textOf(page, "Diagram")).not.toContain("promised 100");
+  await expectEventually(() => mainButton(page).innerText()).toBe("Deliver prepare 100 · Lee → A0");
+  expect(await panelText(page, "Diagram")).not.toContain("promised 100");
 });
 
 it("offers to resume the lesson after an action that diverges from it", async () => {
-  const page = await visits.visit("#lesson=one-proposer");
+  const page = await browserFixture.visit("#lesson=one-proposer");
   await press(page, "Lesson", "Finish step");
   await press(page, "Diagram", "All controls");
   await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
@@ -102,8 +104,8 @@ it("offers to resume the lesson after an action that diverges from it", async ()
 });
 
 it("shows a quiz after the third lesson and explains a wrong answer", async () => {
-  const page = await visits.visit("#lesson=lost-accept");
-  while (!(await isReached(page))) await press(page, "Lesson", "Finish step");
+  const page = await browserFixture.visit("#lesson=lost-accept");
+  while (!(await isGoalReached(page))) await press(page, "Lesson", "Finish step");
   await press(page, "Lesson", "The proposed value");
   await expectText(page, "Lesson", "Not quite. The value is sent in the accept request.");
   for (const answer of [
@@ -113,7 +115,7 @@ it("shows a quiz after the third lesson and explains a wrong answer", async () =
   ]) {
     await press(page, "Lesson", answer);
   }
-  expect((await textOf(page, "Lesson")).split("Correct.")).toHaveLength(4);
+  expect((await panelText(page, "Lesson")).split("Correct.")).toHaveLength(4);
   await press(page, "Lesson", "Next lesson");
   await expectText(page, "Lesson", "Lesson 4 of");
 });
@@ -127,12 +129,12 @@ async function lessonLinks(page: Page): Promise<readonly string[]> {
 }
 
 /** Navigates from the end of one lesson to the start of another, as a reader does. */
-async function open(page: Page, href: string): Promise<void> {
-  await page.goto(new URL(href, visits.address()).href);
+async function openLesson(page: Page, href: string): Promise<void> {
+  await page.goto(new URL(href, browserFixture.baseUrl()).href);
   await button(page, "Lesson", "Finish step").waitFor();
 }
 
-async function searchEnded(page: Page): Promise<void> {
+async function waitForSearchEnd(page: Page): Promise<void> {
   await page.waitForFunction(() => document.querySelector(".spinner") === null, undefined, { timeout: STEP_MS });
 }
 
@@ -144,7 +146,7 @@ function isUncovered(element: Element): boolean {
 }
 
 async function layoutProblems(page: Page, diagramMin: number): Promise<readonly string[]> {
-  const { diagram, code, controls } = await layoutOf(page);
+  const { diagram, code, controls } = await measureLayout(page);
   const { problems, extraControls } = await page.evaluate((playbackControls) => {
     const all = (selector: string) => [...document.querySelectorAll(selector)];
     const frame = document.querySelector(".diagram-drawing")?.getBoundingClientRect() ?? new DOMRect();
@@ -152,13 +154,13 @@ async function layoutProblems(page: Page, diagramMin: number): Promise<readonly 
     const span = Math.max(...boxes.map(({ right }) => right)) - Math.min(...boxes.map(({ left }) => left));
     const { scrollWidth, scrollHeight } = document.documentElement;
     const isDone = all(".lesson.is-reached").length > 0;
-    const isCut = (element: Element) => element.scrollHeight > element.clientHeight + 1;
+    const isClipped = (element: Element) => element.scrollHeight > element.clientHeight + 1;
     const textBottom = document.querySelector(".lesson-words")?.getBoundingClientRect().bottom ?? Infinity;
     const bodyBottom = document.querySelector(".lesson-body")?.getBoundingClientRect().bottom ?? 0;
     const checks = {
       "the page scrolls": scrollWidth > innerWidth || scrollHeight > innerHeight,
       "the nodes use less than 80% of the diagram's width": span < 0.8 * frame.width,
-      "a disk is cut off": all(".diagram-disk").some(isCut),
+      "a disk is cut off": all(".diagram-disk").some(isClipped),
       "the text of the step is cut off": !isDone && textBottom > bodyBottom + 1,
     };
     return {

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { type Client, connect } from "@quorate/client";
-import { quorateScript, within } from "@quorate/demo";
+import { quorateScript, withTimeout } from "@quorate/demo";
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { region } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
 
 // Tests the instances and failures on the Live page of `quorate dev`, with authentication enabled.
 
@@ -35,7 +35,7 @@ const carrier = `export const carrier = defineMachine({ name: "carrier", initial
   notify: { input: { "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } }, apply: () => reject("OFFLINE") },
 } });`;
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 const instances = "State machine instances";
 const directory = mkdtempSync(join(tmpdir(), "quorate-live-"));
 const file = join(directory, "machines.ts");
@@ -49,8 +49,8 @@ beforeAll(async () => {
   const ports = ["--listen-url", "http://127.0.0.1:0", "--listen-http-url", "http://127.0.0.1:0"];
   dev = spawn(process.execPath, [quorateScript(), "dev", file, ...ports]);
   for (const stream of [dev.stdout, dev.stderr]) stream?.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  await within("quorate dev to start", 60_000, untilPrinted("Press Ctrl-C"));
-  const anonymous = connect({ endpoints: [printed("gRPC")] });
+  await withTimeout("quorate dev to start", 60_000, waitForOutput("Press Ctrl-C"));
+  const anonymous = connect({ endpoints: [printedUrl("gRPC")] });
   await anonymous.auth.change({ addRole: "viewer" });
   await anonymous.auth.change({
     grant: { role: "viewer", permission: { right: "read", on: "machine/order/", prefix: true } },
@@ -64,7 +64,7 @@ beforeAll(async () => {
     tokens[user] = (await anonymous.auth.change({ addToken: user })).token ?? "";
   }
   anonymous.close();
-  admin = connect({ endpoints: [printed("gRPC")], token: tokens.ada });
+  admin = connect({ endpoints: [printedUrl("gRPC")], token: tokens.ada });
   await admin.auth.change({ enabled: true });
 });
 afterAll(async () => {
@@ -77,9 +77,9 @@ it("shows the state and pending work of an instance as text, and follows its cha
   const id = `a/b?c#d ${markup}`;
   await execute("order", id, "create");
   // A message stays pending if it is retried while its receiver is not loaded.
-  await soon(async () => (await request("failures"))["failures"]).toHaveLength(1);
+  await expectEventually(async () => (await request("failures"))["failures"]).toHaveLength(1);
   writeFileSync(file, machines);
-  await within("the reload", 60_000, untilPrinted("loaded order, stock"));
+  await withTimeout("the reload", 60_000, waitForOutput("loaded order, stock"));
   for await (const { failureId } of admin.failures.list()) await admin.failures.retry(failureId);
   const page = await open("ada");
   const toggle = region(page, instances).getByRole("button", { name: id });
@@ -107,7 +107,7 @@ it("pages through the instances, with one request per poll whatever the number o
   const shown = () => panel.getByRole("rowheader").allInnerTexts();
   await panel.getByRole("combobox", { name: "Machine" }).selectOption("stock");
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p");
-  await soon(shown).toEqual(ids.slice(0, 10));
+  await expectEventually(shown).toEqual(ids.slice(0, 10));
   for (const [name, start] of [
     ["Next", 10],
     ["Next", 20],
@@ -115,10 +115,10 @@ it("pages through the instances, with one request per poll whatever the number o
     ["First", 0],
   ] as const) {
     await pressWithKeyboard(panel.getByRole("button", { name: `${name} page` }));
-    await soon(shown).toEqual(ids.slice(start, start + 10));
+    await expectEventually(shown).toEqual(ids.slice(start, start + 10));
   }
   await panel.getByRole("combobox", { name: "Rows" }).selectOption("100");
-  await soon(shown).toEqual(ids.slice(0, 100));
+  await expectEventually(shown).toEqual(ids.slice(0, 100));
 
   const requests: { readonly url: string; readonly at: number }[] = [];
   // Not the time of the first event, which may be delivered late.
@@ -126,12 +126,12 @@ it("pages through the instances, with one request per poll whatever the number o
   page.on("request", (request) => {
     if (request.url().includes("/v1/machines/")) requests.push({ url: request.url(), at: performance.now() });
   });
-  await soon(() => requests.length, 40_000).toBeGreaterThanOrEqual(3);
+  await expectEventually(() => requests.length, 40_000).toBeGreaterThanOrEqual(3);
   expect(new Set(requests.map(({ url }) => url)).size).toBe(1);
   expect((requests[2]?.at ?? 0) - startedAt).toBeGreaterThan(3_000);
 
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p12");
-  await soon(shown).toEqual(ids.slice(120));
+  await expectEventually(shown).toEqual(ids.slice(120));
   expect(await panel.getByRole("button", { name: "Next page" }).getAttribute("aria-disabled")).toBe("true");
 });
 
@@ -140,7 +140,7 @@ it("retries a failure, and discards one only after a confirmation", async () => 
   const page = await open("ada");
   const panel = region(page, "Failures");
   const shown = () => panel.getByRole("rowheader").allInnerTexts();
-  await soon(shown).toEqual(["order/f/1", "order/f/2"]);
+  await expectEventually(shown).toEqual(["order/f/1", "order/f/2"]);
   await expectText(page, "Failures", "stock/f/1: take()");
   await expectText(page, "Failures", markup);
   await expectText(page, "Failures", "SOLD_OUT");
@@ -149,8 +149,8 @@ it("retries a failure, and discards one only after a confirmation", async () => 
   await pressWithKeyboard(panel.getByRole("button", { name: "Retry: message take of order/f/1" }));
   await expectText(page, "Failures", "Queued the message take of order/f/1 for a retry.");
   expect(await hasFocus(panel.getByRole("status"))).toBe(true);
-  await soon(async () => (await request("machines/stock/f%2F1"))["state"]).toBe(4);
-  await soon(shown).toEqual(["order/f/2"]);
+  await expectEventually(async () => (await request("machines/stock/f%2F1"))["state"]).toBe(4);
+  await expectEventually(shown).toEqual(["order/f/2"]);
 
   await panel.getByRole("button", { name: /^Discard/ }).dblclick();
   await panel.getByRole("button", { name: /^Discard/ }).click();
@@ -162,7 +162,7 @@ it("retries a failure, and discards one only after a confirmation", async () => 
 
 it("shows the node's error when the user lacks a permission", async () => {
   await execute("order", "g", "ship");
-  visits.forgive(/status of 403/);
+  browserFixture.ignoreErrors(/status of 403/);
   const page = await open("bob");
   await region(page, "Failures").getByRole("button", { name: "Retry: message take of order/g" }).click();
   await expectText(page, "Failures", /The node returned an error: .*bob/);
@@ -172,21 +172,21 @@ it("shows the node's error when the user lacks a permission", async () => {
   expect(await region(page, instances).getByRole("row").count()).toBe(0);
 });
 
-async function untilPrinted(text: string): Promise<void> {
+async function waitForOutput(text: string): Promise<void> {
   while (!output.includes(text)) await once(dev.stdout as Readable, "data");
 }
 
-function printed(label: string): string {
+function printedUrl(label: string): string {
   return new RegExp(`^${label}: +(\\S+)`, "m").exec(output)?.[1] ?? "";
 }
 
 function open(username: keyof typeof tokens): Promise<Page> {
   const options: BrowserContextOptions = { httpCredentials: { username, password: tokens[username] } };
-  return visits.open(printed("Live"), options);
+  return browserFixture.open(printedUrl("Live"), options);
 }
 
 async function request(path: string, body?: object): Promise<Record<string, unknown>> {
-  const response = await fetch(`${printed("REST")}/v1/${path}`, {
+  const response = await fetch(`${printedUrl("REST")}/v1/${path}`, {
     headers: { authorization: `Bearer ${tokens.ada}` },
     ...(body && { method: "POST", body: JSON.stringify(body) }),
   });

@@ -5,15 +5,15 @@ import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { quorate } from "../cluster/support/cli.ts";
 import { region } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
 
 // What the Live page, doctor and the metrics report about one cluster with TLS and authentication: the voters n1 and n2,
 // the witness w1 and the standby s1. The tests run in order.
 
 const WITHIN_MS = 60_000;
 const options = { timeout: 3 * WITHIN_MS };
-const visits = useVisits();
+const browserFixture = useBrowser();
 let cluster: Cluster;
 let admin: Client;
 let token: string;
@@ -48,8 +48,8 @@ it(
   "doctor finds no problem with a witness or a standby, even if given only the standby's endpoint",
   options,
   async () => {
-    await soon(() => problems("s1"), WITHIN_MS).toEqual([]);
-    await soon(() => doctor("w1"), WITHIN_MS).toEqual(
+    await expectEventually(() => doctorProblems("s1"), WITHIN_MS).toEqual([]);
+    await expectEventually(() => runDoctor("w1"), WITHIN_MS).toEqual(
       expect.arrayContaining([
         "ok cluster spare: 3 of 3 members responded; a quorum is 2, so the cluster tolerates 1 more failure",
         "ok cluster zones: the members are in 3 zones; the cluster tolerates the loss of any one",
@@ -62,10 +62,15 @@ it(
 
 it("shows roles, zones and autopilot on a standby, and counts its proxied calls", options, async () => {
   const page = await openLive("s1");
-  await soon(() => rows(page), WITHIN_MS).toEqual(["n1 voter a", "n2 voter b", "w1 witness c", "s1 standby b"]);
+  await expectEventually(() => memberRows(page), WITHIN_MS).toEqual([
+    "n1 voter a",
+    "n2 voter b",
+    "w1 witness c",
+    "s1 standby b",
+  ]);
   await expectText(page, "This node", "Role standby Zone b");
   await expectText(page, "Autopilot", /Idle: .* Target: 2 voters/, WITHIN_MS);
-  const metrics = await metricsOf(page);
+  const metrics = await fetchMetrics(page);
   expect(metrics).toContain('quorate_node_info{role="standby",zone="b"} 1');
   expect(metrics).toContain("quorate_node_ready 1");
   expect(metrics).toContainEqual(expect.stringMatching(/^quorate_relay_requests_total [1-9]/));
@@ -83,31 +88,31 @@ it("escapes HTML in autopilot's status", options, async () => {
 
 it("reports a failover and the replacement of the suspended voter", options, async () => {
   const page = await openLive("n1");
-  visits.forgive(/status of 50[34]/);
+  browserFixture.ignoreErrors(/status of 50[34]/);
   await expectText(page, "This node", "Failures tolerated 1", WITHIN_MS);
   await cluster.node("n2").kill();
 
-  await soon(() => rows(page), WITHIN_MS).toContain("n2 suspended b");
+  await expectEventually(() => memberRows(page), WITHIN_MS).toContain("n2 suspended b");
   await expectText(page, "This node", "Failures tolerated 0", WITHIN_MS);
   await expectText(page, "Autopilot", /Waiting: .*n2.*s1/, WITHIN_MS);
-  await soon(() => page.getByRole("status").allInnerTexts(), WITHIN_MS).toContainEqual(
+  await expectEventually(() => page.getByRole("status").allInnerTexts(), WITHIN_MS).toContainEqual(
     expect.stringContaining("Do not stop n1."),
   );
-  expect(await problems("n1")).toContainEqual(expect.stringMatching(/^must cluster suspended: n2 is suspended/));
-  const metrics = await metricsOf(page);
+  expect(await doctorProblems("n1")).toContainEqual(expect.stringMatching(/^must cluster suspended: n2 is suspended/));
+  const metrics = await fetchMetrics(page);
   expect(metrics).toContain("quorate_cluster_suspended_voters 1");
   expect(metrics).toContain("quorate_cluster_failures_tolerated 0");
   expect(metrics).toContainEqual(expect.stringMatching(/^quorate_cluster_failovers_total [1-9]/));
-  await soon(() => JSON.stringify(cluster.node("w1").logs()), WITHIN_MS).toContain("voter n2 is suspended");
+  await expectEventually(() => JSON.stringify(cluster.node("w1").logs()), WITHIN_MS).toContain("voter n2 is suspended");
 
   await admin.autopilot.set({ replaceAfterMs: 1_000 });
   await expectText(page, "Autopilot", "done replace n2 with s1", WITHIN_MS);
   await admin.autopilot.pause();
-  await soon(() => rows(page), WITHIN_MS).toEqual(["n1 voter a", "s1 voter b", "w1 witness c"]);
-  await soon(() => metricsOf(page), WITHIN_MS).toContain(
+  await expectEventually(() => memberRows(page), WITHIN_MS).toEqual(["n1 voter a", "s1 voter b", "w1 witness c"]);
+  await expectEventually(() => fetchMetrics(page), WITHIN_MS).toContain(
     'quorate_autopilot_changes_total{cause="dead",outcome="done"} 1',
   );
-  await soon(() => problems("n1"), WITHIN_MS).toEqual([
+  await expectEventually(() => doctorProblems("n1"), WITHIN_MS).toEqual([
     expect.stringContaining("autopilot is paused"),
     expect.stringContaining("autopilot has no standby"),
   ]);
@@ -119,7 +124,7 @@ function tlsFiles(): NonNullable<Cluster["tls"]> {
 
 async function openLive(name: string): Promise<Page> {
   const origin = cluster.node(name).info.httpUrl;
-  return await visits.open(`${origin}/ui/#live`, {
+  return await browserFixture.open(`${origin}/ui/#live`, {
     ignoreHTTPSErrors: true,
     clientCertificates: [{ origin, certPath: tlsFiles().cert, keyPath: tlsFiles().key }],
     extraHTTPHeaders: { authorization: `Bearer ${token}` },
@@ -127,18 +132,18 @@ async function openLive(name: string): Promise<Page> {
 }
 
 /** The name, role and zone in each row of the member table, with the standbys last. */
-async function rows(page: Page): Promise<readonly string[]> {
+async function memberRows(page: Page): Promise<readonly string[]> {
   const texts = await region(page, "Members").getByRole("row").allInnerTexts();
   const all = texts.slice(1).map((row) => row.split("\t").slice(0, 3).join(" "));
   const isStandby = (row: string): number => Number(row.includes("standby"));
   return all.toSorted((a, b) => isStandby(a) - isStandby(b) || (a < b ? -1 : 1));
 }
 
-async function metricsOf(page: Page): Promise<readonly string[]> {
+async function fetchMetrics(page: Page): Promise<readonly string[]> {
   return (await page.evaluate(async () => await (await fetch("../metrics")).text())).split("\n");
 }
 
-async function doctor(name: string): Promise<readonly string[]> {
+async function runDoctor(name: string): Promise<readonly string[]> {
   const { ca, cert, key } = tlsFiles();
   const flags = ["--endpoints", cluster.node(name).info.grpcUrl, "--cacert", ca, "--cert", cert, "--key", key];
   const { stdout } = await quorate(["doctor", ...flags, "-w", "json"], { env: { QUORATE_TOKEN: token } });
@@ -147,8 +152,8 @@ async function doctor(name: string): Promise<readonly string[]> {
 }
 
 /** Doctor's findings that are not `ok`, except those about the test machine and its shared CA. */
-async function problems(name: string): Promise<readonly string[]> {
-  return (await doctor(name)).filter(
+async function doctorProblems(name: string): Promise<readonly string[]> {
+  return (await runDoctor(name)).filter(
     (line) => !/^ok |^\w+ \w+ (disk|space|files|memory|clocks|peer access):/.test(line),
   );
 }

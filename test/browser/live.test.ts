@@ -2,11 +2,11 @@ import { connect } from "@quorate/client";
 import { type Cluster, freePort, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vitest";
-import { region, textOf } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
+import { region, panelText } from "./support/acting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 let cluster: Cluster;
 /** The HTTP URL of n3, which stays the same after it is killed and restarted. */
 let n3Url: string;
@@ -24,10 +24,10 @@ afterEach(({ task }) => {
 });
 
 it("shows that a restarted member is catching up until it is up to date", async () => {
-  const page = await visits.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
-  await soon(() => dataOf(page, "n3")).toBe("up to date");
+  const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
+  await expectEventually(() => dataStatusOf(page, "n3")).toBe("up to date");
   await cluster.node("n3").kill();
-  await soon(() => dataOf(page, "n3")).toBe("unknown");
+  await expectEventually(() => dataStatusOf(page, "n3")).toBe("unknown");
 
   const others = cluster.running();
   const resume = (): void => others.forEach((other) => other.resume());
@@ -41,18 +41,18 @@ it("shows that a restarted member is catching up until it is up to date", async 
       ({ ok }) => ok,
       () => false,
     );
-  await soon(isServed, 60_000).toBe(true);
-  const own = await visits.open(`${n3Url}/ui/#live`);
-  await soon(() => dataOf(own, "n3")).toBe("catching up");
+  await expectEventually(isServed, 60_000).toBe(true);
+  const own = await browserFixture.open(`${n3Url}/ui/#live`);
+  await expectEventually(() => dataStatusOf(own, "n3")).toBe("catching up");
   resume();
   await returned;
-  for (const each of [own, page]) await soon(() => dataOf(each, "n3")).toBe("up to date");
+  for (const each of [own, page]) await expectEventually(() => dataStatusOf(each, "n3")).toBe("up to date");
 });
 
 it("shows the members, registers and operation rates of a live cluster, and a change from three to five members", async () => {
-  const page = await visits.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
+  const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await expectText(page, "Members", /Epoch \d+, stable: quorum is 2 of 3\./);
-  expect(await names(page)).toEqual(["n1", "n2", "n3"]);
+  expect(await memberNames(page)).toEqual(["n1", "n2", "n3"]);
   await expectText(page, "This node", "Node n1");
   expect(await page.getByRole("link", { name: "Live", exact: true }).count()).toBe(1);
 
@@ -62,22 +62,22 @@ it("shows the members, registers and operation rates of a live cluster, and a ch
     const registers = region(page, "Registers in this node's store");
     await registers.getByRole("searchbox", { name: "Key prefix" }).fill("kv/colour/");
     const row = registers.getByRole("row", { name: /kv\/colour\/sea/ });
-    await soon(() => row.count()).toBe(1);
+    await expectEventually(() => row.count()).toBe(1);
     const written = await row.innerText();
-    const load = writeUntil(() => client.put("colour/sky", "grey"));
-    await soon(() => rateOf(page, "writes")).toBeGreaterThan(0);
+    const load = startWriteLoop(() => client.put("colour/sky", "grey"));
+    await expectEventually(() => plottedRate(page, "writes")).toBeGreaterThan(0);
     await client.put("colour/sea", "green");
-    await soon(() => row.innerText()).not.toBe(written);
-    await soon(() => registers.getByRole("row", { name: /kv\/colour\/sky/ }).count()).toBe(1);
+    await expectEventually(() => row.innerText()).not.toBe(written);
+    await expectEventually(() => registers.getByRole("row", { name: /kv\/colour\/sky/ }).count()).toBe(1);
     await load.stop();
-    await soon(() => rateOf(page, "writes")).toBe(0);
+    await expectEventually(() => plottedRate(page, "writes")).toBe(0);
 
     const epoch = await epochOf(page);
     for (const name of ["n4", "n5"]) await cluster.start(name, ["--standby"]);
     const members = ["n1", "n2", "n3", "n4", "n5"].map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl }));
     await client.reconfigure(members, { timeoutMs: 30_000 });
     await expectText(page, "Members", /stable: quorum is 3 of 5\./);
-    expect(await names(page)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
+    expect(await memberNames(page)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
     expect(await epochOf(page)).toBe(epoch + 2);
     await expectText(page, "Membership change", `Epoch ${epoch + 2}`);
     await expectText(page, "Membership change", `Epoch ${epoch} `);
@@ -87,18 +87,18 @@ it("shows the members, registers and operation rates of a live cluster, and a ch
 });
 
 it("shows since when the node has not responded, and keeps its last data on screen", async () => {
-  const page = await visits.open(`${cluster.node("n3").info.httpUrl}/ui/#live`);
+  const page = await browserFixture.open(`${cluster.node("n3").info.httpUrl}/ui/#live`);
   await expectText(page, "This node", "Node n3");
-  visits.forgive(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);
+  browserFixture.ignoreErrors(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);
   await cluster.node("n3").kill();
-  await soon(() => page.getByRole("status").allInnerTexts()).toContainEqual(
+  await expectEventually(() => page.getByRole("status").allInnerTexts()).toContainEqual(
     expect.stringContaining("No response from this node since"),
   );
   await expectText(page, "This node", "Node n3");
 });
 
 /** Returns the text of a member's Data column. */
-async function dataOf(page: Page, name: string): Promise<string> {
+async function dataStatusOf(page: Page, name: string): Promise<string> {
   const row = region(page, "Members")
     .getByRole("row")
     .filter({ has: page.getByRole("rowheader", { name, exact: true }) });
@@ -106,7 +106,7 @@ async function dataOf(page: Page, name: string): Promise<string> {
 }
 
 /** Writes in a loop until it is stopped. */
-function writeUntil(write: () => Promise<unknown>): { readonly stop: () => Promise<void> } {
+function startWriteLoop(write: () => Promise<unknown>): { readonly stop: () => Promise<void> } {
   let isOver = false;
   const run = async (): Promise<void> => {
     while (!isOver) await write();
@@ -122,17 +122,17 @@ function writeUntil(write: () => Promise<unknown>): { readonly stop: () => Promi
   };
 }
 
-async function names(page: Page): Promise<readonly string[]> {
+async function memberNames(page: Page): Promise<readonly string[]> {
   return await region(page, "Members").getByRole("rowheader").allInnerTexts();
 }
 
 async function epochOf(page: Page): Promise<number> {
-  return Number(/Epoch (\d+)/.exec(await textOf(page, "Members"))?.[1]);
+  return Number(/Epoch (\d+)/.exec(await panelText(page, "Members"))?.[1]);
 }
 
 /** Returns the latest value of one line in the operations plot, from its accessible label. */
-async function rateOf(page: Page, line: string): Promise<number> {
+async function plottedRate(page: Page, line: string): Promise<number> {
   const plot = page.getByRole("img", { name: /^Operations per second/ });
-  const said = (await plot.getAttribute("aria-label")) ?? "";
-  return Number(new RegExp(`${line} ([\\d.,]+)`).exec(said)?.[1]?.replaceAll(",", ""));
+  const label = (await plot.getAttribute("aria-label")) ?? "";
+  return Number(new RegExp(`${line} ([\\d.,]+)`).exec(label)?.[1]?.replaceAll(",", ""));
 }

@@ -4,10 +4,10 @@ import { connect } from "@quorate/client";
 import { reject } from "@quorate/machine";
 import { type Cluster, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
-import { button, deliver, exchange, press, region } from "./support/acting.ts";
+import { button, deliver, deliverRoundTrips, press, region } from "./support/acting.ts";
 import { launchChromium } from "./support/chromium.ts";
-import { isReached, mainButton } from "./support/lesson.ts";
-import { smallerPng } from "./support/png.ts";
+import { isGoalReached, mainButton } from "./support/lesson.ts";
+import { recompressPng } from "./support/png.ts";
 import { startSite } from "./support/site.ts";
 
 // Writes the screenshots for the documentation: each view on a desktop and on a phone.
@@ -24,23 +24,23 @@ try {
   await mkdir(folder, { recursive: true });
   const site = await startSite();
   try {
-    await shoot("code", `${site.url}#code`, codeMode, "Network");
-    await shoot("space-time", `${site.url}#lesson=conflict`, spaceTime, "Time");
-    await shoot("lesson", `${site.url}#lesson=conflict`, (page) => advance(page, 19));
-    await shoot("joint", `${site.url}#lesson=joint`, (page) => advance(page, 20));
-    await shoot("witness", `${site.url}#lesson=witness`, witnessLesson);
-    await shoot("cluster", `${site.url}#cluster`, clusterMode);
+    await captureView("code", `${site.url}#code`, setUpCodeView, "Network");
+    await captureView("space-time", `${site.url}#lesson=conflict`, setUpSpaceTimeView, "Time");
+    await captureView("lesson", `${site.url}#lesson=conflict`, (page) => advanceLesson(page, 19));
+    await captureView("joint", `${site.url}#lesson=joint`, (page) => advanceLesson(page, 20));
+    await captureView("witness", `${site.url}#lesson=witness`, setUpWitnessLesson);
+    await captureView("cluster", `${site.url}#cluster`, setUpClusterView);
   } finally {
     await site.close();
   }
-  await shootLive();
-  await shootInstances();
+  await captureLiveView();
+  await captureInstancesView();
 } finally {
   await browser.close();
 }
 
 /** Opens a URL, runs `act` to set up the page, and takes its screenshots. */
-async function shoot(name: string, url: string, act: (page: Page) => Promise<void>, tab?: string): Promise<void> {
+async function captureView(name: string, url: string, act: (page: Page) => Promise<void>, tab?: string): Promise<void> {
   const context = await browser.newContext({
     viewport: desktop,
     colorScheme: "light",
@@ -72,14 +72,14 @@ async function save(page: Page, name: string): Promise<void> {
   // The layout reflects a new size or color scheme after two frames.
   await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
   const png = await page.screenshot({ animations: "disabled", caret: "hide" });
-  await writeFile(join(folder, `${name}.png`), smallerPng(png));
+  await writeFile(join(folder, `${name}.png`), recompressPng(png));
   console.log(`${name}.png`);
 }
 
-async function codeMode(page: Page): Promise<void> {
+async function setUpCodeView(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  await exchange(page, "prepare 100", "Lee", "A0", "A1");
+  await deliverRoundTrips(page, "prepare 100", "Lee", "A0", "A1");
   await press(page, "Lee", "To next message");
   await press(page, "Ross", "Start");
   await press(page, "Ross", "To next message");
@@ -87,19 +87,19 @@ async function codeMode(page: Page): Promise<void> {
   await page.evaluate("scrollTo(0, 0)");
 }
 
-async function spaceTime(page: Page): Promise<void> {
-  while (!(await isReached(page))) await press(page, "Lesson", "Finish step");
+async function setUpSpaceTimeView(page: Page): Promise<void> {
+  while (!(await isGoalReached(page))) await press(page, "Lesson", "Finish step");
   await page.getByRole("button", { name: "Exit lesson", exact: true }).click();
   await region(page, "Space-time").evaluate((panel) => panel.scrollIntoView({ block: "end" }));
 }
 
 /** Performs the first actions of a lesson. */
-async function advance(page: Page, actions: number): Promise<void> {
+async function advanceLesson(page: Page, actions: number): Promise<void> {
   for (let count = 0; count < actions; count++) await mainButton(page).click();
   await page.mouse.move(0, 0);
 }
 
-async function witnessLesson(page: Page): Promise<void> {
+async function setUpWitnessLesson(page: Page): Promise<void> {
   for (const name of ["Write apple through n1", "Isolate n2 and write pear", "Wait for the failover"]) {
     await button(page, "Lesson", name).click();
   }
@@ -107,7 +107,7 @@ async function witnessLesson(page: Page): Promise<void> {
   await page.mouse.move(0, 0);
 }
 
-async function clusterMode(page: Page): Promise<void> {
+async function setUpClusterView(page: Page): Promise<void> {
   const time = page.getByRole("group", { name: "Time", exact: true });
   for (const key of ["colour", "shape", "taste"]) {
     await region(page, "Request").getByRole("textbox", { name: "Key", exact: true }).fill(key);
@@ -121,23 +121,23 @@ async function clusterMode(page: Page): Promise<void> {
   await page.evaluate("scrollTo(0, 0)");
 }
 
-async function shootLive(): Promise<void> {
+async function captureLiveView(): Promise<void> {
   const cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: [] });
   try {
-    await shoot("live", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) => live(page, cluster));
+    await captureView("live", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) => setUpLiveView(page, cluster));
   } finally {
     await cluster.close();
   }
 }
 
-async function live(page: Page, cluster: Cluster): Promise<void> {
+async function setUpLiveView(page: Page, cluster: Cluster): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints("n1") });
   try {
     for (const name of ["n4", "n5"]) await cluster.start(name, ["--standby"]);
     const until = performance.now() + LOAD_MS;
     for (let turn = 0; performance.now() < until; turn++) {
       await client.put(`colour/${turn % 20}`, "blue");
-      if (turn === 200) await grow(cluster);
+      if (turn === 200) await growToFiveMembers(cluster);
       // Varies the delay so that the screenshot shows a fluctuating load.
       await new Promise((resolve) => setTimeout(resolve, 5 + 5 * Math.sin(turn / 300)));
     }
@@ -149,18 +149,20 @@ async function live(page: Page, cluster: Cluster): Promise<void> {
     .waitFor();
 }
 
-async function shootInstances(): Promise<void> {
+async function captureInstancesView(): Promise<void> {
   const shop = join(import.meta.dirname, "../../examples/shop/src/shop.ts");
   const cluster = await startCluster({ names: ["n1"], flags: ["--machines", shop] });
   try {
-    await shoot("instances", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) => instances(page, cluster));
+    await captureView("instances", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) =>
+      setUpInstancesView(page, cluster),
+    );
   } finally {
     await cluster.close();
   }
 }
 
 /** Shows an open order, a paid one whose mail has failed, and one that is sold out. */
-async function instances(page: Page, cluster: Cluster): Promise<void> {
+async function setUpInstancesView(page: Page, cluster: Cluster): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints("n1") });
   const panel = region(page, "State machine instances");
   try {
@@ -193,7 +195,7 @@ async function scrollToInstances(page: Page): Promise<void> {
   await page.evaluate("scrollBy(0, -52)");
 }
 
-async function grow(cluster: Cluster): Promise<void> {
+async function growToFiveMembers(cluster: Cluster): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints("n1") });
   try {
     const names = ["n1", "n2", "n3", "n4", "n5"];

@@ -1,72 +1,82 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { choice, deliver, exchange, messages, press, statePanels, textsOf } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
-import { editor, textIn, typeAfter } from "./support/typing.ts";
+import {
+  dropdown,
+  deliver,
+  deliverRoundTrips,
+  messagesInFlight,
+  press,
+  statePanels,
+  panelTexts,
+} from "./support/acting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
+import { editor, editorText, typeAfter } from "./support/typing.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 /** Tall enough to show both code editors in full. */
 const tall = { viewport: { width: 1400, height: 1400 } };
 const allPanels = [...statePanels, "Proposers", "Timeline", "Events"];
 
 it("restores a run with edited code, crashes and two branches from its link in another browser context", async () => {
-  const page = await visits.visit("#code", tall);
+  const page = await browserFixture.visit("#code", tall);
   await typeAfter(page, "Machine", "const nobody: State", "// Two are enough.");
-  await soon(() => choice(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("custom code");
-  await choice(page, "Acceptors").selectOption("4");
+  await expectEventually(() => dropdown(page, "Example").getByRole("option", { selected: true }).innerText()).toBe(
+    "custom code",
+  );
+  await dropdown(page, "Acceptors").selectOption("4");
   await makeRun(page);
   const url = await share(page);
 
-  const other = await visits.open(url, tall);
-  await soon(() => textIn(other, "Machine")).toContain("// Two are enough.");
-  expect(await textIn(other, "Machine")).toBe(await textIn(page, "Machine"));
-  expect(await textIn(other, "Engine")).toBe(await textIn(page, "Engine"));
-  await expectSame(page, other);
+  const other = await browserFixture.open(url, tall);
+  await expectEventually(() => editorText(other, "Machine")).toContain("// Two are enough.");
+  expect(await editorText(other, "Machine")).toBe(await editorText(page, "Machine"));
+  expect(await editorText(other, "Engine")).toBe(await editorText(page, "Engine"));
+  await expectSamePanels(page, other);
   for (const move of ["Back", "Forward", "To the end", "To the start", "Forward"]) {
     for (const each of [page, other]) await press(each, "Timeline", move);
-    await expectSame(page, other);
+    await expectSamePanels(page, other);
   }
-  const branches = await options(other);
+  const branches = await branchOptions(other);
   expect(branches).toHaveLength(2);
-  expect(await options(page)).toEqual(branches);
-  for (const each of [page, other]) await choice(each, "Branch").selectOption({ index: 0 });
-  await expectSame(page, other);
-  for (const each of [page, other]) await choice(each, "Branch").selectOption({ index: 1 });
-  await expectSame(page, other);
+  expect(await branchOptions(page)).toEqual(branches);
+  for (const each of [page, other]) await dropdown(each, "Branch").selectOption({ index: 0 });
+  await expectSamePanels(page, other);
+  for (const each of [page, other]) await dropdown(each, "Branch").selectOption({ index: 1 });
+  await expectSamePanels(page, other);
 });
 
 it("copies the URL in the address bar, and restores the run or lesson after a reload", async () => {
-  const page = await visits.visit("#code", { permissions: ["clipboard-read", "clipboard-write"] });
+  const page = await browserFixture.visit("#code", { permissions: ["clipboard-read", "clipboard-write"] });
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
   const url = await share(page);
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(url);
-  const before = await textsOf(page, allPanels);
+  const before = await panelTexts(page, allPanels);
   await page.reload();
-  await soon(() => textsOf(page, allPanels)).toEqual(before);
+  await expectEventually(() => panelTexts(page, allPanels)).toEqual(before);
 
-  const lesson = await visits.visit("#lesson=conflict");
+  const lesson = await browserFixture.visit("#lesson=conflict");
   await expectText(lesson, "Lesson", "Two proposers in conflict");
   await lesson.reload();
   await expectText(lesson, "Lesson", "Two proposers in conflict");
 });
 
 it("reports a truncated, mistyped or invalid link and stays usable", async () => {
-  const page = await visits.visit();
+  const page = await browserFixture.visit();
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
   const [site = "", link = ""] = (await share(page)).split("#r=");
   const mistyped = `${link.slice(0, 40)}${link[40] === "A" ? "B" : "A"}${link.slice(41)}`;
   for (const damaged of [link.slice(0, -12), mistyped, "nonsense"]) {
-    const other = await visits.open(`${site}#r=${damaged}`);
-    const told = () => other.getByRole("status").allInnerTexts();
-    await soon(told).toContainEqual(expect.stringContaining("Cannot open this link"));
+    const other = await browserFixture.open(`${site}#r=${damaged}`);
+    const statusTexts = () => other.getByRole("status").allInnerTexts();
+    await expectEventually(statusTexts).toContainEqual(expect.stringContaining("Cannot open this link"));
     await expectText(other, "Lee", "not started");
     await press(other, "Lee", "Start");
     await press(other, "Lee", "To next message");
-    expect(await messages(other)).toHaveLength(3);
+    expect(await messagesInFlight(other)).toHaveLength(3);
   }
 });
 
@@ -74,7 +84,7 @@ it("reports a truncated, mistyped or invalid link and stays usable", async () =>
 async function makeRun(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  await exchange(page, "prepare 100", "Lee", "A0", "A3");
+  await deliverRoundTrips(page, "prepare 100", "Lee", "A0", "A3");
   await press(page, "Network", "Drop", "prepare 100 · Lee → A1");
   await press(page, "Acceptors", "Crash", "A1");
   await press(page, "Ross", "Start");
@@ -87,24 +97,24 @@ async function makeRun(page: Page): Promise<void> {
   await press(page, "Lee", "Crash");
   await press(page, "Lee", "Restart");
   // Return to the older branch, before the fork. Forward must follow this branch although the other one is newer.
-  await choice(page, "Branch").selectOption({ index: 0 });
+  await dropdown(page, "Branch").selectOption({ index: 0 });
   for (let count = 0; count < 3; count++) await press(page, "Timeline", "Back");
 }
 
 /** Presses Share and returns the page's URL, which is also the copied link. */
 async function share(page: Page): Promise<string> {
   await page.getByRole("button", { name: "Share", exact: true }).click();
-  await soon(() => page.url()).toContain("#r=");
-  await soon(() => page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/link/i));
+  await expectEventually(() => page.url()).toContain("#r=");
+  await expectEventually(() => page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/link/i));
   return page.url();
 }
 
-async function expectSame(page: Page, other: Page): Promise<void> {
-  const wanted = await textsOf(page, allPanels);
-  await soon(() => textsOf(other, allPanels)).toEqual(wanted);
+async function expectSamePanels(page: Page, other: Page): Promise<void> {
+  const wanted = await panelTexts(page, allPanels);
+  await expectEventually(() => panelTexts(other, allPanels)).toEqual(wanted);
   expect(await editor(other, "Engine").count()).toBe(1);
 }
 
-async function options(page: Page): Promise<readonly string[]> {
-  return await choice(page, "Branch").getByRole("option").allInnerTexts();
+async function branchOptions(page: Page): Promise<readonly string[]> {
+  return await dropdown(page, "Branch").getByRole("option").allInnerTexts();
 }

@@ -1,17 +1,27 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { button, choice, exchange, messages, press, region, statePanels, textOf, textsOf } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
+import {
+  button,
+  dropdown,
+  deliverRoundTrips,
+  messagesInFlight,
+  press,
+  region,
+  statePanels,
+  panelText,
+  panelTexts,
+} from "./support/acting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 
 it("restores every earlier state exactly when stepping back, and again when stepping forward", async () => {
-  const page = await visits.visit();
-  const moments = [await textsOf(page, statePanels)];
+  const page = await browserFixture.visit();
+  const states = [await panelTexts(page, statePanels)];
   const act = async (panel: string, name: string, at?: string): Promise<void> => {
     await press(page, panel, name, at);
-    moments.push(await textsOf(page, statePanels));
+    states.push(await panelTexts(page, statePanels));
   };
   await act("Lee", "Start");
   for (let count = 0; await button(page, "Lee", "Step").isEnabled(); count++) {
@@ -24,54 +34,54 @@ it("restores every earlier state exactly when stepping back, and again when step
   await act("Network", "Drop", "prepare 100 · Lee → A2");
   await act("Lee", "Crash");
 
-  for (const wanted of moments.toReversed().slice(1)) {
+  for (const wanted of states.toReversed().slice(1)) {
     await press(page, "Timeline", "Back");
-    expect(await textsOf(page, statePanels)).toEqual(wanted);
+    expect(await panelTexts(page, statePanels)).toEqual(wanted);
   }
   expect(await button(page, "Timeline", "Back").isEnabled()).toBe(false);
-  for (const wanted of moments.slice(1)) {
+  for (const wanted of states.slice(1)) {
     await press(page, "Timeline", "Forward");
-    expect(await textsOf(page, statePanels)).toEqual(wanted);
+    expect(await panelTexts(page, statePanels)).toEqual(wanted);
   }
   expect(await button(page, "Timeline", "Forward").isEnabled()).toBe(false);
 
   const scrubber = region(page, "Timeline").getByRole("slider", { name: "Event" });
   await scrubber.fill("3");
-  expect(await textsOf(page, statePanels)).toEqual(moments[3]);
+  expect(await panelTexts(page, statePanels)).toEqual(states[3]);
   await scrubber.press("End");
-  expect(await textsOf(page, statePanels)).toEqual(moments.at(-1));
+  expect(await panelTexts(page, statePanels)).toEqual(states.at(-1));
 });
 
 it("keeps the old branch when the user takes a different action after stepping back", async () => {
-  const page = await visits.visit();
-  await ask(page);
+  const page = await browserFixture.visit();
+  await sendPrepares(page);
   await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
-  const first = await textsOf(page, statePanels);
-  expect(await choice(page, "Branch").count()).toBe(0);
+  const first = await panelTexts(page, statePanels);
+  expect(await dropdown(page, "Branch").count()).toBe(0);
   await press(page, "Timeline", "Back");
   await press(page, "Network", "Deliver", "prepare 100 · Lee → A0");
-  const second = await textsOf(page, statePanels);
-  const branches = choice(page, "Branch");
+  const second = await panelTexts(page, statePanels);
+  const branches = dropdown(page, "Branch");
   expect(await branches.getByRole("option").count()).toBe(2);
   await branches.selectOption({ index: 0 });
-  expect(await textsOf(page, statePanels)).toEqual(first);
+  expect(await panelTexts(page, statePanels)).toEqual(first);
   await branches.selectOption({ index: 1 });
-  expect(await textsOf(page, statePanels)).toEqual(second);
+  expect(await panelTexts(page, statePanels)).toEqual(second);
 });
 
 it("draws the run as a space-time diagram that can be navigated by mouse and keyboard", async () => {
-  const page = await visits.visit();
-  await ask(page);
-  await exchange(page, "prepare 100", "Lee", "A0", "A1");
+  const page = await browserFixture.visit();
+  await sendPrepares(page);
+  await deliverRoundTrips(page, "prepare 100", "Lee", "A0", "A1");
   await expectText(page, "Timeline", /\b(\d+) of \1\b/);
   const diagram = region(page, "Space-time").getByRole("slider");
-  await soon(async () => (await diagram.getAttribute("aria-valuetext")) ?? "").toContain("quorum");
-  const end = await textOf(page, "Timeline");
+  await expectEventually(async () => (await diagram.getAttribute("aria-valuetext")) ?? "").toContain("quorum");
+  const end = await panelText(page, "Timeline");
   await diagram.press("Home");
   await expectText(page, "Timeline", /\b0 of \d+/);
   await expectText(page, "Lee", "not started");
   await diagram.press("End");
-  expect(await textOf(page, "Timeline")).toBe(end);
+  expect(await panelText(page, "Timeline")).toBe(end);
   const box = await diagram.boundingBox();
   if (box === null) throw new Error("the diagram is not seen");
   await diagram.evaluate((frame) => (frame.scrollTop = 0));
@@ -81,65 +91,65 @@ it("draws the run as a space-time diagram that can be navigated by mouse and key
 });
 
 it("marks the variables and promises that the last step changed", async () => {
-  const page = await visits.visit();
-  await ask(page);
+  const page = await browserFixture.visit();
+  await sendPrepares(page);
   await press(page, "Timeline", "Back");
   await press(page, "Timeline", "Forward");
-  const before = await described(page, "Acceptors", "changed");
+  const before = await textsWithDescription(page, "Acceptors", "changed");
   expect(before).toEqual([]);
   await press(page, "Network", "Deliver", "prepare 100 · Lee → A1");
-  expect(await described(page, "Acceptors", "changed")).toEqual(["100"]);
-  expect(await described(page, "Watch", "changed")).toEqual([]);
-  await exchange(page, "prepare 100", "Lee", "A0");
+  expect(await textsWithDescription(page, "Acceptors", "changed")).toEqual(["100"]);
+  expect(await textsWithDescription(page, "Watch", "changed")).toEqual([]);
+  await deliverRoundTrips(page, "prepare 100", "Lee", "A0");
   await press(page, "Network", "Deliver", "promise 100 · A1 → Lee");
   await press(page, "Lee", "Step");
-  expect(await described(page, "Watch", "changed")).toContain("true");
+  expect(await textsWithDescription(page, "Watch", "changed")).toContain("true");
 });
 
 it("reorders messages with the mouse", async () => {
-  const page = await visits.visit();
-  await ask(page);
-  const [first = "", second = "", third = ""] = await messages(page);
-  const grip = await centreOf(page, first);
-  const target = await centreOf(page, third);
+  const page = await browserFixture.visit();
+  await sendPrepares(page);
+  const [first = "", second = "", third = ""] = await messagesInFlight(page);
+  const grip = await dragHandlePosition(page, first);
+  const target = await dragHandlePosition(page, third);
   await page.mouse.move(grip.x, grip.y);
   await page.mouse.down();
   await page.mouse.move(target.x, (grip.y + target.y) / 2, { steps: 4 });
   await page.mouse.move(target.x, target.y, { steps: 4 });
   await page.mouse.up();
-  await soon(() => messages(page)).toEqual([second, third, first]);
+  await expectEventually(() => messagesInFlight(page)).toEqual([second, third, first]);
   await press(page, "Timeline", "Back");
-  expect(await messages(page)).toEqual([first, second, third]);
+  expect(await messagesInFlight(page)).toEqual([first, second, third]);
 });
 
 it("produces the same automatic run for the same seed, and a different run for another seed", async () => {
   const runs = [];
   for (const seed of ["7", "7", "8"]) {
-    const page = await visits.visit();
+    const page = await browserFixture.visit();
     const field = page.getByRole("spinbutton", { name: "Seed", exact: true });
     await field.fill(seed);
     await field.press("Enter");
-    await choice(page, "Speed").selectOption("60 / s");
+    await dropdown(page, "Speed").selectOption("60 / s");
     await press(page, "Timeline", "Auto-run");
     await expectText(page, "Timeline", /\b([3-9]\d) of \1\b/);
     await press(page, "Timeline", "Stop");
     await press(page, "Timeline", "Run to the end");
     for (const name of ["Lee", "Ross"]) await expectText(page, name, "finished:");
-    runs.push(await textsOf(page, [...statePanels, "Timeline", "Events"]));
+    runs.push(await panelTexts(page, [...statePanels, "Timeline", "Events"]));
     await expectText(page, "Verdict", "linearizable so far");
   }
   expect(runs[1]).toEqual(runs[0]);
   expect(runs[2]).not.toEqual(runs[0]);
 });
 
-async function ask(page: Page): Promise<void> {
+async function sendPrepares(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  await soon(() => messages(page)).toHaveLength(3);
+  await expectEventually(() => messagesInFlight(page)).toHaveLength(3);
 }
 
 /** Returns the texts in a panel that have this `aria-description`. */
-async function described(page: Page, panel: string, description: string): Promise<readonly string[]> {
+async function textsWithDescription(page: Page, panel: string, description: string): Promise<readonly string[]> {
   return await region(page, panel).evaluate((root, wanted) => {
     const marked = [...root.querySelectorAll("[aria-description]")];
     return marked.filter((each) => each.getAttribute("aria-description") === wanted).map((each) => each.textContent);
@@ -147,7 +157,7 @@ async function described(page: Page, panel: string, description: string): Promis
 }
 
 /** Returns the position of the drag handle in a message's row. */
-async function centreOf(page: Page, title: string): Promise<{ readonly x: number; readonly y: number }> {
+async function dragHandlePosition(page: Page, title: string): Promise<{ readonly x: number; readonly y: number }> {
   const row = region(page, "Network").getByRole("listitem", { name: title, exact: true });
   const box = await row.getByText("⠿").boundingBox();
   if (box === null) throw new Error(`${title} is not seen`);

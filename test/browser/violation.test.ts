@@ -1,29 +1,29 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { choice, press, region, textOf } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
+import { dropdown, press, region, panelText } from "./support/acting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
 import { typeAfter } from "./support/typing.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 /** The time within which the page promises to find a violation. */
 const FOUND_WITHIN_MS = 10_000;
 /** A search that finds nothing explores all reachable states, up to its bounds. */
 const NONE_WITHIN_MS = 40_000;
 
 it("finds and replays the lost sign-off caused by a missing ballot comparison within 10 s, and finds none once it is fixed", async () => {
-  const page = await visits.visit();
-  await choice(page, "Example").selectOption("Broken: a missing comparison");
+  const page = await browserFixture.visit();
+  await dropdown(page, "Example").selectOption("Broken: a missing comparison");
   await expectText(page, "Engine", "1 line differs");
   await page.getByRole("button", { name: "Find a violation", exact: true }).click();
   await expectText(page, "Verdict", /A violation was found after [\d,]+ states/, FOUND_WITHIN_MS);
   await expectText(page, "Timeline", /\b0 of \d\d/);
-  expect(await contradictions(page)).toEqual([]);
+  expect(await conflictingOperations(page)).toEqual([]);
 
   await press(page, "Timeline", "To the end");
   await expectText(page, "Verdict", "VIOLATION");
   await expectText(page, "Verdict", /acknowledged sign is lost/);
-  const pair = await contradictions(page);
+  const pair = await conflictingOperations(page);
   expect(pair).toHaveLength(2);
   expect(pair.map((row) => /^(Lee|Ross): sign\(/.test(row))).toEqual([true, true]);
 
@@ -33,35 +33,35 @@ it("finds and replays the lost sign-off caused by a missing ballot comparison wi
     "const slot = disk[key] ?? blank;",
     "if (ballot <= slot.promised) return { refused: slot.promised };",
   );
-  await soon(() => textOf(page, "Engine")).not.toContain("differs");
-  await soon(() => textOf(page, "Verdict")).not.toContain("VIOLATION");
+  await expectEventually(() => panelText(page, "Engine")).not.toContain("differs");
+  await expectEventually(() => panelText(page, "Verdict")).not.toContain("VIOLATION");
   await page.getByRole("button", { name: "Find a violation", exact: true }).click();
   await expectText(page, "Verdict", /states, depth \d+/);
   await expectText(page, "Verdict", /2 generals and 3 acceptors; each general starts once/, NONE_WITHIN_MS);
-  const verdict = await textOf(page, "Verdict");
+  const verdict = await panelText(page, "Verdict");
   expect(verdict).toMatch(/none|no violation/i);
   expect(verdict).not.toContain("VIOLATION");
 });
 
 it("can cancel a search, and plays a counterexample step by step", async () => {
-  const page = await visits.visit();
+  const page = await browserFixture.visit();
   await press(page, "Verdict", "Find a violation");
   await press(page, "Verdict", "Cancel");
   await expectText(page, "Verdict", "The search was cancelled.");
 
-  await choice(page, "Example").selectOption("Broken: a quorum of one");
+  await dropdown(page, "Example").selectOption("Broken: a quorum of one");
   await press(page, "Verdict", "Find a violation");
   await expectText(page, "Verdict", "A violation was found", FOUND_WITHIN_MS);
-  await choice(page, "Speed").selectOption("60 / s");
+  await dropdown(page, "Speed").selectOption("60 / s");
   await press(page, "Timeline", "Play");
   await expectText(page, "Verdict", "VIOLATION");
-  expect(await contradictions(page)).toHaveLength(2);
+  expect(await conflictingOperations(page)).toHaveLength(2);
   await press(page, "Timeline", "To the start");
   await expectText(page, "Verdict", "no completed operations yet");
 });
 
 /** Returns the operations that are marked as having conflicting results. */
-async function contradictions(page: Page): Promise<readonly string[]> {
+async function conflictingOperations(page: Page): Promise<readonly string[]> {
   const rows = region(page, "Operations").getByRole("listitem").filter({ hasText: "conflicting result" });
   return await rows.allInnerTexts();
 }

@@ -1,61 +1,61 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { button, region } from "./support/acting.ts";
-import { useVisits } from "./support/bed.ts";
-import { expectText, soon } from "./support/expecting.ts";
+import { useBrowser } from "./support/bed.ts";
+import { expectText, expectEventually } from "./support/expecting.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 /** A step simulates up to five seconds of a cluster, which takes a while on a busy machine. */
 const STEP_MS = 60_000;
 
 it("plays a failover and the suspended voter's return, and opens the same run in cluster mode", {
   timeout: 3 * STEP_MS,
 }, async () => {
-  const page = await visits.visit("#lessons");
+  const page = await browserFixture.visit("#lessons");
   await page.getByRole("link", { name: /^Two voters and a witness/ }).click();
 
-  await act(page, "Write apple through n1");
+  await clickLessonButton(page, "Write apple through n1");
   await expectNodes(page, "n1 voter apple", "n2 voter apple", "n3 witness none");
-  await act(page, "Isolate n2 and write pear");
+  await clickLessonButton(page, "Isolate n2 and write pear");
   await expectNodes(page, "n1 voter pear", "n2 voter apple", "n3 witness none");
-  await soon(() => latestResult(page)).toContain("waiting for a quorum");
+  await expectEventually(() => latestResult(page)).toContain("waiting for a quorum");
 
-  await act(page, "Wait for the failover");
+  await clickLessonButton(page, "Wait for the failover");
   await expectNodes(page, "n1 voter pear", "n2 suspended apple", "n3 witness none");
   await expectText(page, "Cluster diagram", "quorum 1 of 1");
-  await act(page, "Read through n2");
-  await soon(() => latestResult(page), STEP_MS).toContain("not applied");
+  await clickLessonButton(page, "Read through n2");
+  await expectEventually(() => latestResult(page), STEP_MS).toContain("not applied");
 
-  await act(page, "Heal the partition");
+  await clickLessonButton(page, "Heal the partition");
   await expectNodes(page, "n1 voter pear", "n2 returning apple", "n3 witness none");
-  await act(page, "Copy the data to n2");
+  await clickLessonButton(page, "Copy the data to n2");
   await expectNodes(page, "n1 voter pear", "n2 voter pear", "n3 witness none");
-  await act(page, "Read through n2");
+  await clickLessonButton(page, "Read through n2");
   await expectText(page, "Lesson", "Goal reached");
   expect(await latestResult(page)).toMatch(/n2\s+pear$/);
 
-  await act(page, "Open in cluster mode");
+  await clickLessonButton(page, "Open in cluster mode");
   await expectText(page, "Membership", "stable: n1 n2 (suspended) n3 (witness)", STEP_MS);
 });
 
 it("animates a step, skips the animation on request, and steps back", async () => {
-  const page = await visits.visit("#lesson=witness", { reducedMotion: "no-preference" });
+  const page = await browserFixture.visit("#lesson=witness", { reducedMotion: "no-preference" });
   await button(page, "Lesson", "Write apple through n1").waitFor();
   // The test releases the animation frames, so that the step cannot end before it is skipped.
   await page.clock.install();
   await page.clock.pauseAt(Date.now() + 3_600_000);
-  await act(page, "Write apple through n1");
+  await clickLessonButton(page, "Write apple through n1");
   await region(page, "Cluster diagram")
     .getByRole("button", { name: /^n1 to n2: prepare/ })
     .waitFor();
-  await act(page, "Skip the animation");
+  await clickLessonButton(page, "Skip the animation");
   await page.clock.runFor(20);
   await button(page, "Lesson", "Isolate n2 and write pear").waitFor();
-  await act(page, "Back");
+  await clickLessonButton(page, "Back");
   await expectNodes(page, "n1 voter none", "n2 voter none", "n3 witness none");
 });
 
-async function act(page: Page, name: string): Promise<void> {
+async function clickLessonButton(page: Page, name: string): Promise<void> {
   await button(page, "Lesson", name).click({ timeout: STEP_MS });
 }
 
@@ -64,7 +64,7 @@ async function expectNodes(page: Page, ...expected: readonly string[]): Promise<
   const rows = page.getByRole("table", { name: "State of each node" }).getByRole("row");
   const withoutEpochs = async () =>
     (await rows.allInnerTexts()).slice(1).map((row) => row.replace(/\t\d+\t/, " ").replace("\t", " "));
-  await soon(withoutEpochs, STEP_MS).toEqual(expected);
+  await expectEventually(withoutEpochs, STEP_MS).toEqual(expected);
 }
 
 async function latestResult(page: Page): Promise<string> {

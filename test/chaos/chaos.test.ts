@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { keepEvidence } from "./evidence.ts";
+import { saveEvidence } from "./evidence.ts";
 import { isNetworkFault } from "./faults/network.ts";
 import { readSeed } from "./random.ts";
-import { reportInWords } from "./report.ts";
+import { formatReport } from "./report.ts";
 import { runChaos } from "./run.ts";
 
 const seed = readSeed(process.env["SEED"]);
@@ -14,8 +14,8 @@ const TEST_MS = 240_000;
 it(`loses no acknowledged write while nodes crash and hang, links fail and members change (SEED=${seed})`, {
   timeout: TEST_MS,
 }, async () => {
-  const report = await runChaos({ seed, durationMs: DURATION_MS, echo: () => undefined }, keepEvidence);
-  console.log(reportInWords(report));
+  const report = await runChaos({ seed, durationMs: DURATION_MS, echo: () => undefined }, saveEvidence);
+  console.log(formatReport(report));
   expect(report.violations).toEqual([]);
   expect(report.kills).toBeGreaterThan(0);
   expect(report.keysChecked).toBeGreaterThan(0);
@@ -24,8 +24,8 @@ it(`loses no acknowledged write while nodes crash and hang, links fail and membe
 });
 
 it(`loses no data in any service with two voters and a witness (SEED=${seed})`, { timeout: TEST_MS }, async () => {
-  const report = await runChaos({ seed, durationMs: DURATION_MS, witness: true, echo: () => undefined }, keepEvidence);
-  console.log(reportInWords(report));
+  const report = await runChaos({ seed, durationMs: DURATION_MS, witness: true, echo: () => undefined }, saveEvidence);
+  console.log(formatReport(report));
   expect(report.violations).toEqual([]);
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });

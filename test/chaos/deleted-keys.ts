@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
-import { type Cluster, createCluster, freePort, within } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
 import { inParallel } from "../cluster/support/bed.ts";
 
 /** The options of the deleted-keys test. */
@@ -14,14 +14,14 @@ const NODES = ["n1", "n2", "n3"];
 const WIDTH = 240;
 const DISTURB_EVERY_MS = 20_000;
 const DOWN_MS = 1_000;
-const TELL_EVERY_MS = 10_000;
+const REPORT_EVERY_MS = 10_000;
 /** The minimum time allowed for garbage collection after the last delete. More keys extend it. */
-const GONE_LEAST_MS = 60_000;
-const GONE_PER_KEY_MS = 2;
+const GC_MIN_MS = 60_000;
+const GC_PER_KEY_MS = 2;
 const SAMPLE = 200;
 const START_MS = 30_000;
 /** Far longer than any node's downtime. */
-const INSIST_MS = 120_000;
+const RETRY_TIMEOUT_MS = 120_000;
 
 /**
  * Creates and deletes `keys` keys while nodes are killed, then waits until no store has any trace of them. Resolves
@@ -30,22 +30,24 @@ const INSIST_MS = 120_000;
 export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promise<readonly string[]> {
   const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
   try {
-    const restart = await found(cluster);
+    const restart = await bootstrapCluster(cluster);
     const client = connect({ endpoints: cluster.endpoints() });
     const clients = NODES.map((name) => connect({ endpoints: cluster.endpoints(name) }));
-    const before = await statuses(cluster, client);
+    const before = await fetchStatuses(cluster, client);
     echo(`${before.map(({ registers }) => registers).join(", ")} registers before`);
     const startedAt = performance.now();
     const stop = new AbortController();
-    const disturbing = disturb(restart, stop.signal, echo);
-    await createAndDelete(clients, keys, (done) => echo(`${done} keys deleted after ${seconds(startedAt)} s`));
+    const killing = killNodesInTurn(restart, stop.signal, echo);
+    await createAndDelete(clients, keys, (done) =>
+      echo(`${done} keys deleted after ${formatElapsedSeconds(startedAt)} s`),
+    );
     stop.abort();
-    await disturbing;
-    echo(`all ${keys} keys deleted after ${seconds(startedAt)} s; ${await sizes(cluster)}`);
+    await killing;
+    echo(`all ${keys} keys deleted after ${formatElapsedSeconds(startedAt)} s; ${await formatDiskUsage(cluster)}`);
     const base = Math.max(...before.map(({ registers }) => registers));
-    const left = await untilGone(cluster, client, base, GONE_LEAST_MS + keys * GONE_PER_KEY_MS, echo);
-    echo(`nothing to collect after ${seconds(startedAt)} s; ${await sizes(cluster)}`);
-    const problems = [...left, ...(await recreateSome(client, keys))];
+    const left = await waitForGarbageCollection(cluster, client, base, GC_MIN_MS + keys * GC_PER_KEY_MS, echo);
+    echo(`nothing to collect after ${formatElapsedSeconds(startedAt)} s; ${await formatDiskUsage(cluster)}`);
+    const problems = [...left, ...(await checkKeysCanBeRecreated(client, keys))];
     for (const one of [client, ...clients]) one.close();
     return problems;
   } finally {
@@ -55,23 +57,23 @@ export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promis
 
 type Restart = (name: string) => Promise<void>;
 
-async function found(cluster: Cluster): Promise<Restart> {
+async function bootstrapCluster(cluster: Cluster): Promise<Restart> {
   const ports = new Map<string, number>();
   for (const name of NODES) ports.set(name, await freePort());
   const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
   for (const name of NODES) {
-    const word = cluster.running().length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];
-    await cluster.start(name, [...listen(name), ...word]);
+    const bootstrapFlags = cluster.running().length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];
+    await cluster.start(name, [...listen(name), ...bootstrapFlags]);
   }
   return async (name) => {
     await cluster.node(name).kill();
     await new Promise((resolve) => setTimeout(resolve, DOWN_MS));
-    await within(`${name} to be back`, START_MS, cluster.start(name, listen(name)));
+    await withTimeout(`${name} to be back`, START_MS, cluster.start(name, listen(name)));
   };
 }
 
 /** Kills the nodes in turn, never two at a time. */
-async function disturb(restart: Restart, stop: AbortSignal, echo: (line: string) => void): Promise<void> {
+async function killNodesInTurn(restart: Restart, stop: AbortSignal, echo: (line: string) => void): Promise<void> {
   for (let turn = 0; !stop.aborted; turn++) {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, DISTURB_EVERY_MS);
@@ -87,23 +89,27 @@ async function disturb(restart: Restart, stop: AbortSignal, echo: (line: string)
   }
 }
 
-async function createAndDelete(clients: readonly Client[], keys: number, tell: (done: number) => void): Promise<void> {
-  let [done, toldAt] = [0, performance.now()];
-  await inParallel(numbers(keys), WIDTH, async (index) => {
+async function createAndDelete(
+  clients: readonly Client[],
+  keys: number,
+  onProgress: (done: number) => void,
+): Promise<void> {
+  let [done, reportedAt] = [0, performance.now()];
+  await inParallel(range(keys), WIDTH, async (index) => {
     const client = clients.at(index % clients.length);
     if (client === undefined) throw new RangeError("there is no client");
-    await insist(() => client.put(keyAt(index), `value of ${index}`));
-    await insist(() => client.delete(keyAt(index)));
+    await retryUntilAcknowledged(() => client.put(keyAt(index), `value of ${index}`));
+    await retryUntilAcknowledged(() => client.delete(keyAt(index)));
     done++;
-    if (performance.now() - toldAt < TELL_EVERY_MS) return;
-    toldAt = performance.now();
-    tell(done);
+    if (performance.now() - reportedAt < REPORT_EVERY_MS) return;
+    reportedAt = performance.now();
+    onProgress(done);
   });
 }
 
 /** Retries an idempotent operation after any outcome, until it is acknowledged or the time limit expires. */
-async function insist<Result>(act: () => Promise<Result>): Promise<Result> {
-  const until = performance.now() + INSIST_MS;
+async function retryUntilAcknowledged<Result>(act: () => Promise<Result>): Promise<Result> {
+  const until = performance.now() + RETRY_TIMEOUT_MS;
   for (;;) {
     try {
       return await act();
@@ -114,7 +120,7 @@ async function insist<Result>(act: () => Promise<Result>): Promise<Result> {
   }
 }
 
-async function untilGone(
+async function waitForGarbageCollection(
   cluster: Cluster,
   client: Client,
   base: number,
@@ -122,27 +128,27 @@ async function untilGone(
   echo: (line: string) => void,
 ): Promise<readonly string[]> {
   const until = performance.now() + withinMs;
-  for (let toldAt = 0; ; ) {
-    const all = await statuses(cluster, client);
+  for (let reportedAt = 0; ; ) {
+    const all = await fetchStatuses(cluster, client);
     const waiting = all.filter(({ registers, collection }) => registers > base || collection.waiting > 0);
     if (waiting.length === 0) return [];
-    const words = waiting.map((status) => inWords(status)).join("; ");
-    if (performance.now() > until) return [`not collected within ${withinMs / 1_000} s: ${words}`];
-    if (performance.now() - toldAt > TELL_EVERY_MS) {
-      toldAt = performance.now();
-      echo(words);
+    const description = waiting.map((status) => formatStatus(status)).join("; ");
+    if (performance.now() > until) return [`not collected within ${withinMs / 1_000} s: ${description}`];
+    if (performance.now() - reportedAt > REPORT_EVERY_MS) {
+      reportedAt = performance.now();
+      echo(description);
     }
     await new Promise((resolve) => setTimeout(resolve, 250));
   }
 }
 
 /** Checks that a sample of the deleted keys is absent and can be created again. */
-async function recreateSome(client: Client, keys: number): Promise<readonly string[]> {
+async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<readonly string[]> {
   const problems: string[] = [];
   const step = Math.max(1, Math.floor(keys / SAMPLE));
-  await inParallel(numbers(Math.floor(keys / step)), 16, async (index) => {
+  await inParallel(range(Math.floor(keys / step)), 16, async (index) => {
     const key = keyAt(index * step);
-    if ((await insist(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
+    if ((await retryUntilAcknowledged(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
     const { revision } = await client.compareAndSet(key, { absent: true }, "again");
     const found = await client.get(key);
     if (found?.revision !== revision) problems.push(`${key} was created again and is gone`);
@@ -150,11 +156,13 @@ async function recreateSome(client: Client, keys: number): Promise<readonly stri
   return problems;
 }
 
-async function statuses(cluster: Cluster, client: Client): Promise<readonly NodeStatus[]> {
-  return await Promise.all(cluster.running().map(({ info }) => insist(() => client.status(info.grpcUrl))));
+async function fetchStatuses(cluster: Cluster, client: Client): Promise<readonly NodeStatus[]> {
+  return await Promise.all(
+    cluster.running().map(({ info }) => retryUntilAcknowledged(() => client.status(info.grpcUrl))),
+  );
 }
 
-async function sizes(cluster: Cluster): Promise<string> {
+async function formatDiskUsage(cluster: Cluster): Promise<string> {
   const all = await Promise.all(
     cluster.running().map(async ({ name, directory }) => {
       const files = await readdir(directory);
@@ -172,12 +180,12 @@ async function sizes(cluster: Cluster): Promise<string> {
   return `on disk: ${all.join(", ")}`;
 }
 
-function inWords({ member, registers, collection }: NodeStatus): string {
+function formatStatus({ member, registers, collection }: NodeStatus): string {
   const blocked = collection.blockedBy.length === 0 ? "" : `, blocked by ${collection.blockedBy.join()}`;
   return `${member} has ${registers} registers, ${collection.waiting} wait${blocked}`;
 }
 
-function* numbers(count: number): Iterable<number> {
+function* range(count: number): Iterable<number> {
   for (let index = 0; index < count; index++) yield index;
 }
 
@@ -185,6 +193,6 @@ function keyAt(index: number): string {
   return `deleted/${index}`;
 }
 
-function seconds(startedAt: number): string {
+function formatElapsedSeconds(startedAt: number): string {
   return ((performance.now() - startedAt) / 1_000).toFixed(1);
 }

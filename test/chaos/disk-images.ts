@@ -1,9 +1,9 @@
-import { makeImages } from "./images/image.ts";
+import { createCrashImages } from "./images/image.ts";
 import { damageNodes } from "./images/node.ts";
 import { Results } from "./images/results.ts";
 import { damageStores } from "./images/store.ts";
-import { cutTail } from "./images/tail.ts";
-import { seeded } from "./random.ts";
+import { truncateLogTail } from "./images/tail.ts";
+import { createSeededRandom } from "./random.ts";
 
 /** The options of the disk corruption test. */
 export interface DiskImagesOptions {
@@ -20,23 +20,23 @@ export interface DiskImagesOptions {
 /** Corrupts many data directories, prints a table of the outcomes, and resolves with the violations. */
 export async function runDiskImages(options: DiskImagesOptions): Promise<readonly string[]> {
   const { seed, rounds, each, nodes, echo } = options;
-  const random = seeded(seed);
+  const random = createSeededRandom(seed);
   const problems: string[] = [];
   const [stores, processes] = [new Results(), new Results()];
   for (let round = 1; round <= rounds; round++) {
-    const images = await makeImages(random.fork());
+    const images = await createCrashImages(random.fork());
     try {
       for (const name of images.directories.keys()) {
         problems.push(...(await damageStores(images, name, each, random.fork(), stores)));
       }
       problems.push(...(await damageNodes(images, nodes, random.fork(), processes)));
       for (const lost of ["many", "few", "late"] as const) {
-        const { caught, stale, why } = await cutTail(images, round, lost).catch((error: unknown) => ({
+        const { caught, stale, why } = await truncateLogTail(images, round, lost).catch((error: unknown) => ({
           caught: false,
           stale: [],
           why: String(error),
         }));
-        processes.note(`end of the log, ${lost} lost`, caught ? "caught" : "NOT CAUGHT");
+        processes.record(`end of the log, ${lost} lost`, caught ? "caught" : "NOT CAUGHT");
         if (!caught) problems.push(`a node that lost the end of its log (${lost}) was not caught: ${why}`);
         problems.push(...stale.map((words) => `while a node came back that lost the end of its log, ${words}`));
       }
@@ -45,6 +45,6 @@ export async function runDiskImages(options: DiskImagesOptions): Promise<readonl
     }
     echo(`round ${round} of ${rounds}: ${stores.total} stores, ${processes.total} nodes, ${problems.length} problems`);
   }
-  echo(`damaged stores:\n${stores.table()}\ndamaged nodes:\n${processes.table()}`);
+  echo(`damaged stores:\n${stores.formatTable()}\ndamaged nodes:\n${processes.formatTable()}`);
   return problems;
 }

@@ -6,7 +6,7 @@ import { counterModel, keyModel } from "./load/models.ts";
 import type { Evidence } from "./run.ts";
 
 /** Saves all evidence of a failed run, including the nodes' data, and resolves with its directory. */
-export async function keepEvidence(evidence: Evidence): Promise<string> {
+export async function saveEvidence(evidence: Evidence): Promise<string> {
   const { options, load, fleet, tally, findings, strangeEnds, violations } = evidence;
   const directory = await mkdtemp(join(tmpdir(), `quorate-chaos-seed-${options.seed}-`));
   // The data must not change while it is copied.

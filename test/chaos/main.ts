@@ -1,9 +1,9 @@
 import { runDeletedKeys } from "./deleted-keys.ts";
 import { runDiskImages } from "./disk-images.ts";
-import { keepEvidence } from "./evidence.ts";
+import { saveEvidence } from "./evidence.ts";
 import { readOptions, usage, UsageError } from "./options.ts";
 import { runOrders } from "./orders.ts";
-import { reportInWords } from "./report.ts";
+import { formatReport } from "./report.ts";
 import { runChaos } from "./run.ts";
 
 /** Runs what the command line asks for; resolves with the exit code. */
@@ -24,9 +24,9 @@ async function main(): Promise<number> {
           autopilot: what.autopilot === true,
           echo,
         },
-        keepEvidence,
+        saveEvidence,
       );
-      console.log(reportInWords(report));
+      console.log(formatReport(report));
       return report.violations.length === 0 ? 0 : 1;
     }
     case "disk-images": {

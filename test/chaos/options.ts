@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { readSeed } from "./random.ts";
 
 /** The kind of run and its parameters. */
-export type What =
+export type RunKind =
   | { readonly kind: "chaos"; readonly minutes: number; readonly witness?: true; readonly autopilot?: true }
   | { readonly kind: "disk-images" }
   | { readonly kind: "deleted-keys"; readonly keys: number }
@@ -11,7 +11,7 @@ export type What =
 
 /** The parsed command line. */
 export interface Options {
-  readonly what: What;
+  readonly what: RunKind;
   readonly seed: number;
   readonly quiet: boolean;
 }
@@ -31,8 +31,8 @@ const MINUTES_DEFAULT = 5;
 
 /** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readOptions(argv: readonly string[]): Options {
-  const values = parsed(argv);
-  const common = { seed: seedOf(values.seed), quiet: values.quiet };
+  const values = parseFlags(argv);
+  const common = { seed: parseSeed(values.seed), quiet: values.quiet };
   const chosen = [values.minutes, values["deleted-keys"], values.orders, values["disk-images"] || undefined];
   if (chosen.filter((one) => one !== undefined).length > 1) {
     throw new UsageError("choose one of --minutes, --disk-images, --deleted-keys and --orders");
@@ -47,18 +47,18 @@ export function readOptions(argv: readonly string[]): Options {
   if (values.orders !== undefined) {
     if (values.witness || values.autopilot)
       throw new UsageError("--orders cannot be combined with --witness or --autopilot");
-    const orders = positive("--orders", values.orders);
+    const orders = parsePositiveNumber("--orders", values.orders);
     if (!Number.isInteger(orders)) throw new UsageError(`--orders must be an integer, got ${orders}`);
     return { ...common, what: { kind: "orders", orders, isSecure: values.secure } };
   }
   if (values.secure) throw new UsageError("--secure requires --orders");
   if (values["disk-images"]) return { ...common, what: { kind: "disk-images" } };
   if (values["deleted-keys"] !== undefined) {
-    const keys = positive("--deleted-keys", values["deleted-keys"]);
+    const keys = parsePositiveNumber("--deleted-keys", values["deleted-keys"]);
     if (!Number.isInteger(keys)) throw new UsageError(`--deleted-keys is a whole number, not ${keys}`);
     return { ...common, what: { kind: "deleted-keys", keys } };
   }
-  const minutes = positive("--minutes", values.minutes ?? String(MINUTES_DEFAULT));
+  const minutes = parsePositiveNumber("--minutes", values.minutes ?? String(MINUTES_DEFAULT));
   return {
     ...common,
     what: {
@@ -70,7 +70,7 @@ export function readOptions(argv: readonly string[]): Options {
   };
 }
 
-function parsed(argv: readonly string[]) {
+function parseFlags(argv: readonly string[]) {
   try {
     return parseArgs({
       args: [...argv],
@@ -92,7 +92,7 @@ function parsed(argv: readonly string[]) {
   }
 }
 
-function seedOf(text: string | undefined): number {
+function parseSeed(text: string | undefined): number {
   try {
     return readSeed(text);
   } catch (error) {
@@ -100,7 +100,7 @@ function seedOf(text: string | undefined): number {
   }
 }
 
-function positive(flag: string, text: string): number {
+function parsePositiveNumber(flag: string, text: string): number {
   const value = Number(text);
   if (Number.isFinite(value) && value > 0) return value;
   throw new UsageError(`${flag} is a number above 0, not ${JSON.stringify(text)}`);

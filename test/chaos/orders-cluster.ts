@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, createCluster, freePort, within } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
 import type { EffectRun } from "../actors/handlers.ts";
 import { eventually } from "../cluster/support/bed.ts";
 import { quorate } from "../cluster/support/cli.ts";
@@ -140,7 +140,7 @@ export class ShopCluster {
     if (!this.#urls.has(name)) this.#urls.set(name, `${scheme}://127.0.0.1:${await freePort()}`);
     const env = flags.includes("--join") ? this.#env() : {};
     const starting = this.#cluster.start(name, ["--listen-url", this.#url(name), ...flags], { env });
-    await within(`${name} to be ready`, stepMs, starting);
+    await withTimeout(`${name} to be ready`, stepMs, starting);
   }
 
   #startWorker(): ChildProcess {

@@ -1,12 +1,12 @@
 import { appendFileSync } from "node:fs";
 import { type ConnectOptions, connect } from "@quorate/client";
-import { handlersOf } from "../actors/handlers.ts";
+import { createHandlers } from "../actors/handlers.ts";
 import { order } from "../actors/machines.ts";
 
 // A worker process of `npm run chaos -- --orders`. It appends each attempt to a file, which survives SIGKILL.
 
 const { file, options } = JSON.parse(process.env["WORKER"] ?? "") as { file: string; options: ConnectOptions };
-const handlers = handlersOf((run) => appendFileSync(file, `${JSON.stringify(run)}\n`));
+const handlers = createHandlers((run) => appendFileSync(file, `${JSON.stringify(run)}\n`));
 connect(options).work(order, handlers, { concurrency: 32, onError: () => {} });
 
 // The pipe closes when the parent exits for any reason.

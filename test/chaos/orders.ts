@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
 import { Audit } from "../actors/audit.ts";
 import { type Placement, order, workKinds } from "../actors/machines.ts";
-import { drawPlacement, retryFailures, snapshotOf } from "../actors/operations.ts";
+import { randomPlacement, retryFailures, readSnapshot } from "../actors/operations.ts";
 import { eventually, inParallel } from "../cluster/support/bed.ts";
 import { ShopCluster } from "./orders-cluster.ts";
-import { type Random, seeded } from "./random.ts";
+import { type Random, createSeededRandom } from "./random.ts";
 
 /** The options of {@link runOrders}. */
 export interface OrdersOptions {
@@ -49,7 +49,7 @@ interface Backup {
  * halfway, and lets the new cluster finish the pending work under the same faults. Both are audited.
  */
 export async function runOrders(options: OrdersOptions): Promise<Record<"original" | "restored", ShopReport>> {
-  const random = seeded(options.seed);
+  const random = createSeededRandom(options.seed);
   const first = await ShopCluster.create(random.fork(), options.isSecure);
   const second = await ShopCluster.create(random.fork(), options.isSecure);
   let current = first;
@@ -107,15 +107,15 @@ class Shop {
       const placing = inParallel(ids.entries(), width, async ([index, id]) => {
         await sleep(Math.max(0, startedAt + (batchMs * index) / ids.length - performance.now()));
         const fate = firstFates.at(from + index);
-        const drawn = drawPlacement((limit) => random.below(limit), articles);
+        const drawn = randomPlacement((limit) => random.below(limit), articles);
         await this.#place(client, id, fate === undefined ? drawn : { ...plainOrder, fate });
       });
-      const disturb = async (): Promise<void> => {
+      const injectFault = async (): Promise<void> => {
         await sleep(random.between(100, 700));
         if (isHalfway) backup = await this.#backUp(client, waiting);
         else await Promise.all([batch % 4 === 1 ? cluster.replaceVoter() : cluster.killNode(), cluster.killWorker()]);
       };
-      await Promise.all([placing, disturb(), this.#retry(client)]);
+      await Promise.all([placing, injectFault(), this.#retry(client)]);
       const audit = await this.#audit(client, false);
       this.#echo(`${to} orders placed; pending ${JSON.stringify(audit.pending)}`);
       client.close();
@@ -138,7 +138,7 @@ class Shop {
     for (let [mostClosed, progressAt] = [-1, 0]; ; await sleep(1_000)) {
       await this.#retry(client);
       const audit = await this.#audit(client, knowsRuns);
-      const left = audit.unfinished();
+      const left = audit.describePendingWork();
       const closed = [...audit.orders.values()].filter(({ isClosed }) => isClosed).length;
       if (closed > mostClosed) [mostClosed, progressAt] = [closed, performance.now()];
       if (left !== undefined && performance.now() - progressAt > stallMs) this.#violations.add(`no progress: ${left}`);
@@ -193,7 +193,7 @@ class Shop {
 
   async #audit(client: Client, knowsRuns: boolean): Promise<Audit> {
     this.#cluster.checkAlive();
-    const audit = new Audit(await eventually("a snapshot", stallMs, () => snapshotOf(client)));
+    const audit = new Audit(await eventually("a snapshot", stallMs, () => readSnapshot(client)));
     const observed = { placed: this.#placed, ...(knowsRuns ? { runs: this.#cluster.runs() } : {}) };
     for (const { invariant, detail } of audit.findings(observed)) this.#violations.add(`${invariant}: ${detail}`);
     return audit;

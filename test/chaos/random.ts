@@ -17,7 +17,7 @@ export interface Random {
 }
 
 /** Creates a generator from a 32-bit seed. It mixes a counter with multiplications and shifts, like a hash function. */
-export function seeded(seed: number): Random {
+export function createSeededRandom(seed: number): Random {
   let state = seed >>> 0;
   const unit = (): number => {
     state = (state + 0x9e3779b9) >>> 0;
@@ -41,7 +41,7 @@ export function seeded(seed: number): Random {
       const keyed = items.map((item) => ({ item, order: unit() }));
       return keyed.toSorted((a, b) => a.order - b.order).map(({ item }) => item);
     },
-    fork: () => seeded(below(2 ** 32)),
+    fork: () => createSeededRandom(below(2 ** 32)),
   };
 }
 

@@ -1,17 +1,17 @@
-import { within } from "@quorate/demo";
+import { withTimeout } from "@quorate/demo";
 import { Administrator } from "./faults/administrator.ts";
 import { AutopilotOperator } from "./faults/autopilot.ts";
-import { disturbNetwork, isNetworkFault } from "./faults/network.ts";
-import { disturbProcesses } from "./faults/processes.ts";
-import { Tally } from "./faults/tally.ts";
+import { injectNetworkFaults, isNetworkFault } from "./faults/network.ts";
+import { injectProcessFaults } from "./faults/processes.ts";
+import { FaultLog } from "./faults/tally.ts";
 import { Fleet } from "./fleet/fleet.ts";
-import type { StrangeEnd } from "./fleet/slot.ts";
-import { accountFor } from "./load/account.ts";
+import type { UnexpectedExit } from "./fleet/slot.ts";
+import { readFinalState } from "./load/account.ts";
 import { Bank } from "./load/bank.ts";
 import type { Finding } from "./load/history.ts";
 import { Load, type Stall } from "./load/load.ts";
 import { ServiceLoad, reminderFile } from "./load/services.ts";
-import { seeded } from "./random.ts";
+import { createSeededRandom } from "./random.ts";
 
 /** The options of a chaos run. */
 export interface ChaosOptions {
@@ -48,16 +48,16 @@ export interface Evidence {
   readonly options: ChaosOptions;
   readonly load: Load;
   readonly fleet: Fleet;
-  readonly tally: Tally;
+  readonly tally: FaultLog;
   readonly findings: readonly Finding[];
-  readonly strangeEnds: readonly StrangeEnd[];
+  readonly strangeEnds: readonly UnexpectedExit[];
   readonly violations: readonly string[];
 }
 
 const SLOTS = 7;
 const WORKERS = 12;
 const BANK_WORKERS = 4;
-const KEEP_MS = 250;
+const RESTART_POLL_MS = 250;
 const CHECK_MS = 1_000;
 const OVERTIME_MS = 60_000;
 const HEALED_MS = 60_000;
@@ -66,13 +66,13 @@ const STOPPED_MS = 15_000;
 /** Runs a cluster under load and faults. On failure, `saveEvidence` saves the evidence and returns its location. */
 export async function runChaos(
   options: ChaosOptions,
-  keep: (evidence: Evidence) => Promise<string>,
+  saveEvidence: (evidence: Evidence) => Promise<string>,
 ): Promise<ChaosReport> {
   const startedAt = performance.now();
-  const random = seeded(options.seed);
-  const tally = new Tally(options.echo);
+  const random = createSeededRandom(options.seed);
+  const tally = new FaultLog(options.echo);
   const { witness = false, autopilot = false } = options;
-  const note = (what: string): void => tally.note(what);
+  const note = (what: string): void => tally.record(what);
   const fleet = await Fleet.create({
     slots: SLOTS,
     random: random.fork(),
@@ -88,7 +88,7 @@ export async function runChaos(
       stop: stop.signal,
       witness,
     });
-    await administrator.found(witness ? 3 : 3 + 2 * random.below(2));
+    await administrator.bootstrap(witness ? 3 : 3 + 2 * random.below(2));
     const endpoints = (): readonly string[] => {
       const nodes = autopilot
         ? fleet.slots.filter(({ enlisted }) => enlisted)
@@ -102,22 +102,23 @@ export async function runChaos(
     const members = (): readonly string[] => administrator.members;
     const faults = { fleet, tally, members, stop: stop.signal };
     const work = [
-      disturbProcesses({ ...faults, random: random.fork() }),
-      disturbNetwork({ ...faults, random: random.fork() }),
-      administrator.work(),
+      injectProcessFaults({ ...faults, random: random.fork() }),
+      injectNetworkFaults({ ...faults, random: random.fork() }),
+      administrator.run(),
     ];
-    await during(options.durationMs, work, { fleet, load, bank, failures, tally });
+    await monitorRun(options.durationMs, work, { fleet, load, bank, failures, tally });
     stop.abort();
-    await settle({ fleet, load, bank, services, administrator, work, failures, tally });
+    await recoverAndVerify({ fleet, load, bank, services, administrator, work, failures, tally });
     failures.findings.push(...(await load.checkAll()));
     const violations = [
-      ...failures.words(fleet, load),
+      ...failures.describe(fleet, load),
       ...bank.problems,
       ...(services?.problems ?? []),
-      ...tally.mistakes,
+      ...tally.injectorBugs,
     ];
     const found = { violations, findings: failures.findings, strangeEnds: fleet.strangeEnds };
-    const evidence = violations.length === 0 ? undefined : await keep({ options, load, fleet, tally, ...found });
+    const evidence =
+      violations.length === 0 ? undefined : await saveEvidence({ options, load, fleet, tally, ...found });
     return {
       seed: options.seed,
       seconds: (performance.now() - startedAt) / 1_000,
@@ -145,11 +146,11 @@ class Failures {
   readonly findings: Finding[] = [];
   readonly others: string[] = [];
 
-  get some(): boolean {
+  get hasAny(): boolean {
     return this.findings.length + this.others.length > 0;
   }
 
-  *words(fleet: Fleet, load: Load): Iterable<string> {
+  *describe(fleet: Fleet, load: Load): Iterable<string> {
     for (const { key, verdict } of this.findings) yield `the history of ${key}: ${verdict.kind}`;
     for (const { node, end } of fleet.strangeEnds) yield `${node} ended by itself with ${end}`;
     yield* load.revisions.problems;
@@ -162,11 +163,11 @@ interface Run {
   readonly load: Load;
   readonly bank: Bank;
   readonly failures: Failures;
-  readonly tally: Tally;
+  readonly tally: FaultLog;
 }
 
 /** Keeps nodes running and checks completed histories, until the time is up or a violation is found. */
-async function during(
+async function monitorRun(
   durationMs: number,
   work: readonly Promise<unknown>[],
   { fleet, load, bank, failures, tally }: Run,
@@ -182,19 +183,19 @@ async function during(
     tally.total("kills", "pauses") === 0 ||
     ![...tally.counts().keys()].some(isNetworkFault);
   while (performance.now() < until + (isIncomplete() ? OVERTIME_MS : 0)) {
-    await Promise.race([new Promise((resolve) => setTimeout(resolve, KEEP_MS)), broken]);
-    await fleet.keep();
+    await Promise.race([new Promise((resolve) => setTimeout(resolve, RESTART_POLL_MS)), broken]);
+    await fleet.restartExitedNodes();
     if (performance.now() >= checkAt) {
       checkAt = performance.now() + CHECK_MS;
-      failures.findings.push(...load.checkSome());
+      failures.findings.push(...load.checkRetired());
     }
-    if (failures.some || fleet.strangeEnds.length > 0 || load.revisions.problems.length > 0) return;
+    if (failures.hasAny || fleet.strangeEnds.length > 0 || load.revisions.problems.length > 0) return;
     if (bank.problems.length > 0) return;
   }
 }
 
 /** Stops the faults and the load, waits for the cluster to recover, and verifies the acknowledged writes. */
-async function settle({
+async function recoverAndVerify({
   fleet,
   load,
   bank,
@@ -208,24 +209,24 @@ async function settle({
   readonly administrator: Pick<Administrator, "healed">;
   readonly work: readonly Promise<unknown>[];
 }): Promise<void> {
-  tally.note("the faults end");
+  tally.record("the faults end");
   fleet.network.heal();
   for (const slot of fleet.slots) {
     slot.restartAt = 0;
     slot.resume();
   }
-  const keeping = setInterval(() => void fleet.keep(), KEEP_MS);
+  const keeping = setInterval(() => void fleet.restartExitedNodes(), RESTART_POLL_MS);
   try {
     try {
-      await within("the last change", HEALED_MS, Promise.all(work));
+      await withTimeout("the last change", HEALED_MS, Promise.all(work));
     } finally {
-      await within("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop(), services?.stop()]));
+      await withTimeout("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop(), services?.stop()]));
     }
     if (fleet.strangeEnds.length > 0) return;
     const view = await administrator.healed(HEALED_MS);
-    tally.note(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
+    tally.record(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
     const members = view.members.map(({ name }) => fleet.slot(name));
-    failures.others.push(...(await accountFor(load, members)));
+    failures.others.push(...(await readFinalState(load, members)));
     for (const { url } of members) await bank.audit(url);
     await services?.audit();
   } catch (error) {

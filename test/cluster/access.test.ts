@@ -2,10 +2,10 @@ import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
 import { eventually, withCluster } from "./support/bed.ts";
 
-const soonMs = 20_000;
+const timeoutMs = 20_000;
 
 /** Creates a user with a role and returns a token for that user. */
-async function userOf(
+async function createUser(
   client: Client,
   user: string,
   role: string,
@@ -20,34 +20,34 @@ it("enforces permissions on every node, including one added later, and ends the 
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const clients: Client[] = [];
     const client = (node: string, token?: string): Client => {
-      const made = connect({ endpoints: [cluster.node(node).info.grpcUrl], timeoutMs: soonMs, token });
+      const made = connect({ endpoints: [cluster.node(node).info.grpcUrl], timeoutMs, token });
       clients.push(made);
       return made;
     };
     try {
       const open = client("n1");
       await open.put("app/1", "x");
-      const ada = await userOf(open, "ada", "admin");
+      const ada = await createUser(open, "ada", "admin");
       const root = client("n1", ada.token);
       await root.auth.change({ addRole: "app" });
       const grant = { role: "app", permission: { right: "read", on: "kv/app/", prefix: true } };
       await root.auth.change({ grant });
-      const eve = await userOf(root, "eve", "app");
+      const eve = await createUser(root, "eve", "app");
       await root.auth.change({ enabled: true });
-      const refused = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
-      await expect(open.put("app/1", "y")).rejects.toEqual(refused("UNAUTHENTICATED"));
+      const rejectedWith = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+      await expect(open.put("app/1", "y")).rejects.toEqual(rejectedWith("UNAUTHENTICATED"));
 
       const reader = client("n2", eve.token);
-      await expect(reader.put("app/1", "y")).rejects.toEqual(refused("PERMISSION_DENIED"));
+      await expect(reader.put("app/1", "y")).rejects.toEqual(rejectedWith("PERMISSION_DENIED"));
       const seen: string[] = [];
       const watching = (async () => {
         for await (const event of reader.watch({ prefix: "" })) if (event.type === "put") seen.push(event.key);
       })();
       watching.catch(() => undefined);
-      await eventually("the first key", soonMs, () => (seen.includes("app/1") ? true : undefined));
+      await eventually("the first key", timeoutMs, () => (seen.includes("app/1") ? true : undefined));
       await root.put("other", "x");
       await root.put("app/2", "x");
-      await eventually("the next key", soonMs, () => (seen.includes("app/2") ? true : undefined));
+      await eventually("the next key", timeoutMs, () => (seen.includes("app/2") ? true : undefined));
       expect(seen).toEqual(["app/1", "app/2"]);
 
       // Users are replicated like data, so a new member has them whichever member leaves.
@@ -56,8 +56,8 @@ it("enforces permissions on every node, including one added later, and ends the 
       const late = client("n4", eve.token);
       expect(Buffer.from((await late.get("app/1"))?.value ?? []).toString()).toBe("x");
       await client("n4", ada.token).auth.change({ revokeToken: eve.id });
-      await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
-      await expect(late.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
+      await expect(watching).rejects.toEqual(rejectedWith("UNAUTHENTICATED"));
+      await expect(late.get("app/1")).rejects.toEqual(rejectedWith("UNAUTHENTICATED"));
     } finally {
       for (const each of clients) each.close();
     }

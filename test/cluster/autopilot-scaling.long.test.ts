@@ -5,11 +5,11 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, createCluster, freePort, within } from "@quorate/demo";
+import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
 import type { OpenOptions } from "@quorate/node";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { collect } from "../chaos/load/collect.ts";
-import { readSeed, seeded } from "../chaos/random.ts";
+import { readSeed, createSeededRandom } from "../chaos/random.ts";
 import { eventually } from "./support/bed.ts";
 
 const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
@@ -44,7 +44,7 @@ class Service {
       if (line.startsWith("written ")) this.written.push(line.slice("written ".length));
       else this.failures.push(line);
     });
-    await this.untilWrite(name);
+    await this.waitForWrite(name);
   }
 
   /** Stops the processes concurrently. */
@@ -53,13 +53,13 @@ class Service {
       const child = this.running.get(name)!;
       const closed = once(child, "close");
       child.kill("SIGTERM");
-      expect(await within(`${name} to exit`, withinMs, closed)).toEqual([0, null]);
+      expect(await withTimeout(`${name} to exit`, withinMs, closed)).toEqual([0, null]);
       this.running.delete(name);
     };
     await Promise.all(names.map(stop));
   }
 
-  async untilWrite(name: string): Promise<void> {
+  async waitForWrite(name: string): Promise<void> {
     const { length } = this.written;
     const hasWritten = () => this.written.slice(length).some((key) => key.startsWith(`written/${name}/`)) || undefined;
     await eventually(`a write of ${name}`, withinMs, hasWritten);
@@ -113,7 +113,7 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
   );
   expect((await admin.members()).standbys).toHaveLength(9);
 
-  const random = seeded(seed);
+  const random = createSeededRandom(seed);
   for (const [voterCount, standbyCount] of [
     [3, 2],
     [1, 0],
@@ -131,7 +131,7 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
   }
 
   const remaining = [...service.running.keys()];
-  await Promise.all(remaining.map((name) => service.untilWrite(name)));
+  await Promise.all(remaining.map((name) => service.waitForWrite(name)));
   await eventually(
     "a healthy cluster",
     withinMs,

@@ -5,7 +5,7 @@ import { services } from "@quorate/protos";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { quorate } from "./support/cli.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
-import { type RawAnswer, type RawNode, rawNode, viewOf } from "./support/raw.ts";
+import { type RawResult, type RawNode, rawNode, fetchView } from "./support/raw.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const machines = fileURLToPath(new URL("./support/fragile.ts", import.meta.url));
@@ -18,7 +18,7 @@ let grpcUrl = "";
 let httpUrl = "";
 let pids: readonly (number | undefined)[] = [];
 /** The acknowledged keys and values, which are verified after every test. */
-const held = new Map([
+const acknowledged = new Map([
   ["first", "1"],
   ["second", "2"],
 ]);
@@ -32,7 +32,7 @@ beforeAll(async () => {
   ({ grpcUrl, httpUrl } = cluster.node("n1").info);
   n1 = rawNode(grpcUrl);
   pids = cluster.running().map(({ pid }) => pid);
-  for (const [key, value] of held) await n1.call(services.KV.Put, { key, value: Buffer.from(value) });
+  for (const [key, value] of acknowledged) await n1.call(services.KV.Put, { key, value: Buffer.from(value) });
   expect((await execute({ by: 1 })).kind).toBe("answered");
 });
 
@@ -45,10 +45,10 @@ afterEach(async ({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
   // After any bad input, the same processes must still be running with the same data.
   expect(cluster.running().map(({ pid }) => pid)).toEqual(pids);
-  expect((await viewOf(grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
-  for (const [key, value] of held) {
-    const answer = await n1.call(services.KV.Get, { key });
-    expect(answer.kind === "answered" && answer.response.value?.toString()).toBe(value);
+  expect((await fetchView(grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
+  for (const [key, value] of acknowledged) {
+    const response = await n1.call(services.KV.Get, { key });
+    expect(response.kind === "answered" && response.response.value?.toString()).toBe(value);
   }
   const state = await n1.call(services.Machine.Get, { machine: "fragile", id: "one" });
   expect(state).toMatchObject({ kind: "answered", response: { stateJson: '{"count":1}' } });
@@ -59,8 +59,8 @@ describe("size limits", () => {
     const key = "k".repeat(1025);
     const value = Buffer.from("v");
     for (const method of [services.KV.Put, services.KV.Get, services.KV.Delete, services.KV.CompareAndSet]) {
-      const answer = await n1.call<object, unknown>(method, { key, value, absent: {} });
-      expect(answer).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+      const response = await n1.call<object, unknown>(method, { key, value, absent: {} });
+      expect(response).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     }
     expect(await rest("PUT", `/v1/kv/${key}`, "v")).toEqual(problem(400, "INVALID_ARGUMENT"));
     expect((await cli("put", key, "v")).code).toBe(3);
@@ -75,17 +75,17 @@ describe("size limits", () => {
 
   it("rejects an empty key with INVALID_ARGUMENT", async () => {
     const empty = await n1.call(services.KV.Put, { key: "", value: Buffer.from("v") });
-    expect(empty).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(empty).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     expect(await rest("PUT", "/v1/kv/", "v")).toEqual(problem(400, "INVALID_ARGUMENT"));
   });
 
   it("rejects an oversized value with VALUE_TOO_LARGE", async () => {
     const value = Buffer.alloc(MEBIBYTE + 1);
     expect(await n1.call(services.KV.Put, { key: "large", value })).toEqual(
-      refused("INVALID_ARGUMENT", "VALUE_TOO_LARGE"),
+      rejection("INVALID_ARGUMENT", "VALUE_TOO_LARGE"),
     );
     const absent = await n1.call(services.KV.CompareAndSet, { key: "large", value, absent: {} });
-    expect(absent).toEqual(refused("INVALID_ARGUMENT", "VALUE_TOO_LARGE"));
+    expect(absent).toEqual(rejection("INVALID_ARGUMENT", "VALUE_TOO_LARGE"));
     expect(await rest("PUT", "/v1/kv/large", value)).toEqual(problem(413, "VALUE_TOO_LARGE"));
     const put = await quorate(["put", "large", "-", "--endpoints", grpcUrl], { input: value });
     expect(put).toMatchObject({ code: 3, stdout: "" });
@@ -107,13 +107,13 @@ describe("malformed input", () => {
   const broken = '{"transition":"touch","input":{"by":1}';
 
   it("rejects invalid JSON with INVALID_ARGUMENT", async () => {
-    const answer = await n1.call(services.Machine.Execute, {
+    const response = await n1.call(services.Machine.Execute, {
       machine: "fragile",
       id: "one",
       transition: "touch",
       inputJson: "{",
     });
-    expect(answer).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(response).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     for (const body of [broken, "", "[]", '{"input":{}}', '{"transition":"touch","input":{"by":1},"more":1}']) {
       expect(await rest("POST", "/v1/machines/fragile/one/execute", body)).toEqual(problem(400, "INVALID_ARGUMENT"));
     }
@@ -123,7 +123,7 @@ describe("malformed input", () => {
   it("rejects a JSON number that would lose precision with INVALID_ARGUMENT", async () => {
     const input = '{"by":12345678901234567890}';
     const request = { machine: "fragile", id: "one", transition: "touch", inputJson: input };
-    expect(await n1.call(services.Machine.Execute, request)).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(await n1.call(services.Machine.Execute, request)).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     const body = `{"transition":"touch","input":${input}}`;
     expect(await rest("POST", "/v1/machines/fragile/one/execute", body)).toEqual(problem(400, "INVALID_ARGUMENT"));
     const command = await cli("execute", "fragile", "one", "touch", input);
@@ -136,8 +136,9 @@ describe("malformed input", () => {
     const malformed = [Buffer.of(0x0a, 0x7f, 0x01), Buffer.of(0x0f, 0x01, 0x01)];
     const { KV, Machine, Cluster, Maintenance } = services;
     for (const { path } of [KV, Machine, Cluster, Maintenance].flatMap((service) => Object.values(service))) {
-      const answers = await Promise.all(malformed.map((bytes) => n1.send(path, bytes)));
-      for (const answer of answers) expect(answer, path).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+      const responses = await Promise.all(malformed.map((bytes) => n1.send(path, bytes)));
+      for (const response of responses)
+        expect(response, path).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     }
   });
 
@@ -150,23 +151,27 @@ describe("malformed input", () => {
 });
 
 describe("error messages that quote the input", () => {
-  const cut = "😀";
+  const surrogatePair = "😀";
   const long = "漢".repeat(170);
 
   it("are delivered without crashing the node when the quoted text is long or is truncated inside a character", async () => {
-    const inputs = [cut, `{"by":"${cut}`, `{"${"漢".repeat(5_000)}":1}`];
+    const inputs = [surrogatePair, `{"by":"${surrogatePair}`, `{"${"漢".repeat(5_000)}":1}`];
     for (const inputJson of inputs) {
       const request = { machine: "fragile", id: "one", transition: "touch", inputJson };
-      expect(await n1.call(services.Machine.Execute, request)).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+      expect(await n1.call(services.Machine.Execute, request)).toEqual(
+        rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"),
+      );
     }
-    expect(await execute({}, long)).toEqual(refused("NOT_FOUND", "UNKNOWN_MACHINE"));
-    expect(await execute({}, "fragile", long)).toEqual(refused("NOT_FOUND", "UNKNOWN_TRANSITION"));
-    const key = `${"k".repeat(62)}${cut}${cut}`;
+    expect(await execute({}, long)).toEqual(rejection("NOT_FOUND", "UNKNOWN_MACHINE"));
+    expect(await execute({}, "fragile", long)).toEqual(rejection("NOT_FOUND", "UNKNOWN_TRANSITION"));
+    const key = `${"k".repeat(62)}${surrogatePair}${surrogatePair}`;
     const request = { key, value: Buffer.from("v"), revision: "1.1.x" };
     expect(await n1.call(services.KV.CompareAndSet, request)).toEqual(
-      refused("FAILED_PRECONDITION", "REVISION_MISMATCH"),
+      rejection("FAILED_PRECONDITION", "REVISION_MISMATCH"),
     );
-    expect(await rest("POST", "/v1/machines/fragile/one/execute", cut)).toEqual(problem(400, "INVALID_ARGUMENT"));
+    expect(await rest("POST", "/v1/machines/fragile/one/execute", surrogatePair)).toEqual(
+      problem(400, "INVALID_ARGUMENT"),
+    );
   });
 });
 
@@ -188,7 +193,7 @@ describe("invalid state machine requests", () => {
   ])(
     "rejects %s with the same reason over gRPC, REST and the CLI",
     async (_, machine, transition, input, code, reason, http, exit) => {
-      expect(await execute(input, machine, transition)).toEqual(refused(code, reason));
+      expect(await execute(input, machine, transition)).toEqual(rejection(code, reason));
       const body = JSON.stringify({ transition, input });
       expect(await rest("POST", `/v1/machines/${machine}/one/execute`, body)).toEqual(problem(http, reason));
       const command = await cli("execute", machine, "one", transition, JSON.stringify(input));
@@ -201,8 +206,8 @@ describe("invalid state machine requests", () => {
 describe("requests that the cluster rejects", () => {
   it("adding a node of another cluster fails with CLUSTER_ID_MISMATCH", async () => {
     const { grpcUrl: peerUrl } = other.node("alone").info;
-    const answer = await change(services.Cluster.MemberAdd, { name: "alone", peerUrl });
-    expect(answer).toEqual(refused("FAILED_PRECONDITION", "CLUSTER_ID_MISMATCH"));
+    const response = await changeMembership(services.Cluster.MemberAdd, { name: "alone", peerUrl });
+    expect(response).toEqual(rejection("FAILED_PRECONDITION", "CLUSTER_ID_MISMATCH"));
     expect((await cli("member", "add", "alone", "--peer-urls", peerUrl)).code).toBe(4);
   });
 
@@ -215,33 +220,33 @@ describe("requests that the cluster rejects", () => {
 
   it("a membership change with a stale epoch fails with EPOCH_MISMATCH", async () => {
     const options = { expectedEpoch: 1 };
-    const answer = await change(services.Cluster.MemberRemove, { name: "n3", options });
-    expect(answer).toEqual(refused("FAILED_PRECONDITION", "EPOCH_MISMATCH"));
+    const response = await changeMembership(services.Cluster.MemberRemove, { name: "n3", options });
+    expect(response).toEqual(rejection("FAILED_PRECONDITION", "EPOCH_MISMATCH"));
     expect((await cli("member", "remove", "n3", "--expected-epoch", "1")).code).toBe(4);
   });
 
   it("adding a duplicate member fails with MEMBER_EXISTS", async () => {
     const peerUrl = "http://127.0.0.1:1";
-    const named = await change(services.Cluster.MemberAdd, { name: "n2", peerUrl });
-    expect(named).toEqual(refused("ALREADY_EXISTS", "MEMBER_EXISTS"));
-    const addressed = await change(services.Cluster.MemberAdd, {
+    const named = await changeMembership(services.Cluster.MemberAdd, { name: "n2", peerUrl });
+    expect(named).toEqual(rejection("ALREADY_EXISTS", "MEMBER_EXISTS"));
+    const addressed = await changeMembership(services.Cluster.MemberAdd, {
       name: "n9",
       peerUrl: cluster.node("n2").info.grpcUrl,
     });
-    expect(addressed).toEqual(refused("ALREADY_EXISTS", "MEMBER_EXISTS"));
+    expect(addressed).toEqual(rejection("ALREADY_EXISTS", "MEMBER_EXISTS"));
     expect((await cli("member", "add", "n2", "--peer-urls", peerUrl)).code).toBe(4);
   });
 
   it("removing an unknown member fails with MEMBER_NOT_FOUND", async () => {
-    const answer = await change(services.Cluster.MemberRemove, { name: "n9" });
-    expect(answer).toEqual(refused("NOT_FOUND", "MEMBER_NOT_FOUND"));
+    const response = await changeMembership(services.Cluster.MemberRemove, { name: "n9" });
+    expect(response).toEqual(rejection("NOT_FOUND", "MEMBER_NOT_FOUND"));
     expect((await cli("member", "remove", "n9")).code).toBe(4);
   });
 
   it("adding an unreachable member fails with MEMBER_UNREACHABLE", async () => {
     const peerUrl = "http://127.0.0.1:1";
-    const answer = await change(services.Cluster.MemberAdd, { name: "n9", peerUrl });
-    expect(answer).toEqual(refused("FAILED_PRECONDITION", "MEMBER_UNREACHABLE"));
+    const response = await changeMembership(services.Cluster.MemberAdd, { name: "n9", peerUrl });
+    expect(response).toEqual(rejection("FAILED_PRECONDITION", "MEMBER_UNREACHABLE"));
     const added = await cli("member", "add", "n9", "--peer-urls", peerUrl);
     expect(added.code).toBe(4);
     expect(added.stderr).toContain("n9");
@@ -249,21 +254,21 @@ describe("requests that the cluster rejects", () => {
 
   it("removing the last member fails with LAST_MEMBER", async () => {
     const alone = rawNode(other.node("alone").info.grpcUrl);
-    const answer = await alone.stream(services.Cluster.MemberRemove, { name: "alone" }, () => undefined);
+    const response = await alone.stream(services.Cluster.MemberRemove, { name: "alone" }, () => undefined);
     alone.close();
-    expect(answer).toEqual(refused("FAILED_PRECONDITION", "LAST_MEMBER"));
+    expect(response).toEqual(rejection("FAILED_PRECONDITION", "LAST_MEMBER"));
     const command = await quorate(["member", "remove", "alone", "--endpoints", other.node("alone").info.grpcUrl]);
     expect(command.code).toBe(4);
-    const empty = await change(services.Cluster.Reconfigure, { members: [] });
-    expect(empty).toEqual(refused("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    const empty = await changeMembership(services.Cluster.Reconfigure, { members: [] });
+    expect(empty).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
   });
 
   it("a removal that would lose the quorum fails with UNSAFE_RECONFIG", async () => {
     // Without n2 the new set would be n1 and n3, of which only n1 responds.
     cluster.node("n3").pause();
     try {
-      const answer = await change(services.Cluster.MemberRemove, { name: "n2" });
-      expect(answer).toEqual(refused("FAILED_PRECONDITION", "UNSAFE_RECONFIG"));
+      const response = await changeMembership(services.Cluster.MemberRemove, { name: "n2" });
+      expect(response).toEqual(rejection("FAILED_PRECONDITION", "UNSAFE_RECONFIG"));
       const removed = await cli("member", "remove", "n2");
       expect(removed.code).toBe(4);
       expect(removed.stderr).toContain("n3");
@@ -273,18 +278,18 @@ describe("requests that the cluster rejects", () => {
   });
 });
 
-function refused(code: string, reason: string): RawAnswer<never> {
+function rejection(code: string, reason: string): RawResult<never> {
   return { kind: "refused", code, reason, outcome: "not-applied" };
 }
 
-function execute(input: object, machine = "fragile", transition = "touch"): Promise<RawAnswer<unknown>> {
+function execute(input: object, machine = "fragile", transition = "touch"): Promise<RawResult<unknown>> {
   return n1.call(services.Machine.Execute, { machine, id: "one", transition, inputJson: JSON.stringify(input) });
 }
 
-function change<Request, Response>(
+function changeMembership<Request, Response>(
   method: Parameters<typeof n1.stream<Request, Response>>[0],
   request: Request,
-): Promise<RawAnswer<undefined>> {
+): Promise<RawResult<undefined>> {
   return n1.stream(method, request, () => undefined);
 }
 

@@ -6,9 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, quorateScript, startCluster } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
-import { type Random, readSeed, seeded } from "../chaos/random.ts";
+import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
 import { inParallel } from "./support/bed.ts";
-import { expectIdle, gaugesOf } from "./support/resources.ts";
+import { expectIdle, readGauges } from "./support/resources.ts";
 
 const seed = readSeed(process.env["SEED"] ?? "1");
 const names = ["n1", "n2", "n3"];
@@ -21,8 +21,8 @@ let clients: ReadonlyMap<string, Client>;
 let baseline: readonly number[];
 
 const clientOf = (name: string): Client => clients.get(name) as Client;
-const descriptors = async (): Promise<readonly number[]> =>
-  (await Promise.all(names.map((name) => gaugesOf(cluster, name, ["process_open_fds"])))).flat();
+const countOpenFiles = async (): Promise<readonly number[]> =>
+  (await Promise.all(names.map((name) => readGauges(cluster, name, ["process_open_fds"])))).flat();
 
 beforeAll(async () => {
   cluster = await startCluster({ names, flags: ["--reconfig-timeout", "2s"] });
@@ -33,7 +33,7 @@ beforeAll(async () => {
     async (at) => void (await clientOf("n1").put(`key/${at}`, "x".repeat(200))),
   );
   for (const client of clients.values()) await Promise.all(cluster.endpoints().map((url) => client.status(url)));
-  baseline = await descriptors();
+  baseline = await countOpenFiles();
 });
 
 afterAll(async () => {
@@ -53,20 +53,23 @@ interface Call {
 interface Plan {
   /** Calls are cancelled within this time, with a bias toward the start. */
   readonly withinMs: number;
-  readonly atOnce?: number;
+  readonly concurrency?: number;
   /** Reasons with which a call may fail before it is cancelled. */
   readonly tolerated?: readonly string[];
 }
 
 /** Runs calls on random nodes until 100 have been cancelled before they completed. */
-async function cancelOften({ withinMs, atOnce = 4, tolerated = [] }: Plan, run: (call: Call) => Promise<unknown>) {
+async function cancelRepeatedly(
+  { withinMs, concurrency = 4, tolerated = [] }: Plan,
+  run: (call: Call) => Promise<unknown>,
+) {
   onTestFailed(() => console.error(`SEED=${seed}\n${cluster.logs()}`));
-  const seeds = seeded(seed);
+  const seeds = createSeededRandom(seed);
   let cancelled = 0;
   const calls = function* (): Generator<Random> {
     for (let started = 0; cancelled < times && started < 10 * times; started++) yield seeds.fork();
   };
-  await inParallel(calls(), atOnce, async (random) => {
+  await inParallel(calls(), concurrency, async (random) => {
     const [name, stop] = [random.pick(names), new AbortController()];
     const { signal } = stop;
     const timer = setTimeout(() => stop.abort(), withinMs * random.unit() ** 2);
@@ -86,7 +89,7 @@ async function cancelOften({ withinMs, atOnce = 4, tolerated = [] }: Plan, run: 
 async function expectBaseline(): Promise<void> {
   await expectIdle(cluster, names);
   // Allow a few extra descriptors for LevelDB's tables and this test's metrics connections.
-  const growth = async () => Math.max(...(await descriptors()).map((count, at) => count - (baseline[at] ?? 0)));
+  const growth = async () => Math.max(...(await countOpenFiles()).map((count, at) => count - (baseline[at] ?? 0)));
   await expect.poll(growth, { timeout: 8_000 }).toBeLessThanOrEqual(3);
   for (const client of clients.values()) await client.put("alive", "");
 }
@@ -99,7 +102,7 @@ async function drain(items: AsyncIterable<unknown>): Promise<void> {
  * Cancels a stream through its signal, by `return()`, or by closing a dedicated client. It may stop reading before
  * that.
  */
-async function stream(
+async function cancelStream(
   { name, client, signal, due, random }: Call,
   open: (
     client: Client,
@@ -129,7 +132,7 @@ async function stream(
  * Sends a REST request on a dedicated connection, then closes or resets the connection. Rejects for any status except
  * 200.
  */
-function rest({ name, due, random }: Call, path: string, body?: object): Promise<void> {
+function cancelRestRequest({ name, due, random }: Call, path: string, body?: object): Promise<void> {
   const [isReset, isRead] = [random.chance(0.5), random.chance(0.5)];
   return new Promise((resolve, reject) => {
     const post = body === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" } };
@@ -148,9 +151,9 @@ function rest({ name, due, random }: Call, path: string, body?: object): Promise
 }
 
 /** Cancels waiters for a lock that this test holds, and expects them to leave the queue long before their TTL. */
-async function whileHeld(lock: string, wait: (call: Call) => Promise<unknown>): Promise<void> {
+async function cancelLockWaiters(lock: string, wait: (call: Call) => Promise<unknown>): Promise<void> {
   const holder = await clientOf("n1").lock(lock);
-  await cancelOften({ withinMs: 400 }, wait);
+  await cancelRepeatedly({ withinMs: 400 }, wait);
   const url = `${cluster.node("n2").info.httpUrl}/v1/locks/${lock}`;
   const state = async (): Promise<unknown> => await (await fetch(url)).json();
   await expect.poll(state, { timeout: 8_000 }).toMatchObject({ fence: holder.fence, waiting: 0 });
@@ -160,20 +163,20 @@ async function whileHeld(lock: string, wait: (call: Call) => Promise<unknown>): 
 }
 
 /** Like {@link cancelRepeatedly}, while a key is written continuously so that watches have events to send. */
-async function cancelUnderWrites(...given: Parameters<typeof cancelOften>): Promise<void> {
+async function cancelUnderWrites(...given: Parameters<typeof cancelRepeatedly>): Promise<void> {
   let isOver = false;
   const write = async (): Promise<void> => {
     for (let count = 0; !isOver; count++) await Promise.all([clientOf("n2").put("key/0", `${count}`), sleep(10)]);
   };
-  await Promise.all([write(), cancelOften(...given).finally(() => (isOver = true))]);
+  await Promise.all([write(), cancelRepeatedly(...given).finally(() => (isOver = true))]);
 }
 
 const ttlMs = 60_000;
 
 describe(`cancelling a call ${times} times at random points`, { timeout: 240_000 }, () => {
   it("frees the resources of a backup", async () => {
-    await cancelUnderWrites({ withinMs: 400, atOnce: 3 }, (call) =>
-      stream(call, async (client, signal) => (await client.backup({ signal })).entries),
+    await cancelUnderWrites({ withinMs: 400, concurrency: 3 }, (call) =>
+      cancelStream(call, async (client, signal) => (await client.backup({ signal })).entries),
     );
     await expectBaseline();
   });
@@ -181,7 +184,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
   it("frees the resources of a backup while there is no quorum", async () => {
     for (const name of ["n2", "n3"]) cluster.node(name).pause();
     try {
-      await cancelOften({ withinMs: 100 }, ({ signal }) => clientOf("n1").backup({ signal }));
+      await cancelRepeatedly({ withinMs: 100 }, ({ signal }) => clientOf("n1").backup({ signal }));
       await expectIdle(cluster, ["n1"]);
     } finally {
       for (const name of ["n2", "n3"]) cluster.node(name).resume();
@@ -190,7 +193,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
   });
 
   it("frees the resources of a backup save that is stopped by SIGINT or SIGKILL while it writes", async () => {
-    const random = seeded(seed);
+    const random = createSeededRandom(seed);
     // Starting a process costs too much to do it 100 times; the client's part is covered above.
     for (let count = 0; count < 10; count++) {
       const endpoints = cluster.endpoints(random.pick(names)).join();
@@ -205,43 +208,47 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
   });
 
   it("frees the resources of a list", async () => {
-    await cancelOften({ withinMs: 150 }, (call) => {
+    await cancelRepeatedly({ withinMs: 150 }, (call) => {
       const snapshot = call.random.chance(0.3);
-      return stream(call, (client, signal) => client.list({ prefix: "key/", snapshot, signal }));
+      return cancelStream(call, (client, signal) => client.list({ prefix: "key/", snapshot, signal }));
     });
     await expectBaseline();
   });
 
   it("frees the resources of a list over REST", async () => {
-    await cancelOften({ withinMs: 50 }, (call) => rest(call, `/v1/kv?prefix=key/&snapshot=${call.random.chance(0.3)}`));
+    await cancelRepeatedly({ withinMs: 50 }, (call) =>
+      cancelRestRequest(call, `/v1/kv?prefix=key/&snapshot=${call.random.chance(0.3)}`),
+    );
     await expectBaseline();
   });
 
   it("frees the resources of a watch", async () => {
     await cancelUnderWrites({ withinMs: 300 }, (call) => {
       const prefix = call.random.pick(["key/", "key/0", `key/${call.random.below(100)}`]);
-      return stream(call, (client, signal) => client.watch({ prefix }, { signal }));
+      return cancelStream(call, (client, signal) => client.watch({ prefix }, { signal }));
     });
     await expectBaseline();
   });
 
   it("frees the resources of a watch over REST", async () => {
     await cancelUnderWrites({ withinMs: 300 }, (call) =>
-      rest(call, `/v1/watch?prefix=key/${call.random.pick(["", "0", `${call.random.below(100)}`])}`),
+      cancelRestRequest(call, `/v1/watch?prefix=key/${call.random.pick(["", "0", `${call.random.below(100)}`])}`),
     );
     await expectBaseline();
   });
 
   it("removes a lock waiter from the queue", async () => {
-    await whileHeld("job", ({ client, signal }) => client.lock("job", { signal, ttlMs }));
+    await cancelLockWaiters("job", ({ client, signal }) => client.lock("job", { signal, ttlMs }));
   });
 
   it("removes a REST lock waiter from the queue", async () => {
-    await whileHeld("rest", (call) => rest(call, "/v1/locks/rest/acquire", { ttlMs, waitMs: 60_000 }));
+    await cancelLockWaiters("rest", (call) =>
+      cancelRestRequest(call, "/v1/locks/rest/acquire", { ttlMs, waitMs: 60_000 }),
+    );
   });
 
   it("leaves a lock available while its waiters hand it over to each other", async () => {
-    await cancelOften({ withinMs: 150, atOnce: 6 }, async ({ client, signal }) => {
+    await cancelRepeatedly({ withinMs: 150, concurrency: 6 }, async ({ client, signal }) => {
       const lock = await client.lock("passed", { signal, ttlMs });
       await sleep(10);
       await lock.release();
@@ -251,25 +258,29 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
   });
 
   it("removes a candidate from an election's queue", async () => {
-    await whileHeld("leader", ({ client, signal }) => client.election("leader").campaign("me", { signal, ttlMs }));
+    await cancelLockWaiters("leader", ({ client, signal }) =>
+      client.election("leader").campaign("me", { signal, ttlMs }),
+    );
   });
 
   it("frees the resources of an election observer", async () => {
-    await cancelOften({ withinMs: 200 }, ({ client, signal }) => drain(client.election("none").observe({ signal })));
+    await cancelRepeatedly({ withinMs: 200 }, ({ client, signal }) =>
+      drain(client.election("none").observe({ signal })),
+    );
     await expectBaseline();
   });
 
   // A change that has started continues without its caller, so later ones may be rejected.
   it("frees the resources of a membership change", async () => {
     const sockets = new Set<Socket>();
-    const mute = createServer((socket) => void sockets.add(socket.on("error", () => undefined).resume()));
-    await once(mute.listen(0, "127.0.0.1"), "listening");
+    const silentServer = createServer((socket) => void sockets.add(socket.on("error", () => undefined).resume()));
+    await once(silentServer.listen(0, "127.0.0.1"), "listening");
     const closeMute = (): void => {
-      mute.close();
+      silentServer.close();
       for (const socket of sockets) socket.destroy();
     };
     onTestFinished(closeMute);
-    const muteUrl = `http://127.0.0.1:${(mute.address() as AddressInfo).port}`;
+    const muteUrl = `http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`;
     const newcomers = await Promise.all(["n4", "n5"].map((name) => cluster.start(name, ["--standby"])));
     const tolerated = [
       "RECONFIG_IN_PROGRESS",
@@ -278,7 +289,7 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       "EPOCH_MISMATCH",
       "RECONFIG_ABORTED",
     ];
-    await cancelOften({ withinMs: 60, atOnce: 2, tolerated }, ({ client, signal, random }) => {
+    await cancelRepeatedly({ withinMs: 60, concurrency: 2, tolerated }, ({ client, signal, random }) => {
       if (random.chance(0.5)) return client.addMember("mute", muteUrl, { signal });
       const { name, info } = random.pick(newcomers);
       return client.addMember(name, info.grpcUrl, { signal, dryRun: random.chance(0.7) });

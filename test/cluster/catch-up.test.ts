@@ -59,20 +59,20 @@ async function checkStore(cluster: Cluster, written: ReadonlyMap<string, string>
   await Promise.all(cluster.running().map((node) => node.stop()));
   const store = openLevelStore({ directory });
   await store.open();
-  const held = new Map<string, string>();
+  const stored = new Map<string, string>();
   let after: string | undefined;
   for (;;) {
     const { entries, last } = await store.list(after, 1_000, 1_000_000);
     for (const [key, { value }] of entries) {
       const at = key.indexOf(PREFIX);
       const payload = at < 0 || value === undefined ? undefined : decodeEnvelope(value).payload;
-      if (payload !== undefined) held.set(key.slice(at), new TextDecoder().decode(payload));
+      if (payload !== undefined) stored.set(key.slice(at), new TextDecoder().decode(payload));
     }
     after = entries.at(-1)?.[0];
     if (last) break;
   }
   await store.close();
-  expect(held.size).toBe(written.size);
-  const wrong = [...written].filter(([key, value]) => held.get(key)?.endsWith(value) !== true);
+  expect(stored.size).toBe(written.size);
+  const wrong = [...written].filter(([key, value]) => stored.get(key)?.endsWith(value) !== true);
   expect(wrong).toEqual([]);
 }

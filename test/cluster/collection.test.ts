@@ -23,7 +23,7 @@ describe.concurrent("garbage collection of deleted keys", () => {
       const startedAt = performance.now();
       const client = (key: string): Client => pick(clients, key.length);
       await inParallel(KEYS, WIDTH, async (key) => void (await client(key).put(key, "value")));
-      expect(Math.min(...(await registersOf(cluster, clients)))).toBeGreaterThanOrEqual(KEYS.length);
+      expect(Math.min(...(await countRegisters(cluster, clients)))).toBeGreaterThanOrEqual(KEYS.length);
       await inParallel(KEYS, WIDTH, async (key) => void (await client(`${key}.`).delete(key)));
       const missing = KEYS.slice(0, 500).map((key) => `missing/${key}`);
       await inParallel(missing, WIDTH, async (key) => {
@@ -31,7 +31,7 @@ describe.concurrent("garbage collection of deleted keys", () => {
         await client(key).get(key);
       });
       const deletedAt = performance.now();
-      await eventually("the collection of all keys", COLLECTED_MS, () => isGone(cluster, clients));
+      await eventually("the collection of all keys", COLLECTED_MS, () => assertCollected(cluster, clients));
       const seconds = (ms: number) => (ms / 1_000).toFixed(1);
       const [written, collected] = [deletedAt - startedAt, performance.now() - deletedAt].map(seconds);
       console.log(`${KEYS.length} keys were written and deleted in ${written} s, and collected ${collected} s later`);
@@ -49,7 +49,7 @@ describe.concurrent("garbage collection of deleted keys", () => {
       const endpoint = cluster.node("n1").info.grpcUrl;
       const status = () => quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "json"]);
       const blocked = await eventually("a status that names n3", BLOCKED_MS, async () => {
-        const found = statusIn((await status()).stdout);
+        const found = parseStatus((await status()).stdout);
         return found.collection.blockedBy.includes("n3") ? found : undefined;
       });
       expect(blocked.collection).toEqual({ waiting: 1, blockedBy: ["n3"], collected: 0 });
@@ -60,8 +60,8 @@ describe.concurrent("garbage collection of deleted keys", () => {
       const rest = await (await fetch(new URL("/v1/status", cluster.node("n1").info.httpUrl))).json();
       expect(rest).toMatchObject({ collection: { waiting: 1, blockedBy: ["n3"] } });
       cluster.node("n3").resume();
-      await eventually("the collection", COLLECTED_MS, () => isGone(cluster, clients));
-      expect(statusIn((await status()).stdout).collection).toMatchObject({ waiting: 0, blockedBy: [] });
+      await eventually("the collection", COLLECTED_MS, () => assertCollected(cluster, clients));
+      expect(parseStatus((await status()).stdout).collection).toMatchObject({ waiting: 0, blockedBy: [] });
     });
   });
 });
@@ -70,7 +70,7 @@ interface Status {
   readonly collection: { readonly waiting: number; readonly blockedBy: readonly string[]; readonly collected: number };
 }
 
-function statusIn(stdout: string): Status {
+function parseStatus(stdout: string): Status {
   const [found] = JSON.parse(stdout) as readonly Status[];
   if (found === undefined) throw new Error(`there is no status in ${stdout}`);
   return found;
@@ -94,19 +94,21 @@ function pick(clients: readonly Client[], index: number): Client {
 }
 
 /** Rejects with every node's garbage collection status while any store has more registers than expected. */
-async function isGone(cluster: Cluster, clients: readonly Client[]): Promise<true> {
-  const found = await statusesOf(cluster, clients);
+async function assertCollected(cluster: Cluster, clients: readonly Client[]): Promise<true> {
+  const found = await fetchStatuses(cluster, clients);
   if (found.every(({ registers }) => registers === REGISTERS_LEFT)) return true;
-  const inWords = found.map(({ member, registers, collection }) => JSON.stringify({ member, registers, collection }));
-  throw new Error(`${REGISTERS_LEFT} register is to be left: ${inWords.join(" ")}`);
+  const descriptions = found.map(({ member, registers, collection }) =>
+    JSON.stringify({ member, registers, collection }),
+  );
+  throw new Error(`${REGISTERS_LEFT} register is to be left: ${descriptions.join(" ")}`);
 }
 
 /** Returns the number of registers in each node's store. */
-async function registersOf(cluster: Cluster, clients: readonly Client[]): Promise<readonly number[]> {
-  return (await statusesOf(cluster, clients)).map(({ registers }) => registers);
+async function countRegisters(cluster: Cluster, clients: readonly Client[]): Promise<readonly number[]> {
+  return (await fetchStatuses(cluster, clients)).map(({ registers }) => registers);
 }
 
-async function statusesOf(cluster: Cluster, clients: readonly Client[]): Promise<readonly NodeStatus[]> {
+async function fetchStatuses(cluster: Cluster, clients: readonly Client[]): Promise<readonly NodeStatus[]> {
   const statusOf = (name: string, index: number) => pick(clients, index).status(cluster.node(name).info.grpcUrl);
   return await Promise.all(NAMES.map(statusOf));
 }

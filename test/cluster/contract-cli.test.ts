@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { type Cluster, freePort, machineFiles, quorateScript, startCluster } from "@quorate/demo";
 import manifest from "@quorate/node/package.json" with { type: "json" };
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { type CommandOptions, command, quorate } from "./support/cli.ts";
+import { type CommandOptions, runCommand, quorate } from "./support/cli.ts";
 
 const repository = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -46,7 +46,7 @@ describe("quorate put, get, cas, del", () => {
   it("round-trips binary data through put and get --print-value-only", async () => {
     const script =
       'printf "\\377\\n" | "$0" "$1" put file - --endpoints "$2" && "$0" "$1" get file --print-value-only --endpoints "$2" | od -An -tx1';
-    const { stdout } = await command("sh", [
+    const { stdout } = await runCommand("sh", [
       "-c",
       script,
       process.execPath,
@@ -58,7 +58,7 @@ describe("quorate put, get, cas, del", () => {
 
   it("rejects a key that is not valid UTF-8", async () => {
     const script = '"$0" "$1" put "$(printf "men\\374")" v --endpoints "$2"';
-    const { code, stderr } = await command("sh", [
+    const { code, stderr } = await runCommand("sh", [
       "-c",
       script,
       process.execPath,
@@ -175,7 +175,7 @@ describe("npm run -s quorate", () => {
   it("passes through the exit code, stdin and stdout, and resolves relative paths from the caller's directory", async () => {
     const folder = await mkdtemp(join(tmpdir(), "quorate-caller-"));
     const npm = (options: CommandOptions, ...args: readonly string[]) =>
-      command("npm", ["--prefix", repository, "run", "-s", "quorate", "--", ...args], { cwd: folder, ...options });
+      runCommand("npm", ["--prefix", repository, "run", "-s", "quorate", "--", ...args], { cwd: folder, ...options });
     const n1 = ["--endpoints", cluster.node("n1").info.grpcUrl];
     try {
       const put = await npm({ input: "from\nstdin" }, "put", "npm", "-", ...n1);

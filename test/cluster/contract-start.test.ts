@@ -2,11 +2,11 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { type Socket, connect as dial } from "node:net";
 import { join } from "node:path";
 import { connect, QuorateError } from "@quorate/client";
-import { type Cluster, freePort, within } from "@quorate/demo";
+import { type Cluster, freePort, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/bed.ts";
 import { quorate } from "./support/cli.ts";
-import { viewOf } from "./support/raw.ts";
+import { fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";
 
 const END_MS = 20_000;
@@ -39,7 +39,7 @@ describe("quorate start", () => {
       const data = ["--data-dir", join(directory, "new"), ...anyPorts];
       const without = await quorate(["start", ...data]);
       expect(without).toMatchObject({ code: 64, stdout: "" });
-      for (const word of ["--form", "--join", "--standby", "--initial-cluster"]) expect(without.stderr).toContain(word);
+      for (const flag of ["--form", "--join", "--standby", "--initial-cluster"]) expect(without.stderr).toContain(flag);
       const refused = await Promise.all([
         quorate(["start", ...data, "--frm"]),
         quorate(["start", ...data, "--form", "--standby"]),
@@ -79,7 +79,7 @@ describe("quorate start", () => {
       const flagsOf = (name: string) => ["--listen-url", urls.get(name) ?? "", "--initial-cluster", list];
       const nodes = await Promise.all(names.map((name) => cluster.start(name, flagsOf(name))));
       expect(new Set(nodes.map(({ info }) => info.clusterId)).size).toBe(1);
-      for (const { info } of nodes) expect((await viewOf(info.grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
+      for (const { info } of nodes) expect((await fetchView(info.grpcUrl)).members).toEqual(["n1", "n2", "n3"]);
     });
   });
 
@@ -102,7 +102,7 @@ describe("data directory validation at startup", () => {
       const node = await cluster.start("n1", ["--form"]);
       const client = connect({ endpoints: [node.info.grpcUrl] });
       await client.put("key", "value");
-      await refused(cluster, "n1", "LOCKED");
+      await expectStartupFailure(cluster, "n1", "LOCKED");
       await client.put("key", "later");
       client.close();
       expect(node.running()).toBe(true);
@@ -114,7 +114,7 @@ describe("data directory validation at startup", () => {
       const directory = join(cluster.directory, "n1");
       await mkdir(directory);
       await writeFile(join(directory, "notes.txt"), "not a store");
-      await refused(cluster, "n1", "FOREIGN");
+      await expectStartupFailure(cluster, "n1", "FOREIGN");
       expect(await readdir(directory)).toEqual(["notes.txt"]);
     });
   });
@@ -127,7 +127,7 @@ describe("data directory validation at startup", () => {
       client.close();
       await node.kill();
       await damageLog(node.directory);
-      await refused(cluster, "n1", "CORRUPT");
+      await expectStartupFailure(cluster, "n1", "CORRUPT");
     });
   });
 
@@ -136,7 +136,7 @@ describe("data directory validation at startup", () => {
       const node = await cluster.start("n1", ["--form"]);
       await node.kill();
       await rm(join(node.directory, "CURRENT"));
-      await refused(cluster, "n1", "INCOMPLETE");
+      await expectStartupFailure(cluster, "n1", "INCOMPLETE");
     });
   });
 
@@ -160,16 +160,16 @@ describe("with 128 open files allowed and 200 unfinished requests", () => {
       const { grpcUrl, httpUrl } = JSON.parse(node.stdout()) as Record<"grpcUrl" | "httpUrl", string>;
       const client = connect({ endpoints: [grpcUrl] });
       await client.put("key", "value");
-      const crowd = Array.from({ length: 200 }, () => unfinishedRequest(httpUrl));
+      const sockets = Array.from({ length: 200 }, () => startUnfinishedRequest(httpUrl));
       const read = () => fetch(`${httpUrl}/v1/kv/key`);
-      const refusal = await eventually("a refusal", END_MS, async () => {
-        const answer = await read();
-        return answer.status === 429 ? ((await answer.json()) as unknown) : undefined;
+      const rejection = await eventually("a refusal", END_MS, async () => {
+        const response = await read();
+        return response.status === 429 ? ((await response.json()) as unknown) : undefined;
       });
-      expect(refusal).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+      expect(rejection).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
       // Write enough data that the store must open new files.
       for (let index = 0; index < 20; index++) await client.put(`key/${index}`, "x".repeat(1_000_000));
-      for (const socket of crowd) socket.destroy();
+      for (const socket of sockets) socket.destroy();
       await eventually("an answer", END_MS, async () => (await read()).status === 200 || undefined);
       client.close();
       expect(await node.stop()).toBe(0);
@@ -192,10 +192,12 @@ describe("SIGTERM", () => {
       await eventually("the first answers", END_MS, () => acknowledged.size > 0 || undefined);
       const exit = node.stop();
       const results = await Promise.allSettled(puts);
-      expect(await within("the stop", DRAIN_MS, exit)).toEqual({ code: 0, signal: null });
+      expect(await withTimeout("the stop", DRAIN_MS, exit)).toEqual({ code: 0, signal: null });
       const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
-      const doubts = failures.filter((error) => !(error instanceof QuorateError) || error.outcome !== "not-applied");
-      expect(doubts.map(String)).toEqual([]);
+      const unknownOutcomes = failures.filter(
+        (error) => !(error instanceof QuorateError) || error.outcome !== "not-applied",
+      );
+      expect(unknownOutcomes.map(String)).toEqual([]);
       const survivor = connect({ endpoints: cluster.endpoints() });
       for (const index of acknowledged) expect(await survivor.get(`key/${index}`)).toBeDefined();
       survivor.close();
@@ -204,7 +206,7 @@ describe("SIGTERM", () => {
   });
 });
 
-function unfinishedRequest(httpUrl: string): Socket {
+function startUnfinishedRequest(httpUrl: string): Socket {
   const { hostname, port } = new URL(httpUrl);
   const socket = dial(Number(port), hostname);
   // The node closes connections beyond its limit.
@@ -213,9 +215,9 @@ function unfinishedRequest(httpUrl: string): Socket {
   return socket;
 }
 
-async function refused(cluster: Cluster, name: string, reason: string): Promise<void> {
+async function expectStartupFailure(cluster: Cluster, name: string, reason: string): Promise<void> {
   const node = cluster.spawn(name, ["--form"]);
-  const exit = await within("the refusal", END_MS, node.exited);
+  const exit = await withTimeout("the refusal", END_MS, node.exited);
   expect(node.logs().join("\n")).toContain(reason);
   expect(exit).toEqual({ code: 1, signal: null });
 }

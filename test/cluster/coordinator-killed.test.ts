@@ -1,10 +1,10 @@
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, within } from "@quorate/demo";
+import { type Cluster, withTimeout } from "@quorate/demo";
 import { type ChangeProgressReceived, services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
 import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
-import { clientWrite, inTurn, Ledger, paced, rawRead, readBack, startWriter } from "./support/load.ts";
-import { type RawNode, rawNode, viewOf } from "./support/raw.ts";
+import { clientWrite, roundRobin, Ledger, paced, rawRead, readBack, startWriter } from "./support/load.ts";
+import { type RawNode, rawNode, fetchView } from "./support/raw.ts";
 
 /** Enough keys that copying them takes longer than stopping a process. */
 const KEYS = 200;
@@ -16,7 +16,7 @@ const SEED_MS = 30_000;
 const WRITES_MS = 10_000;
 
 /** How the coordinator reaches the step at which it is killed. */
-type Path =
+type Scenario =
   /** It replaces n1 with n4. */
   | "replace"
   /** It replaces n1 with n4 and adds n5. Both stop responding right after they have been probed. */
@@ -25,7 +25,7 @@ type Path =
   | "abort another's";
 
 // @quorate/replica has a test that kills the coordinator at every step, in virtual time.
-const cases: readonly (readonly [step: string, path: Path])[] = [
+const cases: readonly (readonly [step: string, path: Scenario])[] = [
   ["reconfig-decide-joint", "replace"],
   ["reconfig-copy", "replace"],
   ["reconfig-adopt-stable", "replace"],
@@ -41,25 +41,25 @@ const oldMembers = "n1,n2,n3";
 const newMembers = "n2,n3,n4";
 
 describe("when the coordinator of a membership change is killed", () => {
-  it.concurrent.each(cases)("at %s, the other members finish or abort the change", async (step, path) => {
+  it.concurrent.each(cases)("at %s, the other members finish or abort the change", async (step, scenario) => {
     await withEmptyCluster({ flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] }, async (cluster) => {
-      await startNodes(cluster, step, path);
+      await startNodes(cluster, step, scenario);
       const ledger = new Ledger();
       const client = connect({ endpoints: cluster.endpoints("n2") });
-      await seed(client, ledger);
+      await seedKeys(client, ledger);
       const writer = startWriter(
         "a client",
-        inTurn(ledger.keys().slice(0, KEYS_WRITTEN)),
+        roundRobin(ledger.keys().slice(0, KEYS_WRITTEN)),
         ledger,
         paced(clientWrite(client)),
       );
       try {
-        const { epoch } = await viewOf(cluster.node("n2").info.grpcUrl);
-        await killedAtStep(cluster, path);
-        const seconds = await untilHealed(cluster, path, step === undecided ? epoch : epoch + 2);
+        const { epoch } = await fetchView(cluster.node("n2").info.grpcUrl);
+        await driveToFailpoint(cluster, scenario);
+        const seconds = await waitUntilHealed(cluster, scenario, step === undecided ? epoch : epoch + 2);
         const enough = writer.acknowledged() + KEYS_WRITTEN;
         await eventually("the next writes", WRITES_MS, () => writer.acknowledged() >= enough || undefined);
-        const { members: names } = await viewOf(cluster.node("n2").info.grpcUrl);
+        const { members: names } = await fetchView(cluster.node("n2").info.grpcUrl);
         const { longestPauseMs } = await writer.stop();
         const pause = `longest pause of a writer ${(longestPauseMs / 1_000).toFixed(1)} s`;
         console.log(`${step}: ${names.join()} in force after ${seconds} s, ${pause}`);
@@ -73,12 +73,12 @@ describe("when the coordinator of a membership change is killed", () => {
 });
 
 /** Starts the members n1, n2 and n3 and the joining nodes. n3 is killed when it reaches the step. */
-async function startNodes(cluster: Cluster, step: string, path: Path): Promise<void> {
-  const hangs = path === "abort another's" ? failpoint("reconfig-list=sleep:60000") : {};
+async function startNodes(cluster: Cluster, step: string, scenario: Scenario): Promise<void> {
+  const hangs = scenario === "abort another's" ? failpoint("reconfig-list=sleep:60000") : {};
   await Promise.all([
     cluster.form({ name: "n1" }, { name: "n2", env: hangs }, { name: "n3", env: failpoint(`${step}=exit`) }),
     cluster.start("n4", ["--standby"]),
-    ...(path === "replace by silent nodes" ? [cluster.start("n5", ["--standby"])] : []),
+    ...(scenario === "replace by silent nodes" ? [cluster.start("n5", ["--standby"])] : []),
   ]);
 }
 
@@ -86,7 +86,7 @@ function failpoint(setting: string): Readonly<Record<string, string>> {
   return { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: setting };
 }
 
-async function seed(client: Client, ledger: Ledger): Promise<void> {
+async function seedKeys(client: Client, ledger: Ledger): Promise<void> {
   const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
   await inParallel(keys, KEYS, async (key) => {
     await client.put(key, "first", { timeoutMs: SEED_MS });
@@ -95,16 +95,16 @@ async function seed(client: Client, ledger: Ledger): Promise<void> {
 }
 
 /** Drives n3 to the step at which it is killed. */
-async function killedAtStep(cluster: Cluster, path: Path): Promise<void> {
+async function driveToFailpoint(cluster: Cluster, scenario: Scenario): Promise<void> {
   const coordinator = rawNode(cluster.node("n3").info.grpcUrl);
   const other = rawNode(cluster.node("n2").info.grpcUrl);
   try {
-    if (path === "abort another's") {
+    if (scenario === "abort another's") {
       void reconfigure(other, cluster, ["n2", "n3", "n4"], () => undefined);
-      const isJoint = async () => (await viewOf(cluster.node("n3").info.grpcUrl)).joint || undefined;
+      const isJoint = async () => (await fetchView(cluster.node("n3").info.grpcUrl)).joint || undefined;
       await eventually("the joint configuration", STEP_MS, isJoint);
       void coordinator.call(services.Cluster.Abort, {});
-    } else if (path === "replace by silent nodes") {
+    } else if (scenario === "replace by silent nodes") {
       const newcomers = ["n4", "n5"].map((name) => cluster.node(name));
       void reconfigure(coordinator, cluster, ["n2", "n3", "n4", "n5"], ({ phase }) => {
         if (phase === "JOINT") for (const node of newcomers) node.pause();
@@ -112,7 +112,7 @@ async function killedAtStep(cluster: Cluster, path: Path): Promise<void> {
     } else {
       void reconfigure(coordinator, cluster, ["n2", "n3", "n4"], () => undefined);
     }
-    const exit = await within("the coordinator to reach its step", STEP_MS, cluster.node("n3").exited);
+    const exit = await withTimeout("the coordinator to reach its step", STEP_MS, cluster.node("n3").exited);
     expect(exit.signal).toBe("SIGKILL");
   } finally {
     coordinator.close();
@@ -133,9 +133,9 @@ function reconfigure(
 /**
  * Waits until all running nodes agree, then resumes the paused nodes. Resolves with the seconds until the agreement.
  */
-async function untilHealed(cluster: Cluster, path: Path, epoch: number): Promise<string> {
+async function waitUntilHealed(cluster: Cluster, scenario: Scenario, epoch: number): Promise<string> {
   const startedAt = performance.now();
-  const silent = path === "replace by silent nodes" ? ["n4", "n5"] : [];
+  const silent = scenario === "replace by silent nodes" ? ["n4", "n5"] : [];
   await eventually("one stable configuration", HEALED_MS, () => isAgreed(cluster, silent, epoch));
   const seconds = ((performance.now() - startedAt) / 1_000).toFixed(1);
   for (const name of silent) cluster.node(name).resume();
@@ -146,13 +146,13 @@ async function untilHealed(cluster: Cluster, path: Path, epoch: number): Promise
 /** Whether all running members have the same stable configuration, and all other nodes are blank or have exited. */
 async function isAgreed(cluster: Cluster, silent: readonly string[], wanted: number): Promise<true | undefined> {
   const nodes = cluster.running().filter(({ name }) => !silent.includes(name));
-  const views = await Promise.all(nodes.map(async ({ name, info }) => ({ name, ...(await viewOf(info.grpcUrl)) })));
+  const views = await Promise.all(nodes.map(async ({ name, info }) => ({ name, ...(await fetchView(info.grpcUrl)) })));
   const sets = new Set(views.filter(({ epoch }) => epoch === wanted).map(({ members }) => members.join()));
-  const [inForce = ""] = sets;
+  const [currentMembers = ""] = sets;
   const isRight = ({ name, joint, epoch, stage }: (typeof views)[number]): boolean =>
-    inForce.split(",").includes(name) ? !joint && epoch === wanted : stage === "blank";
+    currentMembers.split(",").includes(name) ? !joint && epoch === wanted : stage === "blank";
   if (sets.size !== 1 || !views.every(isRight)) throw new Error(JSON.stringify(views));
-  expect([oldMembers, newMembers]).toContain(inForce);
+  expect([oldMembers, newMembers]).toContain(currentMembers);
   return true;
 }
 
@@ -161,7 +161,7 @@ async function checkThroughEachMember(cluster: Cluster, ledger: Ledger): Promise
   for (const { info } of cluster.running()) {
     const node = rawNode(info.grpcUrl);
     try {
-      if ((await viewOf(info.grpcUrl)).stage !== "member") continue;
+      if ((await fetchView(info.grpcUrl)).stage !== "member") continue;
       expect(await readBack(rawRead(node), ledger, ledger.keys())).toEqual([]);
     } finally {
       node.close();

@@ -15,49 +15,49 @@ const PAUSE_MAX_MS = 5_000;
 
 describe("node crashes and pauses", () => {
   it("lose no acknowledged write when all nodes are killed simultaneously under load, three times", async () => {
-    await withFixedNodes(["n1", "n2", "n3"], async (cluster, restart) => {
+    await withRestartableCluster(["n1", "n2", "n3"], async (cluster, restart) => {
       const ledger = new Ledger();
       for (let round = 1; round <= ROUNDS; round++) {
         const { clients, writers } = startLoad(cluster, ledger, round);
-        await eachWrites(writers, WRITES);
+        await waitForWrites(writers, WRITES);
         await Promise.all(cluster.running().map((node) => node.kill()));
         // The writers keep trying until the nodes are back. A write in flight during the crash may or may not be
         // applied, but an acknowledged one must not be lost.
         await Promise.all(["n1", "n2", "n3"].map(restart));
-        await eachWrites(writers, WRITES);
+        await waitForWrites(writers, WRITES);
         const reports = await stopAll(writers, clients);
-        console.log(`round ${round}: ${inWords(reports)}`);
-        await checkThroughEach(cluster, ledger);
+        console.log(`round ${round}: ${formatReports(reports)}`);
+        await checkThroughEachNode(cluster, ledger);
       }
       expect(ledger.size).toBeGreaterThan(ROUNDS * 3 * WRITERS_OF_NODE);
     });
   });
 
   it("do not affect the clients of other nodes when one of five is paused or two of five are killed", async () => {
-    await withFixedNodes(["n1", "n2", "n3", "n4", "n5"], async (cluster) => {
+    await withRestartableCluster(["n1", "n2", "n3", "n4", "n5"], async (cluster) => {
       const ledger = new Ledger();
       const others = ["n1", "n2", "n3"];
       const { clients, writers } = startLoad(cluster, ledger, 1, others);
-      await eachWrites(writers, WRITES);
+      await waitForWrites(writers, WRITES);
       cluster.node("n5").pause();
-      await eachWrites(writers, WRITES);
+      await waitForWrites(writers, WRITES);
       cluster.node("n5").resume();
-      await eachWrites(writers, WRITES);
+      await waitForWrites(writers, WRITES);
       await Promise.all(["n4", "n5"].map((name) => cluster.node(name).kill()));
-      await eachWrites(writers, WRITES);
+      await waitForWrites(writers, WRITES);
       const reports = await stopAll(writers, clients);
-      console.log(inWords(reports));
+      console.log(formatReports(reports));
       for (const { longestPauseMs, notApplied, unknown } of reports) {
         expect(longestPauseMs).toBeLessThan(PAUSE_MAX_MS);
         expect([...notApplied, ...unknown]).toEqual([]);
       }
-      await checkThroughEach(cluster, ledger);
+      await checkThroughEachNode(cluster, ledger);
     });
   });
 });
 
 /** Runs a test on a cluster whose nodes can be restarted on their old ports. */
-async function withFixedNodes(
+async function withRestartableCluster(
   names: readonly string[],
   body: (cluster: Cluster, restart: (name: string) => Promise<unknown>) => Promise<void>,
 ): Promise<void> {
@@ -88,7 +88,7 @@ function startLoad(cluster: Cluster, ledger: Ledger, round: number, names?: read
   return { clients, writers };
 }
 
-async function eachWrites(writers: readonly Writer[], count: number): Promise<void> {
+async function waitForWrites(writers: readonly Writer[], count: number): Promise<void> {
   const enough = writers.map((writer) => writer.acknowledged() + count);
   const haveAll = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
   await eventually("the next writes", WRITES_MS, () => haveAll() || undefined);
@@ -100,7 +100,7 @@ async function stopAll(writers: readonly Writer[], clients: readonly Client[]): 
   return reports;
 }
 
-function inWords(reports: readonly WriterReport[]): string {
+function formatReports(reports: readonly WriterReport[]): string {
   const sum = (count: (report: WriterReport) => number) => reports.reduce((total, one) => total + count(one), 0);
   const longest = Math.round(Math.max(...reports.map(({ longestPauseMs }) => longestPauseMs)));
   const written = `${sum(({ acknowledged }) => acknowledged)} writes by ${reports.length} writers`;
@@ -111,7 +111,7 @@ function inWords(reports: readonly WriterReport[]): string {
 /**
  * Reads back every key through each running node. It uses plain gRPC, so that no request fails over to another node.
  */
-async function checkThroughEach(cluster: Cluster, ledger: Ledger): Promise<void> {
+async function checkThroughEachNode(cluster: Cluster, ledger: Ledger): Promise<void> {
   for (const { info } of cluster.running()) {
     const node = rawNode(info.grpcUrl);
     try {

@@ -11,48 +11,48 @@ import { rawNode } from "./support/raw.ts";
 
 const KEYS = 400;
 const DAMAGED = 100;
-const WHOLE_MS = 60_000;
+const RECOVERY_MS = 60_000;
 
 it.concurrent("a member automatically replaces its store when it reads a corrupt record at run time", async () => {
-  await withMember(async ({ cluster, n2, again, ledger }) => {
+  await withThreeMembers(async ({ cluster, n2, restartN2, ledger }) => {
     await n2.kill();
     await damageRecords(n2.directory, DAMAGED);
     // The files are structurally valid, so the node starts. It fails at the first corrupt record that it reads.
-    const node = await again();
+    const node = await restartN2();
     const raw = rawNode(node.info.grpcUrl);
     await inParallel(ledger.keys(), 16, async (key) => void (await raw.call(services.KV.Get, { key })));
     raw.close();
-    await expectWhole(cluster, n2.info.storeId, node, ledger);
+    await expectRecovered(cluster, n2.info.storeId, node, ledger);
   });
 });
 
 it.concurrent("a member automatically replaces its store when its log is corrupt, or has lost batches that peers saw", async () => {
-  await withMember(async ({ cluster, n2, again, ledger }) => {
+  await withThreeMembers(async ({ cluster, n2, restartN2, ledger }) => {
     await n2.kill();
     const name = (await readdir(n2.directory)).find((file) => file.endsWith(".log")) ?? "";
     const bytes = await readFile(join(n2.directory, name));
     bytes.fill(7, bytes.length >> 1, (bytes.length >> 1) + 100);
     await writeFile(join(n2.directory, name), bytes);
-    const second = await again();
-    const { storeId } = await expectWhole(cluster, n2.info.storeId, second, ledger);
+    const second = await restartN2();
+    const { storeId } = await expectRecovered(cluster, n2.info.storeId, second, ledger);
     await second.kill();
     const log = (await readdir(n2.directory)).find((file) => file.endsWith(".log")) ?? "";
     const later = await readFile(join(n2.directory, log));
     await writeFile(join(n2.directory, log), later.subarray(0, later.length >> 1));
-    await expectWhole(cluster, storeId, await again(), ledger);
+    await expectRecovered(cluster, storeId, await restartN2(), ledger);
   });
 });
 
-interface Bed {
+interface Fixture {
   readonly cluster: Cluster;
   readonly n2: ReadyNode;
   /** Restarts n2 on its old address and directory. */
-  readonly again: () => Promise<ReadyNode>;
+  readonly restartN2: () => Promise<ReadyNode>;
   readonly ledger: Ledger;
 }
 
 /** Runs a test on three members that hold some keys. */
-async function withMember(body: (bed: Bed) => Promise<void>): Promise<void> {
+async function withThreeMembers(body: (fixture: Fixture) => Promise<void>): Promise<void> {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     const flags = ["--listen-url", `http://127.0.0.1:${await freePort()}`];
     await cluster.form({ name: "n1" }, { name: "n2", flags }, { name: "n3" });
@@ -65,14 +65,14 @@ async function withMember(body: (bed: Bed) => Promise<void>): Promise<void> {
       ledger.acknowledge(key, key);
     });
     client.close();
-    await body({ cluster, n2, again: () => cluster.start("n2", flags), ledger });
+    await body({ cluster, n2, restartN2: () => cluster.start("n2", flags), ledger });
   });
 }
 
 /** Expects the node to be a member again, with a new store that has all keys, and the damaged store to be kept. */
-async function expectWhole(cluster: Cluster, lostStore: string, node: ReadyNode, ledger: Ledger): Promise<Member> {
+async function expectRecovered(cluster: Cluster, lostStore: string, node: ReadyNode, ledger: Ledger): Promise<Member> {
   const client = connect({ endpoints: cluster.endpoints("n1") });
-  const member = await eventually("the new store to be a member", WHOLE_MS, async () => {
+  const member = await eventually("the new store to be a member", RECOVERY_MS, async () => {
     const { members, joining } = await client.members();
     return joining.length > 0 ? undefined : members.find(({ name, storeId }) => name === "n2" && storeId !== lostStore);
   }).finally(() => client.close());
@@ -82,7 +82,7 @@ async function expectWhole(cluster: Cluster, lostStore: string, node: ReadyNode,
   const raw = rawNode(node.info.grpcUrl);
   try {
     const read = rawRead(raw);
-    await eventually("an answer", WHOLE_MS, async () => (await read("key/0")) !== undefined || undefined);
+    await eventually("an answer", RECOVERY_MS, async () => (await read("key/0")) !== undefined || undefined);
     expect(await readBack(read, ledger, ledger.keys())).toEqual([]);
   } finally {
     raw.close();

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { freePort, within } from "@quorate/demo";
+import { freePort, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { eventually } from "./support/bed.ts";
 
@@ -14,7 +14,7 @@ const WORKERS = 4;
 const ORDERS = 25;
 const READY_MS = 60_000;
 const ORDERS_MS = 45_000;
-const ANSWER_MS = 15_000;
+const REQUEST_TIMEOUT_MS = 15_000;
 const END_MS = 15_000;
 
 const example = join(
@@ -34,13 +34,13 @@ describe("a web service of three processes with embedded nodes", () => {
     await withServices(async (services, start) => {
       const [a, b, c] = services as [Service, Service, Service];
       const taken = new Set<string>();
-      const survivors = [a, b].flatMap(({ url }) => workers(url, taken));
-      const victims = workers(c.url, taken);
-      await eachTakes([...survivors, ...victims], ORDERS);
+      const survivors = [a, b].flatMap(({ url }) => startWorkers(url, taken));
+      const victims = startWorkers(c.url, taken);
+      await waitForOrders([...survivors, ...victims], ORDERS);
       const killed = once(c.child, "exit");
       c.child.kill("SIGKILL");
       await killed;
-      await eachTakes(survivors, ORDERS);
+      await waitForOrders(survivors, ORDERS);
       await Promise.all([...survivors, ...victims].map((worker) => worker.stop()));
       expect(failuresOf(survivors)).toEqual([]);
       // Each client of the killed process sends one request at a time and stops at the first failure.
@@ -58,7 +58,7 @@ describe("a web service of three processes with embedded nodes", () => {
     await withServices(async (services) => {
       for (const { child } of services) child.kill("SIGTERM");
       for (const { child, url, stdout, stderr } of services) {
-        if (child.exitCode === null) await within(`the end of ${url}`, END_MS, once(child, "exit"));
+        if (child.exitCode === null) await withTimeout(`the end of ${url}`, END_MS, once(child, "exit"));
         expect([child.exitCode, stdout(), stderr()]).toEqual([0, `orders at ${url}\n`, ""]);
       }
     });
@@ -108,7 +108,7 @@ interface Worker {
 }
 
 /** Starts the clients of one process. Each fills and pays orders sequentially until a request fails. */
-function workers(url: string, taken: Set<string>): readonly Worker[] {
+function startWorkers(url: string, taken: Set<string>): readonly Worker[] {
   return Array.from({ length: WORKERS }, (_, index) => {
     let [orders, isStopped] = [0, false];
     const failures: string[] = [];
@@ -133,7 +133,7 @@ function workers(url: string, taken: Set<string>): readonly Worker[] {
   });
 }
 
-async function eachTakes(all: readonly Worker[], count: number): Promise<void> {
+async function waitForOrders(all: readonly Worker[], count: number): Promise<void> {
   const enough = all.map((worker) => worker.orders() + count);
   const haveAll = () => all.every((worker, index) => worker.orders() >= (enough[index] ?? 0));
   const failed = await eventually(`${count} more orders of each client`, ORDERS_MS, () => {
@@ -151,7 +151,7 @@ function failuresOf(all: readonly Worker[]): readonly string[] {
 async function request(url: string, body?: string): Promise<{ readonly status: number; readonly text: string }> {
   const sent = body === undefined ? {} : { method: "POST", body };
   try {
-    const response = await fetch(url, { ...sent, signal: AbortSignal.timeout(ANSWER_MS) });
+    const response = await fetch(url, { ...sent, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     return { status: response.status, text: await response.text() };
   } catch (error) {
     return { status: 0, text: String(error) };

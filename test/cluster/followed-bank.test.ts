@@ -43,21 +43,21 @@ describe("a bank with transfers from every node", () => {
         bank.on("change", () => totals.push(sumOf(bank.values())));
         return { bank, totals };
       });
-      const advance = (): Promise<unknown> => {
+      const waitForChanges = (): Promise<unknown> => {
         const goals = observers.map(({ totals }) => totals.length + 100);
         const isReached = () => observers.every(({ totals }, index) => totals.length >= (goals.at(index) as number));
         return eventually("100 changes in every map", waitMs, () => isReached() || undefined);
       };
 
-      await advance();
+      await waitForChanges();
       for (let left = 20; left > 0; left--)
         expect(sumOf(await first.snapshot(accounts, { timeoutMs: waitMs }))).toBe(total);
       for (const name of names) {
         const { grpcUrl } = cluster.node(name).info;
         await cluster.node(name).kill();
-        await advance();
+        await waitForChanges();
         await cluster.start(name, ["--listen-url", grpcUrl]);
-        await advance();
+        await waitForChanges();
       }
       isOver = true;
       await Promise.all(tellers);

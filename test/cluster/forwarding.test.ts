@@ -1,4 +1,4 @@
-import { type Cluster, machineFiles, within } from "@quorate/demo";
+import { type Cluster, machineFiles, withTimeout } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
 import { eventually, withCluster } from "./support/bed.ts";
@@ -30,7 +30,7 @@ class Load {
 
   async stop(): Promise<Tally> {
     this.#isOver = true;
-    await within("the clients to end", LOAD_MS, Promise.all(this.#loops));
+    await withTimeout("the clients to end", LOAD_MS, Promise.all(this.#loops));
     this.#raw.close();
     return this.tally;
   }
@@ -43,15 +43,15 @@ class Load {
         transition: "increment",
         inputJson: JSON.stringify({ client, sequence }),
       };
-      const answer = await this.#raw.call(services.Machine.Execute, request);
-      if (answer.kind === "answered") {
+      const response = await this.#raw.call(services.Machine.Execute, request);
+      if (response.kind === "answered") {
         this.tally.acknowledged++;
         continue;
       }
-      if (answer.kind !== "unsent" && !(answer.kind === "refused" && answer.outcome === "not-applied")) {
+      if (response.kind !== "unsent" && !(response.kind === "refused" && response.outcome === "not-applied")) {
         this.tally.unknown++;
       }
-      this.tally.failures.push(JSON.stringify(answer));
+      this.tally.failures.push(JSON.stringify(response));
       // The node is down or rejects requests. Continuing would only count the same failure again.
       return;
     }
@@ -67,8 +67,8 @@ describe("a key that clients of all nodes contend for", () => {
       const tallies = await Promise.all(loads.map((load) => load.stop()));
       expect(tallies.flatMap(({ failures }) => failures)).toEqual([]);
       await checkCount(cluster, "n1", tallies);
-      const conflicts = await sumOf(cluster, "quorate_proposer_conflicts_total");
-      const forwarded = await sumOf(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
+      const conflicts = await sumMetric(cluster, "quorate_proposer_conflicts_total");
+      const forwarded = await sumMetric(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
       console.log(`${total()} increments, ${forwarded} of them forwarded, ${conflicts} conflicts`);
       // Other nodes run their own rounds if the owner dies or is slow, which is rare even on a busy machine.
       expect(conflicts).toBeLessThan(total() / 20);
@@ -78,23 +78,24 @@ describe("a key that clients of all nodes contend for", () => {
 
   it.each(["killed", "paused"] as const)(
     "fails no client of the other nodes and applies each increment once when its owner is %s",
-    async (fate) => {
+    async (fault) => {
       await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
         const owner = new Load(cluster, "n3");
         await eventually("a promise of n3", LOAD_MS, () => (owner.tally.acknowledged >= 200 ? true : undefined));
         const others = ["n1", "n2"].map((name) => new Load(cluster, name));
-        const forwarded = () => sumOf(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
+        const forwarded = () => sumMetric(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
         await eventually("operations forwarded to n3", LOAD_MS, async () =>
           (await forwarded()) > 500 ? true : undefined,
         );
         const before = others.map(({ tally }) => tally.acknowledged);
         const node = cluster.node("n3");
-        if (fate === "killed") await node.kill();
+        if (fault === "killed") await node.kill();
         else node.pause();
-        const grew = (): boolean => others.every(({ tally }, index) => tally.acknowledged > (before[index] ?? 0) + 500);
+        const hasProgressed = (): boolean =>
+          others.every(({ tally }, index) => tally.acknowledged > (before[index] ?? 0) + 500);
         // Stop waiting if a client has failed. The assertions below report the failure.
-        const failed = (): boolean => others.some(({ tally }) => tally.failures.length > 0);
-        await eventually("increments without n3", LOAD_MS, () => (grew() || failed() ? true : undefined));
+        const hasFailed = (): boolean => others.some(({ tally }) => tally.failures.length > 0);
+        await eventually("increments without n3", LOAD_MS, () => (hasProgressed() || hasFailed() ? true : undefined));
         node.resume();
         const tallies = await Promise.all([owner, ...others].map((load) => load.stop()));
         expect(tallies.slice(1).flatMap(({ failures }) => failures)).toEqual([]);
@@ -107,10 +108,10 @@ describe("a key that clients of all nodes contend for", () => {
 /** Checks that every acknowledged increment was applied once, and that any others had an unknown outcome. */
 async function checkCount(cluster: Cluster, name: string, tallies: readonly Tally[]): Promise<void> {
   const raw = rawNode(cluster.node(name).info.grpcUrl);
-  const answer = await raw.call(services.Machine.Get, { machine: "counter", id: "hot" });
+  const response = await raw.call(services.Machine.Get, { machine: "counter", id: "hot" });
   raw.close();
-  if (answer.kind !== "answered") throw new Error(`the counter cannot be read: ${JSON.stringify(answer)}`);
-  const { value, doubled } = JSON.parse(answer.response.stateJson) as {
+  if (response.kind !== "answered") throw new Error(`the counter cannot be read: ${JSON.stringify(response)}`);
+  const { value, doubled } = JSON.parse(response.response.stateJson) as {
     readonly value: number;
     readonly doubled: number;
   };
@@ -123,7 +124,7 @@ async function checkCount(cluster: Cluster, name: string, tallies: readonly Tall
 }
 
 /** Returns the sum of a metric over the running nodes. */
-async function sumOf(cluster: Cluster, metric: string): Promise<number> {
+async function sumMetric(cluster: Cluster, metric: string): Promise<number> {
   const texts = await Promise.all(
     cluster.running().map(async ({ info }) => (await fetch(`${info.httpUrl}/metrics`)).text()),
   );

@@ -15,9 +15,9 @@ it.skipIf(!isAllowedToMount())(
   "serves reads and deletes while every disk is completely full, and resumes writes when space is freed",
   async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
-      const disks = NAMES.map((name) => mounted(cluster, name));
+      const disks = NAMES.map((name) => mountSmallDisk(cluster, name));
       try {
-        await tryFullDisks(cluster, disks);
+        await fillDisksAndVerify(cluster, disks);
       } finally {
         // Unmount the disks so that the cluster's directory can be removed.
         for (const disk of disks) execFileSync("umount", ["-l", disk]);
@@ -26,34 +26,34 @@ it.skipIf(!isAllowedToMount())(
   },
 );
 
-async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise<void> {
+async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): Promise<void> {
   for (const [index, name] of NAMES.entries()) {
-    const word = index === 0 ? ["--form"] : ["--join", cluster.node("n1").info.grpcUrl];
-    await cluster.start(name, word, { directory: join(disks[index] ?? "", "data") });
+    const bootstrapFlags = index === 0 ? ["--form"] : ["--join", cluster.node("n1").info.grpcUrl];
+    await cluster.start(name, bootstrapFlags, { directory: join(disks[index] ?? "", "data") });
   }
   const client = connect({ endpoints: cluster.endpoints() });
   const { httpUrl, grpcUrl } = cluster.node("n2").info;
   const stored: string[] = [];
-  const refusals: unknown[] = [];
+  const rejections: unknown[] = [];
   // More data than fits on the disks.
   const keys = Array.from({ length: 400 }, (_, index) => `key-${index}`);
   await inParallel(keys, 4, async (key) => {
-    if (refusals.length > 0) return;
+    if (rejections.length > 0) return;
     await client.put(key, VALUE).then(
       () => void stored.push(key),
-      (error: unknown) => void refusals.push(error),
+      (error: unknown) => void rejections.push(error),
     );
   });
-  expect(refusals.length).toBeGreaterThan(0);
-  for (const error of refusals) {
+  expect(rejections.length).toBeGreaterThan(0);
+  for (const error of rejections) {
     expect(error).toBeInstanceOf(QuorateError);
     expect(error).toMatchObject({ reason: "NOSPACE", outcome: "not-applied" });
   }
   // Fill the remaining space completely, as another program might.
   for (const disk of disks) execFileSync("sh", ["-c", `cat /dev/zero > ${join(disk, "others")} 2>/dev/null || true`]);
 
-  const refused = await fetch(`${httpUrl}/v1/kv/new`, { method: "PUT", body: VALUE });
-  expect([refused.status, await refused.json()]).toEqual([507, expect.objectContaining({ reason: "NOSPACE" })]);
+  const rejected = await fetch(`${httpUrl}/v1/kv/new`, { method: "PUT", body: VALUE });
+  expect([rejected.status, await rejected.json()]).toEqual([507, expect.objectContaining({ reason: "NOSPACE" })]);
   const command = await quorate(["put", "new", "value", "--endpoints", grpcUrl]);
   expect([command.code, command.stderr]).toEqual([5, expect.stringContaining("disk space")]);
   await inParallel(stored, 4, async (key) => {
@@ -74,7 +74,7 @@ async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise
   expect(cluster.logs()).not.toContain("restarting");
 }
 
-function mounted(cluster: Cluster, name: string): string {
+function mountSmallDisk(cluster: Cluster, name: string): string {
   const disk = join(cluster.directory, `disk-${name}`);
   execFileSync("mkdir", [disk]);
   execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_MEBIBYTES}m`, "tmpfs", disk]);

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 
 /** Runs a server until the test ends. */
-function serve(program: string, args: readonly string[]): void {
+function startServer(program: string, args: readonly string[]): void {
   const server = spawn(program, args, { stdio: "ignore" });
   const exited = once(server, "exit");
   onTestFinished(async () => {
@@ -29,7 +29,7 @@ function serve(program: string, args: readonly string[]): void {
 }
 
 /** Resolves with the standard output of a program, and rejects unless it exits with 0. */
-async function output(program: string, args: readonly string[], input = ""): Promise<string> {
+async function runProgram(program: string, args: readonly string[], input = ""): Promise<string> {
   const running = promisify(execFile)(program, args, { maxBuffer: 2 ** 28, cwd: folder });
   onTestFinished(() => void running.child.kill("SIGKILL"));
   running.child.stdin?.on("error", () => undefined).end(input);
@@ -42,7 +42,7 @@ async function quorate(args: readonly string[], input = ""): Promise<string> {
   writeFileSync(join(folder, "report.cjs"), report);
   const startedAt = performance.now();
   const node = ["--max-old-space-size=40", "--require=./report.cjs"];
-  const stdout = await output(process.execPath, [...node, quorateScript(), ...args], input);
+  const stdout = await runProgram(process.execPath, [...node, quorateScript(), ...args], input);
   const mebibytes = Math.round(Number(readFileSync(join(folder, "rss"), "utf8")) / 1024);
   console.log(`quorate ${args[0]}: ${Math.round(performance.now() - startedAt)} ms, peak RSS ${mebibytes} MiB`);
   return stdout;
@@ -74,7 +74,7 @@ it("imports 100,000 keys from etcd and exports identical keys and values", { tim
   const [etcd, etcdctl] = [requireProgram(context, "etcd"), requireProgram(context, "etcdctl")];
   const [keys, batch] = [100_000, 2_000];
   const [url, peerUrl] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
-  serve(etcd, [
+  startServer(etcd, [
     `--data-dir=${join(folder, "etcd")}`,
     `--listen-client-urls=${url}`,
     `--advertise-client-urls=${url}`,
@@ -85,7 +85,7 @@ it("imports 100,000 keys from etcd and exports identical keys and values", { tim
     "--max-request-bytes=4000000",
   ]);
   const etcdArgs = [`--endpoints=${url}`, "--command-timeout=60s"];
-  const granted = await eventually("etcd", startMs, () => output(etcdctl, [...etcdArgs, "lease", "grant", "3600"]));
+  const granted = await eventually("etcd", startMs, () => runProgram(etcdctl, [...etcdArgs, "lease", "grant", "3600"]));
   const lease = BigInt(`0x${granted.split(" ")[1]}`).toString();
   for (let from = 0; from < keys; from += batch) {
     const success = Array.from({ length: batch }, (_, offset) => from + offset).map((index) => ({
@@ -98,7 +98,7 @@ it("imports 100,000 keys from etcd and exports identical keys and values", { tim
     const response = await fetch(`${url}/v3/kv/txn`, { method: "POST", body: JSON.stringify({ success }) });
     expect(await response.json()).toMatchObject({ succeeded: true });
   }
-  const dump = await output(etcdctl, [...etcdArgs, "get", "", "--prefix", "-w", "json"]);
+  const dump = await runProgram(etcdctl, [...etcdArgs, "get", "", "--prefix", "-w", "json"]);
   const { kvs } = JSON.parse(dump) as { readonly kvs: readonly { key: string; value?: string }[] };
   expect(kvs).toHaveLength(keys);
 
@@ -119,14 +119,14 @@ it("imports an export of Consul over TLS while a node dies", async (context) => 
   const consul = requireProgram(context, "consul");
   const [http, serf, rpc] = [await freePort(), await freePort(), await freePort()];
   const ports = `ports { http=${http} serf_lan=${serf} server=${rpc} dns=-1 grpc=-1 serf_wan=-1 }`;
-  serve(consul, [
+  startServer(consul, [
     "agent",
     "-dev",
     "-bind=127.0.0.1",
     `-hcl=disable_update_check=true connect { enabled=false } ${ports}`,
   ]);
   const kv = (command: string, ...args: readonly string[]): Promise<string> =>
-    output(consul, ["kv", command, `-http-addr=127.0.0.1:${http}`, ...args]);
+    runProgram(consul, ["kv", command, `-http-addr=127.0.0.1:${http}`, ...args]);
   await eventually("Consul", startMs, () => kv("put", "-flags=18446744073709551615", "flagged", "x"));
   await kv("put", "folder/");
   for (let from = 0; from < 6_400; from += 64) {

@@ -9,22 +9,26 @@ const FOLLOWED_MS = 40_000;
 const names = ["n1", "n2", "n3"];
 
 /** Stops nodes and restarts them on new ports. `flagsFor` supplies the flags for all but the first. */
-async function move(cluster: Cluster, moving: readonly string[], wordsOf: (first: string) => readonly string[]) {
+async function restartOnNewPorts(
+  cluster: Cluster,
+  moving: readonly string[],
+  flagsFor: (first: string) => readonly string[],
+) {
   await Promise.all(moving.map((name) => cluster.node(name).stop()));
   const [first = "", ...rest] = moving;
   const port = (await cluster.start(first, [])).info.grpcUrl;
-  await Promise.all(rest.map((name) => cluster.start(name, wordsOf(port))));
+  await Promise.all(rest.map((name) => cluster.start(name, flagsFor(port))));
 }
 
 async function urlsKnownTo(url: string): Promise<readonly string[]> {
   const node = rawNode(url);
-  const answer = await node.call(services.Cluster.MemberList, {});
+  const response = await node.call(services.Cluster.MemberList, {});
   node.close();
-  return answer.kind === "answered" ? answer.response.members.map(({ peerUrl }) => peerUrl) : [];
+  return response.kind === "answered" ? response.response.members.map(({ peerUrl }) => peerUrl) : [];
 }
 
 /** Resolves when every node's configuration has the current addresses of all nodes. */
-async function untilFollowed(cluster: Cluster): Promise<void> {
+async function waitForAddressUpdate(cluster: Cluster): Promise<void> {
   await eventually("the configuration to follow", FOLLOWED_MS, async () => {
     const urls = names.map((name) => cluster.node(name).info.grpcUrl);
     const known = await Promise.all(urls.map(urlsKnownTo));
@@ -43,11 +47,11 @@ it("keeps serving when a majority restarts at new addresses, and when all nodes 
     const client = connect({ endpoints: cluster.endpoints() });
     await client.put("k", "v");
     client.close();
-    await move(cluster, ["n1", "n2"], () => []);
+    await restartOnNewPorts(cluster, ["n1", "n2"], () => []);
     expect(await read()).toBe("v");
-    await untilFollowed(cluster);
-    await move(cluster, names, (first) => ["--join", first]);
-    await untilFollowed(cluster);
+    await waitForAddressUpdate(cluster);
+    await restartOnNewPorts(cluster, names, (first) => ["--join", first]);
+    await waitForAddressUpdate(cluster);
     expect(await read()).toBe("v");
   });
 });

@@ -2,10 +2,10 @@ import { connect } from "@quorate/client";
 import { type Cluster, freePort } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { Network } from "../chaos/network/network.ts";
-import { seeded } from "../chaos/random.ts";
+import { createSeededRandom } from "../chaos/random.ts";
 import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
-import { type CommandEnd, quorate } from "./support/cli.ts";
-import { viewOf } from "./support/raw.ts";
+import { type CommandResult, quorate } from "./support/cli.ts";
+import { fetchView } from "./support/raw.ts";
 
 const KEYS = 300;
 const RECONFIG_TIMEOUT_MS = 5_000;
@@ -37,17 +37,17 @@ describe("a membership change that loses a joining node", () => {
   it.concurrent.each(cases)(
     "%s: completes with all data or aborts naming the node, if the node is %s at %s",
     async (change, loss, step) => {
-      const network = new Network(seeded(1), () => new Map());
+      const network = new Network(createSeededRandom(1), () => new Map());
       const settings = { flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] };
       const losing = withEmptyCluster(settings, async (cluster) => {
         const port = await freePort();
-        const url = await network.front("n4", port);
+        const url = await network.openProxy("n4", port);
         const n4 = ["--standby", "--listen-url", `http://127.0.0.1:${port}`, "--advertise-url", url];
         await startNodes(cluster, change, n4, `${step}=sleep:${FAILPOINT_MS}`);
-        const { epoch } = await viewOf(cluster.node("n2").info.grpcUrl);
-        const ended = ask(cluster, change, url);
+        const { epoch } = await fetchView(cluster.node("n2").info.grpcUrl);
+        const ended = requestChange(cluster, change, url);
         await eventually(step, STEP_MS, () => logs(cluster, "n2").includes(`: ${step}`) || undefined);
-        const back = await lose(cluster, network, loss, n4);
+        const recover = await injectLoss(cluster, network, loss, n4);
         const end = await ended;
         if (loss === "paused") {
           expect(end).toMatchObject({ code: 0 });
@@ -56,10 +56,10 @@ describe("a membership change that loses a joining node", () => {
           expect(logs(cluster, "n2")).toContain(`n4 at ${url} did not answer`);
           expect(logs(cluster, "n2")).not.toContain("reconfig-done");
         }
-        await back();
+        await recover();
         const members = loss === "paused" ? targets[change] : ["n1", "n2", "n3"];
         await eventually("the members to agree and to be whole", HEALED_MS, () =>
-          areWhole(cluster, members, epoch + 2),
+          haveConverged(cluster, members, epoch + 2),
         );
       });
       await losing.finally(() => void network.close());
@@ -82,18 +82,18 @@ async function startNodes(cluster: Cluster, change: Change, n4: readonly string[
 }
 
 /** Requests the change from n2 through the CLI. */
-function ask(cluster: Cluster, change: Change, url: string): Promise<CommandEnd> {
+function requestChange(cluster: Cluster, change: Change, url: string): Promise<CommandResult> {
   const urlOf = (name: string) => (name === "n4" ? url : cluster.node(name).info.grpcUrl);
-  const words = {
+  const argsByChange = {
     add: () => ["member", "add", "n4", "--peer-urls", url],
     replace: () => ["member", "replace", "n3", "n4", "--peer-urls", url],
     "3 to 5": () => ["reconfig", "--members", targets["3 to 5"].map((name) => `${name}=${urlOf(name)}`).join()],
   };
-  return quorate([...words[change](), "--endpoints", urlOf("n2")]);
+  return quorate([...argsByChange[change](), "--endpoints", urlOf("n2")]);
 }
 
 /** Injects the loss of n4. Resolves with a function that brings n4 back, unless it returns on its own. */
-async function lose(
+async function injectLoss(
   cluster: Cluster,
   network: Network,
   loss: Loss,
@@ -118,18 +118,18 @@ async function lose(
 }
 
 /** Whether exactly these nodes are members of one stable configuration, and each has every key. */
-async function areWhole(cluster: Cluster, members: readonly string[], epoch: number): Promise<true | undefined> {
+async function haveConverged(cluster: Cluster, members: readonly string[], epoch: number): Promise<true | undefined> {
   for (const name of members) {
-    const view = await viewOf(cluster.node(name).info.grpcUrl);
+    const view = await fetchView(cluster.node(name).info.grpcUrl);
     const isRight = !view.joint && view.epoch === epoch && view.members.join() === members.join();
-    const registers = await registersOf(cluster, name);
+    const registers = await countRegisters(cluster, name);
     // The count includes the configuration register.
     if (!isRight || registers !== KEYS + 1) throw new Error(`${name}: ${registers} of ${JSON.stringify(view)}`);
   }
   return true;
 }
 
-async function registersOf(cluster: Cluster, name: string): Promise<number> {
+async function countRegisters(cluster: Cluster, name: string): Promise<number> {
   const response = await fetch(`${cluster.node(name).info.httpUrl}/v1/status`);
   const { registers } = (await response.json()) as { readonly registers: number };
   return registers;

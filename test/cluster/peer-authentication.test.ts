@@ -27,7 +27,7 @@ async function enableAuthentication(cluster: Cluster): Promise<string> {
   return token;
 }
 
-async function expectStrangersRefused(cluster: Cluster): Promise<void> {
+async function expectUnknownPeersRejected(cluster: Cluster): Promise<void> {
   for (const url of cluster.endpoints()) {
     await expect.poll(async () => (await exchangeBytes(url, [])).code, { message: url }).toBe("UNAUTHENTICATED");
   }
@@ -44,8 +44,8 @@ it("warns that peers are unauthenticated if release 0.2.0 enabled authentication
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? quorateScript() : script })));
     const token = await enableAuthentication(cluster);
-    const cli = (...words: string[]) =>
-      quorate([...words, "--endpoints", cluster.node("n3").info.grpcUrl], { env: { QUORATE_TOKEN: token } });
+    const cli = (...args: string[]) =>
+      quorate([...args, "--endpoints", cluster.node("n3").info.grpcUrl], { env: { QUORATE_TOKEN: token } });
     const warning = "peers are not authenticated";
     expect(await cli("auth", "enable")).toMatchObject({ code: 0, stderr: expect.stringContaining(warning) });
     expect((await cli("doctor")).stdout).toContain(warning);
@@ -58,12 +58,12 @@ it("warns that peers are unauthenticated if release 0.2.0 enabled authentication
       await restart(cluster, name);
     }
     await client.upgrade();
-    await expectStrangersRefused(cluster);
+    await expectUnknownPeersRejected(cluster);
     expect((await cli("doctor")).stdout).not.toContain(warning);
 
     await Promise.all(cluster.running().map((node) => node.kill()));
     await Promise.all(names.map((name) => restart(cluster, name)));
-    await expectStrangersRefused(cluster);
+    await expectUnknownPeersRejected(cluster);
     await client.put("after", "the restart");
   });
 });
@@ -80,7 +80,7 @@ it("keeps peers authenticated after a damaged store is replaced, and after a res
     const bytes = await readFile(log);
     await writeFile(log, bytes.fill(7, bytes.length >> 1, (bytes.length >> 1) + 100));
     expect((await restart(cluster, "n2")).info.storeId).not.toBe(n2.info.storeId);
-    await expectStrangersRefused(cluster);
+    await expectUnknownPeersRejected(cluster);
 
     const keyOf = async (name: string): Promise<string> => {
       const file = await readFile(join(cluster.node(name).directory, "quorate-peers.json"), "utf8");
@@ -93,7 +93,7 @@ it("keeps peers authenticated after a damaged store is replaced, and after a res
     await Promise.all(cluster.running().map((node) => node.stop()));
     const r1 = await cluster.start("r1", ["--form", "--restore", backup]);
     const r2 = await cluster.start("r2", ["--join", r1.info.grpcUrl], { env });
-    await expectStrangersRefused(cluster);
+    await expectUnknownPeersRejected(cluster);
     expect(await clientOf([r2.info.grpcUrl], token).get("key19")).toBeDefined();
     expect(await keyOf("r1")).not.toContain(await keyOf("n1"));
   });
@@ -111,7 +111,7 @@ it("forms a quorum of a member that missed the peer key and a member that was ad
     await Promise.all(["n1", "n2"].map((name) => cluster.node(name).kill()));
     const n3 = await restart(cluster, "n3");
     await clientOf([n3.info.grpcUrl], token).put("written", "by n3 and n4");
-    await expectStrangersRefused(cluster);
+    await expectUnknownPeersRejected(cluster);
   });
 });
 
@@ -130,6 +130,6 @@ it("admits a joining node that was down when its first join was aborted", async 
     expect(await added).toMatchObject({ code: 4 });
     const again = await cluster.start("n2", ["--join", grpcUrl, "--listen-url", n2.info.grpcUrl], { env });
     expect(again.info.storeId).not.toBe(n2.info.storeId);
-    await expectStrangersRefused(cluster);
+    await expectUnknownPeersRejected(cluster);
   });
 });

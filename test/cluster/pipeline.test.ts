@@ -1,5 +1,5 @@
 import { connect } from "@quorate/client";
-import { type Cluster, within } from "@quorate/demo";
+import { type Cluster, withTimeout } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { inParallel, withCluster } from "./support/bed.ts";
 
@@ -12,18 +12,18 @@ it("batches 256 concurrent puts into shared frames and fsyncs", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
     const keys = Array.from({ length: PUTS }, (_, index) => `key/${index}`);
-    const before = await metricsOf(cluster);
+    const before = await scrapeMetrics(cluster);
     const startedAt = performance.now();
     const puts = inParallel(keys, CONCURRENT, async (key) => void (await client.put(key, "value")));
-    await within(`${PUTS} puts`, PUTS_MS, puts);
+    await withTimeout(`${PUTS} puts`, PUTS_MS, puts);
     const seconds = (performance.now() - startedAt) / 1_000;
-    const after = await metricsOf(cluster);
+    const after = await scrapeMetrics(cluster);
     client.close();
     for (const [name, metrics] of after) {
       const mean = (histogram: string): number => {
-        const grown = (part: string) =>
+        const increase = (part: string) =>
           (metrics.get(`${histogram}_${part}`) ?? 0) - (before.get(name)?.get(`${histogram}_${part}`) ?? 0);
-        return grown("sum") / grown("count");
+        return increase("sum") / increase("count");
       };
       const [messages, operations] = [mean("quorate_network_frame_messages"), mean("quorate_disk_batch_operations")];
       console.log(`${name}: ${messages.toFixed(1)} messages a frame, ${operations.toFixed(1)} operations a sync`);
@@ -35,7 +35,7 @@ it("batches 256 concurrent puts into shared frames and fsyncs", async () => {
 });
 
 /** Scrapes the unlabelled samples from each node's /metrics, by node and metric name. */
-async function metricsOf(cluster: Cluster): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
+async function scrapeMetrics(cluster: Cluster): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
   const pages = cluster.running().map(async ({ name, info }) => {
     const page = await (await fetch(`${info.httpUrl}/metrics`)).text();
     const samples = [...page.matchAll(/^(\w+) (\S+)$/gm)];

@@ -36,8 +36,8 @@ describe.each([
       pod,
       directory,
       quorate: createCli({ program: quorateScript(), env, directory, adminTokenFile: adminTokenFile() }),
-      readSet: async () => ({ first: 0, replicas }),
-      othersIn: (set) => urls.slice(0, set.replicas).filter((url) => url !== pod.url),
+      readStatefulSet: async () => ({ first: 0, replicas }),
+      otherPodUrls: (set) => urls.slice(0, set.replicas).filter((url) => url !== pod.url),
       log: (message) => logs.push(message),
     };
   }

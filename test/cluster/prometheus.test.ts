@@ -47,7 +47,7 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
       { stdio: "ignore" },
     );
     const exited = once(prometheus, "exit");
-    const valueOf = (query: string): Promise<number> =>
+    const queryValue = (query: string): Promise<number> =>
       eventually(query, 60_000, async () => {
         const response = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
         const { data } = (await response.json()) as { data: { result: { value: [number, string] }[] } };
@@ -55,15 +55,15 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
       });
     try {
       const { blocks, bsize } = statfsSync(node.directory);
-      expect(await valueOf("quorate_disk_size_bytes")).toBe(blocks * bsize);
-      expect(await valueOf("quorate_disk_available_bytes")).toBeGreaterThan(0);
+      expect(await queryValue("quorate_disk_size_bytes")).toBe(blocks * bsize);
+      expect(await queryValue("quorate_disk_available_bytes")).toBeGreaterThan(0);
       for (const name of ["n1.pem", "ca.pem"]) {
         const { serialNumber, validTo } = new X509Certificate(readFileSync(file(name)));
-        const expiry = await valueOf(`quorate_tls_certificate_expiry_timestamp_seconds{serial="${serialNumber}"}`);
+        const expiry = await queryValue(`quorate_tls_certificate_expiry_timestamp_seconds{serial="${serialNumber}"}`);
         expect(expiry * 1_000).toBe(Date.parse(validTo));
       }
       await node.kill();
-      expect(await valueOf('ALERTS{alertname="QuorateAllTargetsDown",job="quorate"}')).toBe(1);
+      expect(await queryValue('ALERTS{alertname="QuorateAllTargetsDown",job="quorate"}')).toBe(1);
     } finally {
       prometheus.kill("SIGKILL");
       await exited;

@@ -19,7 +19,7 @@ let cluster: Cluster;
 let token: string | undefined;
 const file = (name: string): string => join(cluster.directory, name);
 
-async function begin(): Promise<void> {
+async function createClusterAndCertificates(): Promise<void> {
   token = undefined;
   cluster = await createCluster({ flags: [] });
   await quorate("cert", "node=127.0.0.1", "proxy=127.0.0.1", "--out", cluster.directory);
@@ -66,7 +66,7 @@ async function rest({ url }: Proxy, method: string, path: string, body?: string,
 }
 
 /** Defines the tests that must pass through any proxy. */
-function commonTests(start: (context: TestContext) => Promise<Proxy>): void {
+function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): void {
   it("a client writes several MiB, in sequence and concurrently", async (context) => {
     const client = clientOf(await start(context), { discovery: false });
     for (let index = 0; index < 220; index++) await client.put("sequence", "x".repeat(10_000));
@@ -98,7 +98,7 @@ function commonTests(start: (context: TestContext) => Promise<Proxy>): void {
 
 describe("nginx with default settings, in front of a plaintext node", () => {
   beforeAll(async () => {
-    await begin();
+    await createClusterAndCertificates();
     await cluster.form({ name: "n1" });
   });
   afterAll(() => cluster.close());
@@ -116,7 +116,7 @@ describe("nginx with default settings, in front of a plaintext node", () => {
     );
   };
 
-  commonTests(start);
+  defineCommonTests(start);
 
   it("a client survives nginx's limit of 1,000 requests per connection", async (context) => {
     const client = clientOf(await start(context), { discovery: false });
@@ -142,7 +142,7 @@ describe("nginx with default settings, in front of a plaintext node", () => {
 
 describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authentication", () => {
   beforeAll(async () => {
-    await begin();
+    await createClusterAndCertificates();
     const flags = [
       "--listen-url",
       "https://127.0.0.1:0",
@@ -176,7 +176,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
         .replaceAll("/etc/quorate", cluster.directory),
     );
 
-  commonTests(start);
+  defineCommonTests(start);
 
   it("supports the largest value, unusual keys, locks and watches", async (context) => {
     const proxy = await start(context);

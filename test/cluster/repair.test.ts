@@ -14,15 +14,18 @@ const REPAIRED_MS = 30_000;
 describe.concurrent("a member that rejoins after downtime", () => {
   it("catches up on all missed writes without being read, and then reports healthy", async () => {
     await withMembers(async (cluster, start) => {
-      await written(cluster, keysOf(0, KEYS), "before");
+      await writeKeys(cluster, keysOf(0, KEYS), "before");
       await cluster.node("n3").kill();
-      await written(cluster, keysOf(KEYS - MISSED / 2, KEYS + MISSED / 2), "while n3 was away");
+      await writeKeys(cluster, keysOf(KEYS - MISSED / 2, KEYS + MISSED / 2), "while n3 was away");
       const { info } = await start("n3");
       await eventually("a whole n3", REPAIRED_MS, async () => {
         const { code } = await quorate(["endpoint", "health", "--endpoints", info.grpcUrl]);
         return code === 0 ? true : undefined;
       });
-      const [there, here] = await Promise.all([held(cluster.node("n1")), held(cluster.node("n3"))]);
+      const [there, here] = await Promise.all([
+        readAcceptedBallots(cluster.node("n1")),
+        readAcceptedBallots(cluster.node("n3")),
+      ]);
       expect(there.size).toBe(KEYS + MISSED / 2);
       expect(here).toEqual(there);
       const metrics = await (await fetch(new URL("/metrics", info.httpUrl))).text();
@@ -33,7 +36,7 @@ describe.concurrent("a member that rejoins after downtime", () => {
 
   it("reports that it is catching up until it has compared its data with a majority", async () => {
     await withMembers(async (cluster, start, urlOf) => {
-      await written(cluster, keysOf(0, 10), "value");
+      await writeKeys(cluster, keysOf(0, 10), "value");
       await cluster.node("n3").kill();
       for (const name of ["n1", "n2"]) cluster.node(name).pause();
       const returned = start("n3");
@@ -74,7 +77,7 @@ function keysOf(from: number, to: number): readonly string[] {
   return Array.from({ length: to - from }, (_, index) => `orders/${from + index}`);
 }
 
-async function written(cluster: Cluster, keys: readonly string[], value: string): Promise<void> {
+async function writeKeys(cluster: Cluster, keys: readonly string[], value: string): Promise<void> {
   const client: Client = connect({ endpoints: cluster.endpoints("n1") });
   try {
     await inParallel(keys, WIDTH, async (key) => void (await client.put(key, value)));
@@ -89,7 +92,7 @@ interface Page {
 }
 
 /** Returns the accepted ballot of each register in a node's own store, without contacting other nodes. */
-async function held({ info }: ReadyNode): Promise<ReadonlyMap<string, unknown>> {
+async function readAcceptedBallots({ info }: ReadyNode): Promise<ReadonlyMap<string, unknown>> {
   const found = new Map<string, unknown>();
   for (let after: string | null = ""; after !== null; ) {
     const url = new URL(`/v1/registers?limit=1000&after=${encodeURIComponent(after)}`, info.httpUrl);

@@ -1,13 +1,13 @@
 import { rm } from "node:fs/promises";
 import { connect } from "@quorate/client";
-import { type Cluster, within } from "@quorate/demo";
+import { type Cluster, withTimeout } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { eventually, inParallel, withCluster } from "./support/bed.ts";
 import {
-  type Choice,
+  type KeyChooser,
   clientRead,
   clientWrite,
-  inTurn,
+  roundRobin,
   Ledger,
   rawWrite,
   readBack,
@@ -30,36 +30,36 @@ it("keeps every acknowledged write through 3 → 5 → 3 members and a full repl
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const startedAt = performance.now();
     const ledger = new Ledger();
-    await seed(cluster, ledger);
+    await seedKeys(cluster, ledger);
     const load = new Load(cluster, ledger);
     for (const name of ["n1", "n2", "n3"]) load.addNode(name);
 
     const added = await Promise.all(["n4", "n5"].map((name) => cluster.start(name, ["--standby"])));
-    await load.during("3 → 5", () => reconfigure(cluster, ["n1", "n2", "n3", "n4", "n5"]));
+    await load.expectProgressDuring("3 → 5", () => reconfigure(cluster, ["n1", "n2", "n3", "n4", "n5"]));
     load.addNode("n4");
     load.addNode("n5");
 
-    await load.during("5 → 3", () => reconfigure(cluster, ["n1", "n2", "n3"]));
-    for (const { exited } of added) expect((await within("a removed node to end", EXIT_MS, exited)).code).toBe(0);
+    await load.expectProgressDuring("5 → 3", () => reconfigure(cluster, ["n1", "n2", "n3"]));
+    for (const { exited } of added) expect((await withTimeout("a removed node to end", EXIT_MS, exited)).code).toBe(0);
 
     await Promise.all(["n6", "n7", "n8"].map((name) => cluster.start(name, ["--standby"])));
-    await load.during("replacement", () => reconfigure(cluster, ["n6", "n7", "n8"]));
+    await load.expectProgressDuring("replacement", () => reconfigure(cluster, ["n6", "n7", "n8"]));
     for (const name of ["n6", "n7", "n8"]) load.addNode(name);
     const old = ["n1", "n2", "n3"].map((name) => cluster.node(name));
-    const exits = await Promise.all(old.map((node) => within("an old node to end", EXIT_MS, node.exited)));
+    const exits = await Promise.all(old.map((node) => withTimeout("an old node to end", EXIT_MS, node.exited)));
     expect(exits.map(({ code }) => code)).toEqual([0, 0, 0]);
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) await rm(cluster.node(name).directory, { recursive: true });
 
-    await load.settle();
+    await load.waitForWrites();
     await load.finish();
-    console.log(`load ended after ${seconds(startedAt)}`);
+    console.log(`load ended after ${formatElapsed(startedAt)}`);
     expect(ledger.size).toBeGreaterThan(KEYS);
-    await checkEverything(cluster, ledger);
+    await checkAllKeys(cluster, ledger);
   });
 });
 
 /** Writes every key once, spreading the writes over all nodes. */
-async function seed(cluster: Cluster, ledger: Ledger): Promise<void> {
+async function seedKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
   const startedAt = performance.now();
   const nodes = cluster.running();
   const indices = Array.from({ length: KEYS }, (_, index) => index);
@@ -74,7 +74,7 @@ async function seed(cluster: Cluster, ledger: Ledger): Promise<void> {
       client.close();
     }),
   );
-  console.log(`${KEYS} keys in ${seconds(startedAt)}`);
+  console.log(`${KEYS} keys in ${formatElapsed(startedAt)}`);
 }
 
 /**
@@ -101,26 +101,26 @@ class Load {
       () => client.close(),
       () => raw.close(),
     );
-    const start = (kind: string, keyOf: Choice, write: Write) =>
+    const start = (kind: string, keyOf: KeyChooser, write: Write) =>
       startWriter(`${kind} ${name}`, keyOf, this.#ledger, write);
-    const old = inTurn(this.#ownKeys());
+    const old = roundRobin(this.#ownKeys());
     const oldOrNew = (turn: number) => (turn % 2 === 0 ? old(turn) : `new/${name}/${turn}`);
     this.#clientWriters.push(start("client via", oldOrNew, clientWrite(client)));
-    this.#rawWriters.push(start("raw to", inTurn(this.#ownKeys()), rawWrite(raw)));
+    this.#rawWriters.push(start("raw to", roundRobin(this.#ownKeys()), rawWrite(raw)));
   }
 
   /** Runs a membership change, and expects every client to make progress during it. */
-  async during(what: string, change: () => Promise<void>): Promise<void> {
+  async expectProgressDuring(what: string, change: () => Promise<void>): Promise<void> {
     const startedAt = performance.now();
     const before = this.#clientWriters.map((writer) => writer.acknowledged());
     await change();
     const written = this.#clientWriters.map((writer, index) => writer.acknowledged() - (before[index] ?? 0));
-    console.log(`${what} in ${seconds(startedAt)}; writes through each client meanwhile: ${written.join(" ")}`);
+    console.log(`${what} in ${formatElapsed(startedAt)}; writes through each client meanwhile: ${written.join(" ")}`);
     for (const count of written) expect(count).toBeGreaterThan(0);
   }
 
   /** Waits until every client has completed some writes with the current members. */
-  async settle(): Promise<void> {
+  async waitForWrites(): Promise<void> {
     for (const writer of this.#clientWriters) {
       const enough = writer.acknowledged() + SETTLE_WRITES;
       await eventually("a client's next writes", SETTLE_MS, () => writer.acknowledged() >= enough || undefined);
@@ -131,7 +131,7 @@ class Load {
     const clients = await Promise.all(this.#clientWriters.map((writer) => writer.stop()));
     const raw = await Promise.all(this.#rawWriters.map((writer) => writer.stop()));
     for (const close of this.#closers) close();
-    console.log([...clients, ...raw].map(inWords).join("\n"));
+    console.log([...clients, ...raw].map(formatReport).join("\n"));
     expect(clients.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
     expect(raw.flatMap(({ writer, unknown }) => unknown.map((why) => `${writer}: ${why}`))).toEqual([]);
     for (const { acknowledged } of [...clients, ...raw]) expect(acknowledged).toBeGreaterThan(0);
@@ -157,7 +157,7 @@ async function reconfigure(cluster: Cluster, names: readonly string[]): Promise<
 }
 
 /** Reads back a third of the keys through each remaining node. */
-async function checkEverything(cluster: Cluster, ledger: Ledger): Promise<void> {
+async function checkAllKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
   const startedAt = performance.now();
   const nodes = cluster.running();
   expect(nodes.map(({ name }) => name).toSorted()).toEqual(["n6", "n7", "n8"]);
@@ -172,7 +172,7 @@ async function checkEverything(cluster: Cluster, ledger: Ledger): Promise<void> 
       }
     }),
   );
-  console.log(`read back in ${seconds(startedAt)}`);
+  console.log(`read back in ${formatElapsed(startedAt)}`);
   expect(problems.flat()).toEqual([]);
 }
 
@@ -180,16 +180,16 @@ function keyAt(index: number): string {
   return `key/${String(index).padStart(5, "0")}`;
 }
 
-function inWords({ writer, acknowledged, longestPauseMs, notApplied }: WriterReport): string {
-  const refused = notApplied.length === 0 ? "" : `, not applied: ${counts(notApplied)}`;
+function formatReport({ writer, acknowledged, longestPauseMs, notApplied }: WriterReport): string {
+  const refused = notApplied.length === 0 ? "" : `, not applied: ${formatCounts(notApplied)}`;
   return `${writer}: ${acknowledged} writes, longest pause ${Math.round(longestPauseMs)} ms${refused}`;
 }
 
-function counts(words: readonly string[]): string {
-  const all = Map.groupBy(words, (word) => word);
-  return [...all].map(([word, { length }]) => `${word} ${length}x`).join(", ");
+function formatCounts(reasons: readonly string[]): string {
+  const all = Map.groupBy(reasons, (reason) => reason);
+  return [...all].map(([reason, { length }]) => `${reason} ${length}x`).join(", ");
 }
 
-function seconds(startedAt: number): string {
+function formatElapsed(startedAt: number): string {
   return `${((performance.now() - startedAt) / 1_000).toFixed(1)} s`;
 }

@@ -1,26 +1,26 @@
 import { join } from "node:path";
-import { within } from "@quorate/demo";
+import { withTimeout } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually } from "./support/bed.ts";
-import { WitnessBed, withinMs } from "./witness/bed.ts";
+import { SecureCluster, withinMs } from "./witness/bed.ts";
 
 it("serves through a standby while its voters restart, die and are replaced, with TLS and authentication", {
   timeout: 4 * withinMs,
 }, async () => {
-  const bed = await WitnessBed.create();
-  onTestFinished(() => bed.close());
-  await bed.start("a", "--form");
-  await bed.enableAuthentication("a");
-  const joining = ["--join", bed.url("a")];
+  const fixture = await SecureCluster.create();
+  onTestFinished(() => fixture.close());
+  await fixture.start("a", "--form");
+  await fixture.enableAuthentication("a");
+  const joining = ["--join", fixture.url("a")];
   const asStandby = [...joining, "--role", "standby", "--zone", "z"];
-  await bed.start("b", ...joining);
-  await bed.start("c", ...joining);
-  await Promise.all([bed.start("s", ...asStandby), bed.start("t", ...asStandby)]);
-  const client = bed.client(["s"]);
+  await fixture.start("b", ...joining);
+  await fixture.start("c", ...joining);
+  await Promise.all([fixture.start("s", ...asStandby), fixture.start("t", ...asStandby)]);
+  const client = fixture.client(["s"]);
 
   // The standby identifies the client by the common name of its certificate, although the standby's own certificate has
   // all permissions.
-  const certified = bed.client(["s"], { token: undefined });
+  const certified = fixture.client(["s"], { token: undefined });
   await expect(certified.get("k")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
   const user = "client";
   await client.auth.change({ addUser: user });
@@ -44,26 +44,26 @@ it("serves through a standby while its voters restart, die and are replaced, wit
     await eventually(`the watch to report ${value}`, withinMs, () => seen === value || undefined);
   };
   for (const name of ["a", "b", "c"]) {
-    await bed.process(name).kill();
+    await fixture.process(name).kill();
     await write(`without ${name}`);
-    await bed.start(name);
+    await fixture.start(name);
   }
-  await bed.process("a").kill();
-  await client.replaceMember("a", "t", bed.url("t"));
-  await bed.untilRoles({ t: "voter", b: "voter", c: "voter" }, ["s", "t"]);
+  await fixture.process("a").kill();
+  await client.replaceMember("a", "t", fixture.url("t"));
+  await fixture.waitForRoles({ t: "voter", b: "voter", c: "voter" }, ["s", "t"]);
 
   // Both restart with their original flags, although these name a node that no longer exists.
   for (const name of ["s", "t"]) {
-    await bed.process(name).kill();
-    await bed.start(name, ...asStandby);
+    await fixture.process(name).kill();
+    await fixture.start(name, ...asStandby);
   }
   await write("last");
-  await within("the watch to end", withinMs, watching);
-  expect(await bed.client(["b"]).election("l").leader()).toMatchObject({ fence: lock.fence });
-  expect(await bed.cli("s", "backup", "save", join(bed.process("s").directory, "..", "backup"))).toMatchObject({
+  await withTimeout("the watch to end", withinMs, watching);
+  expect(await fixture.client(["b"]).election("l").leader()).toMatchObject({ fence: lock.fence });
+  expect(await fixture.cli("s", "backup", "save", join(fixture.process("s").directory, "..", "backup"))).toMatchObject({
     code: 0,
   });
   // The quorum of the write need not include b.
-  await expect.poll(() => bed.hasOnDisk("b", "last"), { timeout: withinMs }).toBe(true);
-  expect(await bed.hasOnDisk("s", "without b")).toBe(false);
+  await expect.poll(() => fixture.hasOnDisk("b", "last"), { timeout: withinMs }).toBe(true);
+  expect(await fixture.hasOnDisk("s", "without b")).toBe(false);
 });

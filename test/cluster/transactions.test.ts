@@ -1,5 +1,5 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
-import { type Cluster, machineFiles, within } from "@quorate/demo";
+import { type Cluster, machineFiles, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { eventually, withCluster } from "./support/bed.ts";
 import { quorate } from "./support/cli.ts";
@@ -12,12 +12,12 @@ const EACH = 100;
 const TRANSFERS = 40;
 const LOAD_MS = 60_000;
 
-const amountIn = (value: Uint8Array | undefined): number => Number(new TextDecoder().decode(value));
+const parseAmount = (value: Uint8Array | undefined): number => Number(new TextDecoder().decode(value));
 
 /**
  * A client that transfers money between accounts sequentially, and counts its transfers in its own machine instance.
  */
-class Clerk {
+class TransferClient {
   readonly name: string;
   readonly client: Client;
   moved = 0;
@@ -52,18 +52,18 @@ class Clerk {
   #transfer(from: string, to: string, amount: number, sequence: number): Promise<void> {
     return this.client.transaction(async (tx) => {
       const [giver, taker] = await Promise.all([tx.get(from), tx.get(to)]);
-      const moved = Math.min(amount, amountIn(giver?.value));
-      await tx.put(from, `${amountIn(giver?.value) - moved}`);
-      await tx.put(to, `${amountIn(taker?.value) + moved}`);
+      const moved = Math.min(amount, parseAmount(giver?.value));
+      await tx.put(from, `${parseAmount(giver?.value) - moved}`);
+      await tx.put(to, `${parseAmount(taker?.value) + moved}`);
       await tx.machine("counter", this.name).execute("increment", { client: this.name, sequence });
     });
   }
 }
 
 /** Reads the sum of all accounts in one transaction. */
-async function total(client: Client): Promise<number> {
+async function readTotal(client: Client): Promise<number> {
   const { results } = await client.txn({ then: ACCOUNTS.map((key) => ({ get: { key } })) });
-  return results.reduce((sum, { value }) => sum + amountIn(value), 0);
+  return results.reduce((sum, { value }) => sum + parseAmount(value), 0);
 }
 
 describe("transactions on a three-node cluster", () => {
@@ -74,21 +74,21 @@ describe("transactions on a three-node cluster", () => {
       const teller = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: 20_000 });
       await teller.txn({ then: ACCOUNTS.map((key) => ({ put: { key, value: `${EACH}` } })) });
       const clerks = NODES.flatMap((node) =>
-        Array.from({ length: CLIENTS_OF_NODE }, (_, index) => new Clerk(cluster, node, index)),
+        Array.from({ length: CLIENTS_OF_NODE }, (_, index) => new TransferClient(cluster, node, index)),
       );
       const moved = (): number => clerks.reduce((sum, clerk) => sum + clerk.moved, 0);
       const totals = new Set<number>();
-      const transfers = (count: number): Promise<unknown> =>
+      const waitForTransfers = (count: number): Promise<unknown> =>
         eventually(`${count} transfers`, LOAD_MS, async () => {
-          totals.add(await total(teller));
+          totals.add(await readTotal(teller));
           return moved() >= count ? true : undefined;
         });
-      await transfers(TRANSFERS);
+      await waitForTransfers(TRANSFERS);
       await cluster.node("n3").kill();
-      await transfers(moved() + TRANSFERS);
+      await waitForTransfers(moved() + TRANSFERS);
       for (const clerk of clerks) clerk.isOver = true;
-      await within("the clerks to end", LOAD_MS, Promise.all(clerks.map(({ done }) => done)));
-      totals.add(await total(teller));
+      await withTimeout("the clerks to end", LOAD_MS, Promise.all(clerks.map(({ done }) => done)));
+      totals.add(await readTotal(teller));
       expect([...totals]).toEqual([EACH * ACCOUNTS.length]);
       expect(clerks.flatMap(({ failures }) => failures)).toEqual([]);
       for (const { name, moved, unknown, client } of clerks) {

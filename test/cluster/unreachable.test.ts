@@ -3,8 +3,8 @@ import type { Cluster } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/bed.ts";
-import { clientRead, clientWrite, inTurn, Ledger, readBack, startWriter } from "./support/load.ts";
-import { rawNode, viewOf } from "./support/raw.ts";
+import { clientRead, clientWrite, roundRobin, Ledger, readBack, startWriter } from "./support/load.ts";
+import { rawNode, fetchView } from "./support/raw.ts";
 
 const RECONFIG_TIMEOUT_MS = 4_000;
 /**
@@ -17,8 +17,8 @@ const ABORTED_MS = 20_000;
 const BACK_MS = 30_000;
 
 const losses = [
-  ["killed", async (cluster: Cluster) => void (await Promise.all(newcomers(cluster).map((node) => node.kill())))],
-  ["silent", (cluster: Cluster) => newcomers(cluster).forEach((node) => node.pause())],
+  ["killed", async (cluster: Cluster) => void (await Promise.all(joiningNodes(cluster).map((node) => node.kill())))],
+  ["silent", (cluster: Cluster) => joiningNodes(cluster).forEach((node) => node.pause())],
 ] as const;
 
 describe("when all joining nodes are lost right after the joint configuration is chosen", () => {
@@ -28,11 +28,11 @@ describe("when all joining nodes are lost right after the joint configuration is
       await withEmptyCluster({ flags: ["--reconfig-timeout", `${RECONFIG_TIMEOUT_MS}ms`] }, async (cluster) => {
         await startNodes(cluster);
         const url = cluster.node("n1").info.grpcUrl;
-        const { epoch } = await viewOf(url);
+        const { epoch } = await fetchView(url);
         const ledger = new Ledger();
         const clients = ["n1", "n2", "n3"].map((name) => connect({ endpoints: cluster.endpoints(name) }));
         const writers = clients.map((client, index) =>
-          startWriter(`client ${index}`, inTurn(keysOf(index)), ledger, clientWrite(client)),
+          startWriter(`client ${index}`, roundRobin(keysOf(index)), ledger, clientWrite(client)),
         );
         const written = () => writers.reduce((sum, writer) => sum + writer.acknowledged(), 0);
         try {
@@ -46,7 +46,7 @@ describe("when all joining nodes are lost right after the joint configuration is
           await eventually("the choice of the joint configuration", CHOSEN_MS, () => isChosen() || undefined);
           await lose(cluster);
           const isAborted = async () => {
-            const view = await viewOf(url);
+            const view = await fetchView(url);
             return (view.epoch === epoch + 2 && !view.joint) || undefined;
           };
           await eventually("the abort", ABORTED_MS, isAborted);
@@ -61,9 +61,9 @@ describe("when all joining nodes are lost right after the joint configuration is
           expect(longestMs).toBeGreaterThan(RECONFIG_TIMEOUT_MS / 2);
           expect(reports.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
         }
-        expect((await viewOf(url)).members).toEqual(["n1", "n2", "n3"]);
+        expect((await fetchView(url)).members).toEqual(["n1", "n2", "n3"]);
         for (const client of clients) expect(await readBack(clientRead(client), ledger, ledger.keys())).toEqual([]);
-        if (how === "silent") await changeAgain(cluster);
+        if (how === "silent") await retryChange(cluster);
         for (const client of clients) client.close();
       });
     },
@@ -78,7 +78,7 @@ async function startNodes(cluster: Cluster): Promise<void> {
   ]);
 }
 
-function newcomers(cluster: Cluster): ReturnType<Cluster["node"]>[] {
+function joiningNodes(cluster: Cluster): ReturnType<Cluster["node"]>[] {
   return ["n4", "n5", "n6"].map((name) => cluster.node(name));
 }
 
@@ -86,7 +86,7 @@ function newcomers(cluster: Cluster): ReturnType<Cluster["node"]>[] {
 async function replaceAll(cluster: Cluster): Promise<unknown> {
   const node = rawNode(cluster.node("n3").info.grpcUrl);
   try {
-    const members = newcomers(cluster).map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
+    const members = joiningNodes(cluster).map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
     return await node.stream(services.Cluster.Reconfigure, { members }, () => undefined);
   } finally {
     node.close();
@@ -97,10 +97,10 @@ async function replaceAll(cluster: Cluster): Promise<unknown> {
  * Resumes the joining nodes, waits until they learn of the abort and become blank, and expects the same change to
  * succeed.
  */
-async function changeAgain(cluster: Cluster): Promise<void> {
-  for (const node of newcomers(cluster)) node.resume();
-  for (const { info } of newcomers(cluster)) {
-    const isBlank = async () => (await viewOf(info.grpcUrl)).stage === "blank" || undefined;
+async function retryChange(cluster: Cluster): Promise<void> {
+  for (const node of joiningNodes(cluster)) node.resume();
+  for (const { info } of joiningNodes(cluster)) {
+    const isBlank = async () => (await fetchView(info.grpcUrl)).stage === "blank" || undefined;
     await eventually("a blank newcomer", BACK_MS, isBlank);
   }
   expect(await replaceAll(cluster)).toMatchObject({ kind: "answered" });

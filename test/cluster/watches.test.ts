@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type Client, type KeyEvent, type Watching, connect } from "@quorate/client";
-import { type Cluster, quorateScript, within } from "@quorate/demo";
+import { type Cluster, quorateScript, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { eventually, withCluster } from "./support/bed.ts";
 
@@ -35,33 +35,34 @@ function startWriting(client: Client) {
 }
 
 /** Consumes watch events until the end marker is written, and records duplicate or out-of-order events. */
-function witness(watching: Watching<KeyEvent>) {
+function startWatchChecker(watching: Watching<KeyEvent>) {
   const held = new Map<string, number>();
   const highest = new Map<string, number>();
-  const wrong: string[] = [];
+  const violations: string[] = [];
   let [lastAt, longestMs, events] = [performance.now(), 0, 0];
-  const take = (event: KeyEvent): void => {
+  const checkEvent = (event: KeyEvent): void => {
     const now = performance.now();
     longestMs = Math.max(longestMs, now - lastAt);
     lastAt = now;
     events++;
-    if (event.type === "delete" && !held.delete(event.key)) wrong.push(`${event.key} is deleted twice`);
+    if (event.type === "delete" && !held.delete(event.key)) violations.push(`${event.key} is deleted twice`);
     if (event.type !== "put") return;
     const number = Number(Buffer.from(event.value).toString());
-    if (number <= (highest.get(event.key) ?? -1)) wrong.push(`${event.key}=${number} after ${highest.get(event.key)}`);
+    if (number <= (highest.get(event.key) ?? -1))
+      violations.push(`${event.key}=${number} after ${highest.get(event.key)}`);
     highest.set(event.key, number);
     held.set(event.key, number);
   };
   const over = (async () => {
     for await (const event of watching) {
       if (event.type === "put" && event.key === "w/end") return;
-      take(event);
+      checkEvent(event);
     }
   })();
   return {
     over,
     held,
-    wrong,
+    wrong: violations,
     events: () => events,
     /** Returns the longest time without an event since the previous call. */
     pauseMs: () => {
@@ -76,27 +77,31 @@ function clientOf(cluster: Cluster, preferred: string): Client {
   return connect({ endpoints: cluster.endpoints(preferred) });
 }
 
-type Witness = ReturnType<typeof witness>;
+type WatchChecker = ReturnType<typeof startWatchChecker>;
 
 /** Waits for 100 more events, and resolves with the longest time without one. */
-async function goingOn(seen: Witness): Promise<number> {
-  seen.pauseMs();
-  const before = seen.events();
-  await eventually("further events", EVENT_MS, () => seen.events() > before + 100 || undefined);
-  return seen.pauseMs();
+async function waitForEvents(checker: WatchChecker): Promise<number> {
+  checker.pauseMs();
+  const before = checker.events();
+  await eventually("further events", EVENT_MS, () => checker.events() > before + 100 || undefined);
+  return checker.pauseMs();
 }
 
 /** Checks that the watch delivered the final state of every key, and no duplicate or out-of-order event. */
-async function checkEnd(writer: Client, writing: ReturnType<typeof startWriting>, seen: Witness): Promise<void> {
+async function checkFinalState(
+  writer: Client,
+  writing: ReturnType<typeof startWriting>,
+  checker: WatchChecker,
+): Promise<void> {
   const written = await writing.stop();
   await writer.put("w/end", "");
-  await within("the last event", EVENT_MS, seen.over);
-  expect(seen.wrong).toEqual([]);
-  expect(seen.held).toEqual(written);
+  await withTimeout("the last event", EVENT_MS, checker.over);
+  expect(checker.wrong).toEqual([]);
+  expect(checker.held).toEqual(written);
 }
 
 /** Finds the node that serves the only watch stream. */
-function teller(cluster: Cluster): Promise<string> {
+function findWatchNode(cluster: Cluster): Promise<string> {
   return eventually("a node that tells", EVENT_MS, async () => {
     for (const { name, info } of cluster.running()) {
       const metrics = await (await fetch(`${info.httpUrl}/metrics`)).text();
@@ -111,14 +116,14 @@ describe("watches on a cluster under write load", () => {
     await withCluster({ names: NAMES, flags: [] }, async (cluster) => {
       const [writer, reader] = [clientOf(cluster, "n2"), clientOf(cluster, "n1")];
       const writing = startWriting(writer);
-      const seen = witness(reader.watch({ prefix: "w/" }));
-      await goingOn(seen);
-      expect(await teller(cluster)).toBe("n1");
+      const checker = startWatchChecker(reader.watch({ prefix: "w/" }));
+      await waitForEvents(checker);
+      expect(await findWatchNode(cluster)).toBe("n1");
       await cluster.node("n1").kill();
-      const pauseMs = await goingOn(seen);
+      const pauseMs = await waitForEvents(checker);
       console.log(`killed: without an event for ${Math.round(pauseMs)} ms`);
       expect(pauseMs).toBeLessThan(PAUSE_MAX_MS);
-      await checkEnd(writer, writing, seen);
+      await checkFinalState(writer, writing, checker);
       for (const client of [writer, reader]) client.close();
     });
   });
@@ -127,19 +132,19 @@ describe("watches on a cluster under write load", () => {
     await withCluster({ names: [...NAMES, "n4", "n5"], flags: [] }, async (cluster) => {
       const [writer, reader] = [clientOf(cluster, "n5"), clientOf(cluster, "n1")];
       const writing = startWriting(writer);
-      const seen = witness(reader.watch({ prefix: "w/" }));
-      await goingOn(seen);
+      const checker = startWatchChecker(reader.watch({ prefix: "w/" }));
+      await waitForEvents(checker);
       cluster.node("n1").pause();
-      console.log(`paused: without an event for ${Math.round(await goingOn(seen))} ms`);
+      console.log(`paused: without an event for ${Math.round(await waitForEvents(checker))} ms`);
       cluster.node("n1").resume();
-      const second = await teller(cluster);
+      const second = await findWatchNode(cluster);
       await reader.removeMember(second);
-      console.log(`removed: without an event for ${Math.round(await goingOn(seen))} ms`);
-      const third = await teller(cluster);
+      console.log(`removed: without an event for ${Math.round(await waitForEvents(checker))} ms`);
+      const third = await findWatchNode(cluster);
       expect(third).not.toBe(second);
       await cluster.node(third).stop();
-      console.log(`stopped: without an event for ${Math.round(await goingOn(seen))} ms`);
-      await checkEnd(writer, writing, seen);
+      console.log(`stopped: without an event for ${Math.round(await waitForEvents(checker))} ms`);
+      await checkFinalState(writer, writing, checker);
       for (const client of [writer, reader]) client.close();
     });
   });
@@ -171,7 +176,7 @@ describe("watches over HTTP and the CLI", () => {
       const command = [quorateScript(), "watch", "--prefix", "w/", "--endpoints", grpcUrl];
       const unread = spawn(process.execPath, command);
       unread.stdout.destroy();
-      expect(await within("the end of what nobody reads", EVENT_MS, once(unread, "close"))).toEqual([0, null]);
+      expect(await withTimeout("the end of what nobody reads", EVENT_MS, once(unread, "close"))).toEqual([0, null]);
       const watch = spawn(process.execPath, command);
       let printed = "";
       watch.stdout.on("data", (bytes: Buffer) => (printed += bytes.toString()));
@@ -181,7 +186,7 @@ describe("watches over HTTP and the CLI", () => {
       await eventually("the change", EVENT_MS, () => printed.includes("DELETE") || undefined);
       expect(printed).toMatch(/^(PUT\nw\/a\n1\nPUT\nw\/b\n2|PUT\nw\/b\n2\nPUT\nw\/a\n1)\nDELETE\nw\/a\n\n$/);
       watch.kill("SIGINT");
-      expect(await within("its end", EVENT_MS, ended)).toEqual([null, "SIGINT"]);
+      expect(await withTimeout("its end", EVENT_MS, ended)).toEqual([null, "SIGINT"]);
       client.close();
     });
   });

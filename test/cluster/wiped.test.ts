@@ -1,10 +1,10 @@
 import { rm } from "node:fs/promises";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, freePort, within } from "@quorate/demo";
+import { type Cluster, freePort, withTimeout } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
 import { Ledger, rawRead, readBack } from "./support/load.ts";
-import { rawNode, viewOf } from "./support/raw.ts";
+import { rawNode, fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";
 
 const KEYS = 200;
@@ -17,17 +17,17 @@ it.concurrent("rejects a node with a wiped directory under its old name, and pri
     const [{ info }, { info: before }] = [cluster.node("n1"), cluster.node("n2")];
     const client = connect({ endpoints: cluster.endpoints("n1") });
     const ledger = new Ledger();
-    await seed(client, ledger);
+    await seedKeys(client, ledger);
 
     await cluster.node("n2").kill();
     await rm(cluster.node("n2").directory, { recursive: true });
     const join = ["--join", `${info.grpcUrl},${cluster.node("n3").info.grpcUrl}`];
     const wiped = cluster.spawn("n2", [...flagsOfN2, ...join]);
-    expect(await within("the refusal", END_MS, wiped.exited)).toEqual({ code: 5, signal: null });
-    const refusal = wiped.logs().join("\n");
-    expect(refusal).toContain("STORE_MISMATCH");
-    expect(refusal).toContain(before.storeId);
-    const commands = refusal.split("\n").filter((line) => /^ +quorate /.test(line));
+    expect(await withTimeout("the refusal", END_MS, wiped.exited)).toEqual({ code: 5, signal: null });
+    const rejectionLog = wiped.logs().join("\n");
+    expect(rejectionLog).toContain("STORE_MISMATCH");
+    expect(rejectionLog).toContain(before.storeId);
+    const commands = rejectionLog.split("\n").filter((line) => /^ +quorate /.test(line));
     expect(commands.map((line) => line.trim().split(" ").slice(0, 3).join(" "))).toEqual([
       "quorate start --standby",
       "quorate member replace",
@@ -40,7 +40,7 @@ it.concurrent("rejects a node with a wiped directory under its old name, and pri
     try {
       await eventually("the node to stand by", END_MS, () => standby.stdout().includes('"ready":true') || undefined);
       const replacement = shell.type(replace);
-      expect(await within("the replacement", END_MS, replacement.ended), replacement.stderr()).toBe(0);
+      expect(await withTimeout("the replacement", END_MS, replacement.ended), replacement.stderr()).toBe(0);
       const { members } = await client.members();
       const storeOf = (name: string) => members.find((member) => member.name === name)?.storeId;
       expect(members.map(({ name }) => name).toSorted()).toEqual(["n1", "n2", "n3"]);
@@ -66,23 +66,23 @@ it.concurrent("a removed node exits with 0, and is rejected with NOT_A_MEMBER wh
     const client = connect({ endpoints: [info.grpcUrl] });
     await client.removeMember("n2");
     client.close();
-    expect(await within("the removed node to end", END_MS, removed.exited)).toEqual({ code: 0, signal: null });
+    expect(await withTimeout("the removed node to end", END_MS, removed.exited)).toEqual({ code: 0, signal: null });
     expect(removed.logs().join("\n")).toContain("was removed");
-    await refusedAgain(cluster, []);
+    await expectRestartRejected(cluster, []);
     // A bootstrap flag makes no difference.
-    await refusedAgain(cluster, ["--join", info.grpcUrl]);
-    await refusedAgain(cluster, ["--standby"]);
-    expect((await viewOf(info.grpcUrl)).members).toEqual(["n1"]);
+    await expectRestartRejected(cluster, ["--join", info.grpcUrl]);
+    await expectRestartRejected(cluster, ["--standby"]);
+    expect((await fetchView(info.grpcUrl)).members).toEqual(["n1"]);
   });
 });
 
-async function refusedAgain(cluster: Cluster, flags: readonly string[]): Promise<void> {
+async function expectRestartRejected(cluster: Cluster, flags: readonly string[]): Promise<void> {
   const again = cluster.spawn("n2", flags);
-  expect(await within("the refusal", END_MS, again.exited)).toEqual({ code: 5, signal: null });
+  expect(await withTimeout("the refusal", END_MS, again.exited)).toEqual({ code: 5, signal: null });
   expect(again.logs().join("\n")).toContain("NOT_A_MEMBER");
 }
 
-async function seed(client: Client, ledger: Ledger): Promise<void> {
+async function seedKeys(client: Client, ledger: Ledger): Promise<void> {
   const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
   await inParallel(keys, KEYS, async (key) => {
     await client.put(key, key);

@@ -1,5 +1,5 @@
-import { seeded } from "../chaos/random.ts";
-import { drawnRequests } from "./drawn-cases.ts";
+import { createSeededRandom } from "../chaos/random.ts";
+import { randomRequests } from "./drawn-cases.ts";
 import { type User, leaseTtlMs, valueBytesMax } from "./model.ts";
 import type { Comparison, Request, Step, Subject } from "./request.ts";
 
@@ -40,7 +40,7 @@ function inTransaction(write: Write): Request {
 }
 
 /** A write alone and in a transaction, each without an idempotency key and with one: first use, replay and reuse. */
-function variants(exists: boolean, write: Write): readonly Case[] {
+function writeVariants(exists: boolean, write: Write): readonly Case[] {
   const other: Write = "key" in write ? { ...write, key: "$c" } : { ...write, id: "$c" };
   const casesOf = (first: Request, second: Request): readonly Case[] => [
     { exists, requests: [first] },
@@ -50,13 +50,13 @@ function variants(exists: boolean, write: Write): readonly Case[] {
 }
 
 /** Every combination of initial state, condition and `expiries` for a write. */
-function product(write: Write, expiries: readonly object[] = [{}]): readonly Case[] {
+function allCombinations(write: Write, expiries: readonly object[] = [{}]): readonly Case[] {
   return [true, false].flatMap((exists) => {
     const conditions: object[] = [{}, { ifRevision: stale }];
     if (exists) conditions.push({ ifRevision: "key" in write ? "$keyRevision" : "$stateRevision" });
     if (write.kind === "put") conditions.push({ ifAbsent: true });
     return conditions.flatMap((condition) =>
-      expiries.flatMap((expiry) => variants(exists, { ...write, ...condition, ...expiry })),
+      expiries.flatMap((expiry) => writeVariants(exists, { ...write, ...condition, ...expiry })),
     );
   });
 }
@@ -105,15 +105,15 @@ const leaseRequests: readonly Request[] = [
   { kind: "revokeLease", ...lease },
 ];
 
-const alone = (request: Request): Case => ({ exists: true, requests: [request] });
+const singleRequestCase = (request: Request): Case => ({ exists: true, requests: [request] });
 const sequence = (...requests: readonly Request[]): Case => ({ exists: false, requests });
 
 /** The cases for a cluster without authentication, by group. */
 export const cases: Readonly<Record<string, readonly Case[]>> = {
-  put: product(put, [{}, { ttlMs: leaseTtlMs }, lease]),
-  delete: product({ kind: "delete", ...key }),
-  execute: product({ kind: "execute", ...add }),
-  deleteState: product({ kind: "deleteState", ...instance }),
+  put: allCombinations(put, [{}, { ttlMs: leaseTtlMs }, lease]),
+  delete: allCombinations({ kind: "delete", ...key }),
+  execute: allCombinations({ kind: "execute", ...add }),
+  deleteState: allCombinations({ kind: "deleteState", ...instance }),
   reads: reads.flatMap((read) => [sequence(read), { exists: true, requests: [{ ...put, key: "$b" }, read] }]),
   "leases and locks": [
     ...leaseRequests.map((request) => sequence({ ...put, ...lease }, request)),
@@ -137,15 +137,19 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
     { kind: "delete", ...key } as const,
     { kind: "revokeLease", ...lease } as const,
   ].map((next) => sequence({ ...put, ...lease }, { ...put, ttlMs: leaseTtlMs }, next)),
-  "sizes up to the limits": drawnRequests(seeded(Number(process.env["SEED"]))).map((requests) => sequence(...requests)),
+  "sizes up to the limits": randomRequests(createSeededRandom(Number(process.env["SEED"]))).map((requests) =>
+    sequence(...requests),
+  ),
   "invalid input": [
-    ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)].map(alone)),
-    ...writes.flatMap((write) => ["", "k".repeat(256)].map((idempotencyKey) => alone({ ...write, idempotencyKey }))),
-    alone({ kind: "get", key: "k".repeat(1_025) }),
-    alone({ kind: "readState", ...instance, machine: "missing" }),
-    alone({ kind: "listStates", machine: "missing", prefix: "$" }),
-    alone({ kind: "alarms", ...instance, machine: "missing" }),
-    alone({ kind: "grantLease", ttlMs: 999 }),
+    ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)].map(singleRequestCase)),
+    ...writes.flatMap((write) =>
+      ["", "k".repeat(256)].map((idempotencyKey) => singleRequestCase({ ...write, idempotencyKey })),
+    ),
+    singleRequestCase({ kind: "get", key: "k".repeat(1_025) }),
+    singleRequestCase({ kind: "readState", ...instance, machine: "missing" }),
+    singleRequestCase({ kind: "listStates", machine: "missing", prefix: "$" }),
+    singleRequestCase({ kind: "alarms", ...instance, machine: "missing" }),
+    singleRequestCase({ kind: "grantLease", ttlMs: 999 }),
   ],
 };
 

@@ -7,14 +7,14 @@ import { freePort } from "@quorate/demo";
 import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { expect, it, onTestFinished } from "vitest";
 import { forwardDelayed } from "../../apps/bench/src/relays/delay-pipe.ts";
-import { seeded } from "../chaos/random.ts";
+import { createSeededRandom } from "../chaos/random.ts";
 import { cases } from "./cases.ts";
 import { counter, valueBytesMax } from "./model.ts";
-import { differences, drivers, whyUnsupported } from "./suite.ts";
+import { findModelMismatches, drivers, whyUnsupported } from "./suite.ts";
 
 // A sample of the cases on every interface, against three nodes that reach each other through delaying proxies.
 
-const random = seeded(Number(process.env["SEED"]));
+const random = createSeededRandom(Number(process.env["SEED"]));
 
 /** Starts a node whose peers connect through a proxy with the current one-way delay. */
 async function start(dir: string, delayMs: () => number, options: OpenOptions): Promise<OpenNode> {
@@ -27,7 +27,7 @@ async function start(dir: string, delayMs: () => number, options: OpenOptions): 
       [far, near],
     ] as const) {
       sockets.add(from.on("error", () => to.destroy()));
-      forwardDelayed(from, to, () => ({ delayMs: delayMs(), isCut: false }));
+      forwardDelayed(from, to, () => ({ delayMs: delayMs(), isPartitioned: false }));
     }
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
@@ -49,10 +49,10 @@ it("every interface conforms with round trips of up to 300 ms between the nodes"
   const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   let roundTripsMs: readonly number[] = [];
-  const at = (index: number, options: OpenOptions = {}) =>
+  const startNodeAt = (index: number, options: OpenOptions = {}) =>
     start(join(folder, String(index)), () => (roundTripsMs[index] ?? 0) / 2, { name: `n${index + 1}`, ...options });
-  const joining = { join: [(await at(0)).url] };
-  const cluster = { node: await at(1, joining), observer: await at(2, joining) };
+  const joining = { join: [(await startNodeAt(0)).url] };
+  const cluster = { node: await startNodeAt(1, joining), observer: await startNodeAt(2, joining) };
   // The requests go to the second node, whose peers are both at the longest distance.
   roundTripsMs = [300, random.between(0, 300), 300];
   onTestFinished(() => void (roundTripsMs = []));
@@ -63,7 +63,7 @@ it("every interface conforms with round trips of up to 300 ms between the nodes"
         .filter((one) => whyUnsupported(driver, one) === undefined)
         .slice(0, 1),
     );
-    return differences(cluster, driver, sample);
+    return findModelMismatches(cluster, driver, sample);
   });
   expect((await Promise.all(found)).flat()).toEqual([]);
 });

@@ -14,10 +14,10 @@ import { collect } from "./request.ts";
 // value limit. Whatever the cluster accepts must also be read, watched, ended, exported and restored.
 
 const mebibyte = 1024 * 1024;
-const longest = (name: string): string => name.padEnd(1_024, "k");
+const padToMaxKeyLength = (name: string): string => name.padEnd(1_024, "k");
 const times = <Item>(length: number, item: (index: number) => Item): Item[] =>
   Array.from({ length }, (_, index) => item(index));
-const once = () => ({ idempotencyKey: randomUUID().padEnd(255, "i") });
+const newIdempotencyKey = () => ({ idempotencyKey: randomUUID().padEnd(255, "i") });
 const ttlMs = 24 * 3_600_000;
 
 /** Two voters, a standby, and a client of each. */
@@ -41,7 +41,10 @@ async function cli(url: string, ...argv: readonly string[]): Promise<string> {
 }
 
 /** Records the number of keys after each group of changes: with `follow` on both roles, and with SSE on the standby. */
-async function observe({ nodes, clients }: Cluster, prefix: string): Promise<() => readonly (readonly number[])[]> {
+async function observeKeyCounts(
+  { nodes, clients }: Cluster,
+  prefix: string,
+): Promise<() => readonly (readonly number[])[]> {
   const maps = [clients[1].follow({ prefix }), clients[2].follow({ prefix })];
   const stop = new AbortController();
   onTestFinished(() => {
@@ -79,59 +82,67 @@ async function observe({ nodes, clients }: Cluster, prefix: string): Promise<() 
 }
 
 /** Grants a lease, and attaches `count` of the longest keys. */
-async function leaseWith({ clients: [client] }: Cluster, prefix: string, count: number): Promise<string> {
+async function grantLeaseWithKeys({ clients: [client] }: Cluster, prefix: string, count: number): Promise<string> {
   const { id: lease } = await client.leases.grant(ttlMs);
-  const puts = times(count, (index) => ({ put: { key: longest(`${prefix}${index}/`), value: "v", lease } }));
-  while (puts.length > 0) await client.txn({ then: puts.splice(0, 128) }, once());
+  const puts = times(count, (index) => ({ put: { key: padToMaxKeyLength(`${prefix}${index}/`), value: "v", lease } }));
+  while (puts.length > 0) await client.txn({ then: puts.splice(0, 128) }, newIdempotencyKey());
   return lease;
 }
 
 const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   async "the largest put succeeds with a condition, an idempotency key, and a TTL or a lease"({ clients, value }) {
-    const [client, , relayed] = clients;
+    const [client, , standbyClient] = clients;
     const { id: lease } = await client.leases.grant(ttlMs);
     for (const [index, expiry] of [{}, { ttlMs }, { lease }].entries()) {
-      const [key, options] = [longest(`kept/put/${index}`), { ifAbsent: true, ...expiry, ...once() }];
-      const first = await relayed.put(key, value(), options);
+      const [key, options] = [
+        padToMaxKeyLength(`kept/put/${index}`),
+        { ifAbsent: true, ...expiry, ...newIdempotencyKey() },
+      ];
+      const first = await standbyClient.put(key, value(), options);
       expect(await client.put(key, value(), options)).toEqual(first);
-      expect((await relayed.get(key))?.value.length).toBe(value().length);
+      expect((await standbyClient.get(key))?.value.length).toBe(value().length);
     }
     await expect(client.put("k", `${value()}v`)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   },
 
   async "the largest transaction reaches watchers atomically"(cluster) {
-    const [client, , relayed] = cluster.clients;
+    const [client, , standbyClient] = cluster.clients;
     const { id: lease } = await client.leases.grant(ttlMs);
-    const seen = await observe(cluster, "txn/");
+    const seen = await observeKeyCounts(cluster, "txn/");
     const value = "v".repeat(Math.min(cluster.valueBytesMax, mebibyte / 128));
-    const compare = times(128, (index) => ({ key: longest(`txn/compared/${index}/`), absent: true as const }));
-    const keys = times(128, (index) => longest(`txn/written/${index}/`));
+    const compare = times(128, (index) => ({
+      key: padToMaxKeyLength(`txn/compared/${index}/`),
+      absent: true as const,
+    }));
+    const keys = times(128, (index) => padToMaxKeyLength(`txn/written/${index}/`));
     const then = keys.map((key, index) => ({ put: { key, value, ...(index % 2 === 0 ? { lease } : { ttlMs }) } }));
-    const otherwise = times(128, (index) => ({ get: { key: longest(`txn/read/${index}/`) } }));
-    expect(await relayed.txn({ compare, then, else: otherwise }, once())).toMatchObject({ succeeded: true });
+    const otherwise = times(128, (index) => ({ get: { key: padToMaxKeyLength(`txn/read/${index}/`) } }));
+    expect(await standbyClient.txn({ compare, then, else: otherwise }, newIdempotencyKey())).toMatchObject({
+      succeeded: true,
+    });
     await expect.poll(seen).toEqual(times(3, () => [128]));
-    await client.txn({ then: keys.map((key) => ({ delete: { key } })) }, once());
+    await client.txn({ then: keys.map((key) => ({ delete: { key } })) }, newIdempotencyKey());
     await expect.poll(seen).toEqual(times(3, () => [128, 0]));
   },
 
   async "a full lease with the largest value and a lock is revoked atomically"(cluster) {
-    const [client, other, relayed] = cluster.clients;
-    const lease = await leaseWith(cluster, "lease/", 999);
-    await client.put(longest("lease/last"), cluster.value(), { lease, ...once() });
+    const [client, other, standbyClient] = cluster.clients;
+    const lease = await grantLeaseWithKeys(cluster, "lease/", 999);
+    await client.put(padToMaxKeyLength("lease/last"), cluster.value(), { lease, ...newIdempotencyKey() });
     await expect(client.put("lease/more", "v", { lease })).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
-    expect((await relayed.leases.status(lease)).keys).toHaveLength(1_000);
-    expect(await collect(relayed.listKeys({ prefix: "lease/", snapshot: true }), () => 0)).toHaveLength(1_000);
+    expect((await standbyClient.leases.status(lease)).keys).toHaveLength(1_000);
+    expect(await collect(standbyClient.listKeys({ prefix: "lease/", snapshot: true }), () => 0)).toHaveLength(1_000);
     const name = "n".repeat(512);
     const request = { method: "POST", headers: { "content-type": "application/json" } };
     const body = JSON.stringify({ lease, value: "v".repeat(4_096) });
     expect((await fetch(`${cluster.nodes[0].httpUrl}/v1/locks/${name}/acquire`, { ...request, body })).ok).toBe(true);
-    const seen = await observe(cluster, "lease/");
+    const seen = await observeKeyCounts(cluster, "lease/");
     const next = other.lock(name, { ttlMs }).then(async (lock) => {
       const left = await collect(other.listKeys({ prefix: "lease/" }), (key) => key);
       await lock.release();
       return left;
     });
-    await relayed.leases.revoke(lease);
+    await standbyClient.leases.revoke(lease);
     expect(await next).toEqual([]);
     await expect.poll(seen).toEqual(times(3, () => [0]));
   },
@@ -140,17 +151,21 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     const [client, other] = clients;
     const { id: lease } = await client.leases.grant(ttlMs);
     const count = Math.min(17, Math.ceil((17 * mebibyte) / value().length));
-    for (let index = 0; index < count; index++) await client.put(`heavy/${index}`, value(), { lease, ...once() });
+    for (let index = 0; index < count; index++)
+      await client.put(`heavy/${index}`, value(), { lease, ...newIdempotencyKey() });
     await other.leases.revoke(lease);
     expect(await collect(client.listKeys({ prefix: "heavy/" }), (key) => key)).toEqual([]);
   },
 
   async "concurrent large transactions on one key all commit, and no watch shows a partial one"(cluster) {
-    const seen = await observe(cluster, "group/");
+    const seen = await observeKeyCounts(cluster, "group/");
     const value = cluster.value(1 / 32);
     const run = (index: number) => {
-      const keys = ["group", ...times(24, (at) => longest(`group/${index}/${at}/`))];
-      return cluster.clients[index % 3]?.txn({ then: keys.map((key) => ({ put: { key, value } })) }, once());
+      const keys = ["group", ...times(24, (at) => padToMaxKeyLength(`group/${index}/${at}/`))];
+      return cluster.clients[index % 3]?.txn(
+        { then: keys.map((key) => ({ put: { key, value } })) },
+        newIdempotencyKey(),
+      );
     };
     await Promise.all(times(9, run));
     await expect.poll(() => seen().map((sizes) => sizes.at(-1))).toEqual(times(3, () => 9 * 24));
@@ -173,7 +188,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await auth.change({ addRole: role });
     const grant = (index: number) => ({
       role,
-      permission: { right: "read" as const, on: longest(`kv/${index}`), prefix: true },
+      permission: { right: "read" as const, on: padToMaxKeyLength(`kv/${index}`), prefix: true },
     });
     for (let index = 0; index < 4; index++) await auth.change({ grant: grant(index) });
     await expect(auth.change({ deleteRole: role })).resolves.toBeDefined();
@@ -195,7 +210,10 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
   async "the largest keys and a full lease are exported, imported, backed up and restored"(cluster) {
     const { folder, clients, nodes, value } = cluster;
     // Control characters take six bytes each in JSON.
-    await clients[0].put("kept/".padEnd(1_024, "\u0001"), value().replaceAll("v", "\u0001"), { ttlMs, ...once() });
+    await clients[0].put("kept/".padEnd(1_024, "\u0001"), value().replaceAll("v", "\u0001"), {
+      ttlMs,
+      ...newIdempotencyKey(),
+    });
     const contentsOf = (client: Client) =>
       collect(client.list({ prefix: "kept/", limit: 10_000 }), ({ key, value: { length } }) => [key, length]);
     const contents = await contentsOf(clients[2]);
@@ -203,7 +221,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await cli(nodes[2].url, "export", "--prefix", "kept/", exported);
     await cli(nodes[0].url, "del", "--prefix", "kept/");
     await cli(nodes[2].url, "import", exported);
-    const lease = await leaseWith(cluster, "restored/", 1_000);
+    const lease = await grantLeaseWithKeys(cluster, "restored/", 1_000);
     await cli(nodes[0].url, "backup", "save", backup);
     const limit = ["--max-value-bytes", `${cluster.valueBytesMax}B`, "--request-timeout", "60s"];
     const node = startNode(["--name", "r", "--data-dir", join(folder, "r"), "--form", "--restore", backup, ...limit]);

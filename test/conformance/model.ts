@@ -42,8 +42,8 @@ interface Entry extends Expiry {
 
 class Rejection extends Error {}
 
-function check(holds: boolean, reason: string): void {
-  if (!holds) throw new Rejection(reason);
+function check(isSatisfied: boolean, reason: string): void {
+  if (!isSatisfied) throw new Rejection(reason);
 }
 
 const reads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates", "alarms"]);
@@ -73,7 +73,7 @@ export class Model {
         return { key, value, version, expires: (ttlMs ?? lease) !== undefined };
       }),
       instances: sorted(this.#instances).map(([id, { value, version }]) => ({ id, state: value, version })),
-      leased: this.#hasLease ? this.#leased() : null,
+      leased: this.#hasLease ? this.#leasedKeys() : null,
     };
   }
 
@@ -117,7 +117,7 @@ export class Model {
       return { ...this.#execute(input), revision: isPlain ? "stored" : "" };
     },
     txn: (txn) => {
-      const succeeded = txn.compare.every((comparison) => this.#holds(comparison));
+      const succeeded = txn.compare.every((comparison) => this.#isSatisfied(comparison));
       return { succeeded, results: (succeeded ? txn.then : txn.else).map((step) => this.#step(step)) };
     },
     get: (input) => {
@@ -150,11 +150,11 @@ export class Model {
     },
     showLease: ({ lease }) => {
       this.#checkLease(lease);
-      return { ttlMs: leaseTtlMs, keys: this.#leased() };
+      return { ttlMs: leaseTtlMs, keys: this.#leasedKeys() };
     },
     revokeLease: ({ lease }) => {
       if (lease !== "$lease" || !this.#hasLease) return { revoked: false };
-      for (const key of this.#leased()) this.#keys.delete(key);
+      for (const key of this.#leasedKeys()) this.#keys.delete(key);
       this.#hasLease = false;
       return { revoked: true };
     },
@@ -172,7 +172,7 @@ export class Model {
     return this.#instances.get(subject.id);
   }
 
-  #holds(comparison: Comparison): boolean {
+  #isSatisfied(comparison: Comparison): boolean {
     const found = this.#find(comparison);
     return "absent" in comparison ? found === undefined : found?.revision === comparison.revision;
   }
@@ -213,7 +213,7 @@ export class Model {
     check(lease === "$lease" && this.#hasLease, "LEASE_NOT_FOUND");
   }
 
-  #leased(): readonly string[] {
+  #leasedKeys(): readonly string[] {
     return sorted(this.#keys).flatMap(([key, { lease }]) => (lease === undefined ? [] : [key]));
   }
 }

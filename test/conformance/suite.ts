@@ -52,7 +52,7 @@ export function conformanceSuite(cluster: () => Cluster, stride = 1): void {
           .filter((_, index) => index % stride === offset % stride);
         if (supported.length === 0) continue;
         it(`${driver.name}: ${group} (${supported.length} cases)`, async () => {
-          expect(await differences(cluster(), driver, supported, tokens.get(supported[0]?.user))).toEqual([]);
+          expect(await findModelMismatches(cluster(), driver, supported, tokens.get(supported[0]?.user))).toEqual([]);
         });
       }
     }
@@ -79,7 +79,7 @@ async function enableAuthentication({ auth }: OpenNode, tokens: Map<User | undef
 }
 
 /** Runs the cases and describes each one whose results or final state differ from the model's. */
-export async function differences(
+export async function findModelMismatches(
   cluster: Cluster,
   driver: Driver,
   all: readonly Case[],
@@ -95,7 +95,7 @@ export async function differences(
       if (isDeepStrictEqual(actual, expected)) continue;
       found.push(
         Object.entries({ case: one, expected, actual })
-          .map(([name, value]) => `${name}: ${abridged(value)}`)
+          .map(([name, value]) => `${name}: ${abbreviate(value)}`)
           .join("\n"),
       );
     }
@@ -108,7 +108,7 @@ export async function differences(
   return found;
 }
 
-function abridged(value: unknown): string {
+function abbreviate(value: unknown): string {
   return JSON.stringify(value).replaceAll(
     /(.)\1{20,}/g,
     (repeated, letter: string) => `${letter} x ${repeated.length}`,
@@ -145,14 +145,16 @@ async function run(
     const result = await (driver.prepare(request) as Call<unknown>).send(connection);
     // The keys of a lease are in no particular order.
     if (request.kind === "showLease") (result["keys"] as string[] | undefined)?.sort();
-    results.push("revision" in result ? { ...result, revision: await revisionOf(observer, request, result) } : result);
+    results.push(
+      "revision" in result ? { ...result, revision: await normalizeRevision(observer, request, result) } : result,
+    );
   }
-  const transcript = { results, state: await stateOf(observer, prefix, lease?.id) };
+  const transcript = { results, state: await readState(observer, prefix, lease?.id) };
   return JSON.parse(JSON.stringify(transcript).replaceAll(prefix, () => "$"));
 }
 
 /** Returns "stored" if the result has the revision that is stored now, and "" if it has none. */
-async function revisionOf(observer: OpenNode, request: Request, { revision }: Result): Promise<unknown> {
+async function normalizeRevision(observer: OpenNode, request: Request, { revision }: Result): Promise<unknown> {
   if ((revision ?? "") === "") return "";
   const stored =
     "key" in request
@@ -163,18 +165,18 @@ async function revisionOf(observer: OpenNode, request: Request, { revision }: Re
   return (await stored)?.revision === revision ? "stored" : revision;
 }
 
-async function stateOf(observer: OpenNode, prefix: string, lease: string | undefined): Promise<Result> {
+async function readState(observer: OpenNode, prefix: string, lease: string | undefined): Promise<Result> {
   const [keys, instances, leased] = await Promise.all([
     collect(observer.list({ prefix, withTtl: true }), ({ key, value, version, ttlMs }) => {
       return { key, value: Buffer.from(value).toString(), version, expires: ttlMs !== undefined };
     }),
     collect(observer.list(counter.name, { prefix }), ({ id, state, version }) => ({ id, state, version })),
-    lease === undefined ? [] : observer.leases.status(lease).then((status) => status.keys.toSorted(), revoked),
+    lease === undefined ? [] : observer.leases.status(lease).then((status) => status.keys.toSorted(), nullIfRevoked),
   ]);
   return { keys, instances, leased };
 }
 
-function revoked(error: unknown): null {
+function nullIfRevoked(error: unknown): null {
   if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND") return null;
   throw error;
 }

@@ -20,7 +20,7 @@ const examples = packages.flatMap(({ path }) => readExamples(path));
 /**
  * Returns the third-party packages that the examples import, at the workspace's pinned versions, such as "zod@4.6.7".
  */
-function others(all: readonly Example[]): readonly string[] {
+function thirdPartyPackages(all: readonly Example[]): readonly string[] {
   const names = new Set(all.flatMap(importedPackages));
   return [...names]
     .filter((name) => !name.startsWith("@quorate/"))
@@ -35,7 +35,7 @@ beforeAll(async () => {
   const tarballs = await packAll(tarballFolder);
   const installed = await run(
     "npm",
-    ["install", "--prefer-offline", "--no-audit", "--no-fund", ...tarballs, ...others(examples)],
+    ["install", "--prefer-offline", "--no-audit", "--no-fund", ...tarballs, ...thirdPartyPackages(examples)],
     { cwd: project, deadlineMs: 150_000 },
   );
   expect(installed.code, installed.output).toBe(0);
@@ -48,27 +48,27 @@ describe("the packages installed from their tarballs", () => {
 
   it.each(libraries.map(({ manifest }) => manifest.name))("%s can be imported by its name", async (name) => {
     const code = `import * as all from ${JSON.stringify(name)}; process.stdout.write(String(Object.keys(all).length));`;
-    const ended = await run(process.execPath, ["--input-type=module", "--eval", code], {
+    const result = await run(process.execPath, ["--input-type=module", "--eval", code], {
       cwd: project,
       deadlineMs: 30_000,
     });
-    expect(ended.code, ended.output).toBe(0);
-    expect(Number(ended.stdout)).toBeGreaterThan(0);
+    expect(result.code, result.output).toBe(0);
+    expect(Number(result.stdout)).toBeGreaterThan(0);
   });
 
   it("resolve to the project's node_modules, not to this workspace", async () => {
     const code = `console.log(import.meta.resolve("@quorate/client"))`;
-    const ended = await run(process.execPath, ["--input-type=module", "--eval", code], {
+    const result = await run(process.execPath, ["--input-type=module", "--eval", code], {
       cwd: project,
       deadlineMs: 30_000,
     });
-    expect(ended.stdout).toContain(join(project, "node_modules/@quorate/client/dist/"));
+    expect(result.stdout).toContain(join(project, "node_modules/@quorate/client/dist/"));
   });
 
   it("print the version through the quorate binary", async () => {
-    const ended = await run(join(binaries, "quorate"), ["version"], { cwd: project, deadlineMs: 30_000 });
-    expect(ended.code, ended.output).toBe(0);
-    expect(ended.stdout).toContain(readManifest("apps/node").version);
+    const result = await run(join(binaries, "quorate"), ["version"], { cwd: project, deadlineMs: 30_000 });
+    expect(result.code, result.output).toBe(0);
+    expect(result.stdout).toContain(readManifest("apps/node").version);
   });
 });
 
@@ -76,8 +76,8 @@ describe("the examples of the READMEs, run outside of the workspace", () => {
   it.each(examples.map((example) => [example.place, example] as const))(
     "%s runs successfully",
     async (_place, example) => {
-      const ended = await runExample(example, { cwd: project, binaries, nodeArguments: [] });
-      expect(ended.code, ended.output).toBe(0);
+      const result = await runExample(example, { cwd: project, binaries, nodeArguments: [] });
+      expect(result.code, result.output).toBe(0);
     },
   );
 
@@ -151,12 +151,12 @@ END
       trap 'kill $!; wait; rm -r "$data"' EXIT
       until grep -q ready ready.json; do kill -0 $!; sleep 0.1; done
       node program.* "$(grep -o 'http://[^"]*' ready.json | head -1)"`;
-    const ended = await runExample(
+    const result = await runExample(
       { language: "sh", code, place: "here" },
       { cwd: alone, binaries, nodeArguments: [] },
     );
-    expect(ended.code, ended.output).toBe(0);
-    expect(ended.stdout).toContain("all is well");
+    expect(result.code, result.output).toBe(0);
+    expect(result.stdout).toContain("all is well");
   });
 });
 
@@ -183,11 +183,11 @@ describe("a dependency tree with a separate copy of grpc-js for each package", (
         recursive: true,
       });
     }
-    const ended = await runExample(
+    const result = await runExample(
       { language: "sh", code: joining, place: "here" },
       { cwd: project, binaries, nodeArguments: [] },
     );
-    expect(ended.code, ended.output).toBe(0);
-    expect(ended.stdout).toMatch(/hello\nn1, member.*\nn2, member/);
+    expect(result.code, result.output).toBe(0);
+    expect(result.stdout).toMatch(/hello\nn1, member.*\nn2, member/);
   });
 });

@@ -16,7 +16,7 @@ const installMs = 900_000;
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The block of the installation guide that contains `excerpt`, with this clone in place of GitHub. */
-function documented(excerpt: string): string {
+function documentedCommands(excerpt: string): string {
   const blocks = readPages().get("docs/getting-started/installation.md");
   const block = blocks?.find(({ code }) => code.includes(excerpt));
   if (block === undefined) throw new Error(`the installation guide has no block with ${excerpt}`);
@@ -47,8 +47,8 @@ at n4 get greeting
 echo "count $(at n4 execute counter visits add)"`;
 
 it.each([
-  ["into a project", documented("git+https").replace(" --global", ""), "node_modules/.bin"],
-  ["globally", documented("git+https"), "global/bin"],
+  ["into a project", documentedCommands("git+https").replace(" --global", ""), "node_modules/.bin"],
+  ["globally", documentedCommands("git+https"), "global/bin"],
 ])("installs %s, and the command runs a cluster", { timeout: installMs + 100_000 }, async (name, install, binaries) => {
   const cwd = join(folder, name);
   mkdirSync(join(cwd, "global/lib"), { recursive: true });
@@ -68,7 +68,7 @@ it.each([
 
 it("builds the tarballs in a fresh clone", { timeout: installMs + 100_000 }, async () => {
   // Git names a clone after its source, which need not be called quorate. The build cache saves a third full build.
-  const script = documented("git clone").replace(/^git clone .*/, "$& quorate");
+  const script = documentedCommands("git clone").replace(/^git clone .*/, "$& quorate");
   const env = { PATH: systemPath.join(delimiter), TURBO_CACHE_DIR: join(root, ".turbo/cache") };
   const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, deadlineMs: installMs });
   expect(code, output).toBe(0);

@@ -9,10 +9,10 @@ import { run, runPnpm } from "../../tools/run.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-packed-"));
 const branch = `packed-by-test-${process.pid}`;
-const packed = (name: string): string => join(folder, "packed", `quorate-${name}.tgz`);
+const tarballPath = (name: string): string => join(folder, "packed", `quorate-${name}.tgz`);
 
 /** Creates an empty project. */
-function project(name: string): string {
+function createProject(name: string): string {
   const path = join(folder, name);
   mkdirSync(path);
   writeFileSync(join(path, "package.json"), JSON.stringify({ name, private: true, type: "module" }));
@@ -37,15 +37,19 @@ async function git(...args: readonly string[]): Promise<string> {
 }
 
 it("installs the CLI from a single tarball with npm and an empty home directory", async () => {
-  const [cwd, home] = [project("with-npm"), join(folder, "home")];
+  const [cwd, home] = [createProject("with-npm"), join(folder, "home")];
   mkdirSync(home);
   // Reuse the existing npm cache to avoid downloading packages again.
   const cache = await run("npm", ["config", "get", "cache"], { deadlineMs: 20_000 });
-  const installed = await run("npm", ["install", "--prefer-offline", "--cache", cache.stdout.trim(), packed("node")], {
-    cwd,
-    env: { HOME: home },
-    deadlineMs: 150_000,
-  });
+  const installed = await run(
+    "npm",
+    ["install", "--prefer-offline", "--cache", cache.stdout.trim(), tarballPath("node")],
+    {
+      cwd,
+      env: { HOME: home },
+      deadlineMs: 150_000,
+    },
+  );
   expect(installed.code, installed.output).toBe(0);
   const code = `
     quorate start --form --name n1 --listen-url http://127.0.0.1:0 --listen-http-url http://127.0.0.1:0 > ready.json &
@@ -56,9 +60,9 @@ it("installs the CLI from a single tarball with npm and an empty home directory"
     quorate put greeting hello
     quorate get greeting`;
   const binaries = join(cwd, "node_modules/.bin");
-  const ended = await runExample({ language: "sh", code, place: "here" }, { cwd, binaries, nodeArguments: [] });
-  expect(ended.code, ended.output).toBe(0);
-  expect(ended.stdout).toContain("greeting\nhello\n");
+  const result = await runExample({ language: "sh", code, place: "here" }, { cwd, binaries, nodeArguments: [] });
+  expect(result.code, result.output).toBe(0);
+  expect(result.stdout).toContain("greeting\nhello\n");
 }, 200_000);
 
 it("commits the built program to a branch that npm can install, with its unpublished dependencies bundled", async () => {
@@ -78,13 +82,13 @@ it("commits the built program to a branch that npm can install, with its unpubli
 });
 
 it("installs a library from one tarball with pnpm", async () => {
-  const cwd = project("with-pnpm");
-  const installed = await runPnpm(["add", "--prefer-offline", "--ignore-scripts", packed("store-level")], {
+  const cwd = createProject("with-pnpm");
+  const installed = await runPnpm(["add", "--prefer-offline", "--ignore-scripts", tarballPath("store-level")], {
     cwd,
     deadlineMs: 150_000,
   });
   expect(installed.code, installed.output).toBe(0);
   const code = `import { openLevelStore } from "@quorate/store-level"; console.log(typeof openLevelStore);`;
-  const ended = await run(process.execPath, ["--input-type=module", "--eval", code], { cwd, deadlineMs: 30_000 });
-  expect(ended.output).toBe("function\n");
+  const result = await run(process.execPath, ["--input-type=module", "--eval", code], { cwd, deadlineMs: 30_000 });
+  expect(result.output).toBe("function\n");
 }, 200_000);

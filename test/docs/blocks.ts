@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { root } from "../../tools/workspace.ts";
 
 /** A code block of a Markdown page. */
-export interface Block {
+export interface CodeBlock {
   /** The page and the line on which the block starts: "README.md:12". */
   readonly place: string;
   /** The first word after the opening fence. Empty if there is none, or if the block is indented instead of fenced. */
@@ -16,7 +16,7 @@ export interface Block {
 }
 
 /** The code blocks of every hand-written page of the manual and of every README, by path. */
-export function readPages(): ReadonlyMap<string, readonly Block[]> {
+export function readPages(): ReadonlyMap<string, readonly CodeBlock[]> {
   const paths = globSync(["README.md", "docs/**/*.md", "{apps,deploy,examples,packages,protos}/**/README.md"], {
     cwd: root,
     exclude: (path) => /(^|\/)(node_modules|dist)$/.test(path),
@@ -30,7 +30,7 @@ const fenced = /^(?<indent> *)(?<fence>`{3,}|~{3,})(?<info>.*)\n(?<body>[^]*?)^ 
 const indented = /(?<=\n\n)(?: {4}.*\n)+/;
 
 /** The code blocks of a Markdown text, in order. */
-export function parseBlocks(path: string, text: string): readonly Block[] {
+export function parseBlocks(path: string, text: string): readonly CodeBlock[] {
   return [...text.matchAll(new RegExp(`${fenced.source}|${indented.source}`, "gm"))].map((match) => {
     const { indent = "    ", info = "", body = match[0] } = match.groups ?? {};
     return {

@@ -82,7 +82,7 @@ describe("shell blocks that are not run", () => {
         const entry = /launch\.cjs (\S+)/.exec(script)?.[1];
         const flags = [...args.matchAll(/ --([a-z-]+)/g)].map(([, flag = ""]) => flag);
         if (entry === undefined || flags.length === 0) return [];
-        const sources = sourcesBeside(entry);
+        const sources = readSourcesNear(entry);
         const isDeclared = (flag: string): boolean => new RegExp(`\\b${flag}"?: \\{ type:|"--${flag}\\b`).test(sources);
         return flags.filter((flag) => !isDeclared(flag)).map((flag) => `${place}: ${name} --${flag}`);
       }),
@@ -91,7 +91,7 @@ describe("shell blocks that are not run", () => {
   });
 });
 
-function sourcesBeside(entry: string): string {
+function readSourcesNear(entry: string): string {
   const folder = join(root, dirname(entry).replace(/dist$/, "src"));
   const files = globSync("{,*/}*.ts", { cwd: folder }).filter((file) => !file.endsWith(".test.ts"));
   return files.map((file) => readFileSync(join(folder, file), "utf8")).join("\n");

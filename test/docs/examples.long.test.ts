@@ -9,7 +9,7 @@ import { catalogVersion, root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 import { readPages } from "./blocks.ts";
 import { contexts } from "./contexts.ts";
-import { marker, scriptOf } from "./script.ts";
+import { marker, buildScript } from "./script.ts";
 import { type Step, isRun, stepsOf } from "./steps.ts";
 
 // Follows every page as a reader would: installs the packed tarballs, then runs the blocks in order in one Bash session.
@@ -25,20 +25,20 @@ const namespace = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-u
 const canIsolate = spawnSync("unshare", [...namespace, "true"]).status === 0;
 const npmSettings = { npm_config_prefer_offline: "true", npm_config_audit: "false", npm_config_fund: "false" };
 
-async function succeed(command: string, args: readonly string[], cwd: string): Promise<void> {
+async function runOrThrow(command: string, args: readonly string[], cwd: string): Promise<void> {
   const { code, output } = await run(command, args, { cwd, env: npmSettings, deadlineMs });
   if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}:\n${output}`);
 }
 
 beforeAll(async () => {
-  await succeed(process.execPath, ["tools/pack/whole.ts", join(clone, "packed")], root);
+  await runOrThrow(process.execPath, ["tools/pack/whole.ts", join(clone, "packed")], root);
   for (const name of ["examples", "protos"]) symlinkSync(join(root, name), join(clone, name));
   mkdirSync(shared);
   writeFileSync(join(shared, "package.json"), "{}");
   // Without bundled copies of each other, the packages install several times faster.
   const tarballs = await packAll(shared);
   const others = ["xstate", "zod"].map((name) => `${name}@${catalogVersion(name)}`);
-  await succeed("npm", ["install", ...tarballs, ...others], shared);
+  await runOrThrow("npm", ["install", ...tarballs, ...others], shared);
 }, 3 * deadlineMs);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -67,9 +67,9 @@ for (const { page, steps } of pages) {
       REPOSITORY: root,
     };
 
-    async function follow(launcher: readonly string[], first: string, selected: readonly Step[]): Promise<void> {
+    async function runSteps(launcher: readonly string[], first: string, selected: readonly Step[]): Promise<void> {
       const script = `${cwd}.sh`;
-      writeFileSync(script, scriptOf(first, selected, cwd));
+      writeFileSync(script, buildScript(first, selected, cwd));
       const { stdout, output } = await run("env", [...launcher, "bash", script], { cwd, env, deadlineMs });
       // Not the exit code, which an example's EXIT trap can change.
       test.expect(stdout.includes(marker("end")), `the step after the last ### failed:\n${output}`).toBe(true);
@@ -82,9 +82,9 @@ for (const { page, steps } of pages) {
 
     // An installation takes seconds. Those of the manual and the examples run as written; a README's reuses the one in the shared project.
     const npm = /^(docs|examples)\//.test(page) ? "" : `npm() { install_from_shared "$@"; }`;
-    if (installs.length > 0) await follow([], `echo {} >package.json\n${npm}`, installs);
+    if (installs.length > 0) await runSteps([], `echo {} >package.json\n${npm}`, installs);
     const network = `${ip} link set lo up; ${ip} address add 10.0.0.1/24 dev lo`;
     const others = steps.filter((step) => !installs.includes(step));
-    await follow(["unshare", ...namespace], `${network}\n${setup}`, others);
+    await runSteps(["unshare", ...namespace], `${network}\n${setup}`, others);
   });
 }

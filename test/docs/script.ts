@@ -10,7 +10,7 @@ export function marker(place: string): string {
  * A Bash script that runs `setup` and then the steps, and stops at the first failing command. System directories in the
  * examples are moved below `directory`.
  */
-export function scriptOf(setup: string, steps: readonly Step[], directory: string): string {
+export function buildScript(setup: string, steps: readonly Step[], directory: string): string {
   const announce = (place: string): string => `printf %s '${marker(place)}'`;
   const lines = [
     setup,
@@ -23,20 +23,20 @@ export function scriptOf(setup: string, steps: readonly Step[], directory: strin
 
 function commandsOf(step: Step): string {
   const code = step.replace === undefined ? step.code : step.code.replace(...step.replace);
-  if (step.file !== undefined) return save(step.file, code);
+  if (step.file !== undefined) return saveFileCommand(step.file, code);
   if (step.action !== "program") return code.replaceAll(/(?<= )CLONE(?=\/)/g, '"$$CLONE"');
   const file = step.language === "ts" ? "example.mts" : "example.mjs";
-  const program = [clientFor(code), step.prelude ?? "", code, step.epilogue ?? ""].join("\n");
+  const program = [clientPrelude(code), step.prelude ?? "", code, step.epilogue ?? ""].join("\n");
   const command = step.until === undefined ? `node ${file}` : `background_until '${step.until}' node ${file}`;
-  return `${save(file, program)}\n${command}`;
+  return `${saveFileCommand(file, program)}\n${command}`;
 }
 
-function save(file: string, text: string): string {
+function saveFileCommand(file: string, text: string): string {
   return `cat >${file} <<'END_OF_BLOCK'\n${text.replace(/\n$/, "")}\nEND_OF_BLOCK`;
 }
 
 /** Declares `client` for a fragment that uses it. It is closed last, after the fragment's own `using` declarations. */
-function clientFor(code: string): string {
+function clientPrelude(code: string): string {
   if (!/\bclient\./.test(code) || /\b(const|using) client\b|"@quorate\/testing"/.test(code)) return "";
   return `import { connect } from "@quorate/client";
     const client = connect({ endpoints: ["http://127.0.0.1:4270"] });

@@ -1,8 +1,8 @@
-import type { Block } from "./blocks.ts";
+import type { CodeBlock } from "./blocks.ts";
 import { type BlockContext, contexts } from "./contexts.ts";
 
 /** A block with its context, and what the test does with it. */
-export interface Step extends Block, BlockContext {
+export interface Step extends CodeBlock, BlockContext {
   /**
    * - `install`: a shell block that starts with `npm init` or `npm install`. It runs first, with network access.
    * - `shell`, `program`: runs in the page's Bash session.
@@ -15,7 +15,7 @@ export interface Step extends Block, BlockContext {
 }
 
 /** Joins the blocks of a page with their contexts. */
-export function stepsOf(page: string, blocks: readonly Block[]): readonly Step[] {
+export function stepsOf(page: string, blocks: readonly CodeBlock[]): readonly Step[] {
   const known = Object.entries(contexts[page]?.blocks ?? {});
   return blocks.map((block) => {
     const context = known.find(([excerpt]) => block.code.includes(excerpt))?.[1];
@@ -29,7 +29,7 @@ export function isRun({ action }: Step): boolean {
   return ["install", "shell", "program", "save"].includes(action);
 }
 
-function actionOf({ language, code, file, notRun }: Block & BlockContext): Step["action"] {
+function actionOf({ language, code, file, notRun }: CodeBlock & BlockContext): Step["action"] {
   if (notRun !== undefined) return "not-run";
   if (file !== undefined) return "save";
   if (language === "sh") return /^npm (init|install) /.test(code) ? "install" : "shell";

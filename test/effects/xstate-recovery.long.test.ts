@@ -7,7 +7,7 @@ import { assign, createMachine, enqueueActions, fromPromise, raise, sendParent, 
 
 const go = { type: "GO" };
 
-async function run(config: object, actors: object = {}, options: object = {}) {
+async function startMachine(config: object, actors: object = {}, options: object = {}) {
   const machine = fromXState(createMachine({ id: "m", context: {}, ...config } as never, { actors }), options);
   const cluster = await testCluster({ machines: [machine] });
   onTestFinished(() => cluster.close());
@@ -26,14 +26,18 @@ async function run(config: object, actors: object = {}, options: object = {}) {
   };
 }
 
-const keep = (field: string) => ({
+const assignFromEvent = (field: string) => ({
   actions: assign({ [field]: ({ event }: { event: Record<string, unknown> }) => event[field] }),
 });
 
 it("fires a delay and a delayed raise beyond the range of setTimeout once, and not early", async () => {
   const ms = 2 ** 31 + 60_000;
   const count = { actions: assign({ count: ({ context }) => (context["count"] ?? 0) + 1 }) };
-  const { cluster, state } = await run({ entry: raise(go, { delay: ms }), after: { [ms]: count }, on: { GO: count } });
+  const { cluster, state } = await startMachine({
+    entry: raise(go, { delay: ms }),
+    after: { [ms]: count },
+    on: { GO: count },
+  });
   await cluster.advance(ms - 1_000);
   expect(await state()).not.toHaveProperty("context.count");
   await cluster.advance("1m");
@@ -49,10 +53,10 @@ it("finds a spawned grandchild by its system id, and delivers its promise's resu
     invoke: { src: grandchild, systemId: "deep" },
     on: { GO: { actions: sendParent({ type: "DONE" }) } },
   });
-  const { cluster, send, state } = await run(
+  const { cluster, send, state } = await startMachine(
     {
       entry: assign({ ref: ({ spawn }) => spawn("child" as never, { systemId: "parent" } as never) }),
-      on: { GO: { actions: sendTo(({ system }) => system.get("deep"), go) }, DONE: keep("type") },
+      on: { GO: { actions: sendTo(({ system }) => system.get("deep"), go) }, DONE: assignFromEvent("type") },
     },
     { child },
   );
@@ -72,7 +76,7 @@ it("records a failure, without rerunning the effect, if its result starts work t
   ]) {
     let runs = 0;
     const actors = { first: fromPromise(async () => ++runs), next: fromPromise(async () => 0) };
-    const { cluster, failures } = await run(
+    const { cluster, failures } = await startMachine(
       { initial: "a", states: { a: { invoke: { src: "first", onDone: "b" } }, b } },
       actors,
     );
@@ -89,7 +93,11 @@ it.each([
   // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- users' promises reject with any value
   const src = fromPromise(() => Promise.reject(thrown));
   const effects = { retryErrors: true, retry: { attempts: 2, delayMs: 60_000 } };
-  const { cluster, state } = await run({ invoke: { src, onError: keep("error") } }, {}, { effects });
+  const { cluster, state } = await startMachine(
+    { invoke: { src, onError: assignFromEvent("error") } },
+    {},
+    { effects },
+  );
   await cluster.advance("62s");
   expect(await state()).toHaveProperty("context.error");
 });
@@ -100,7 +108,7 @@ it("stores an actor's output as it was returned, even if the object is mutated l
     setImmediate(() => output.count++);
     return output;
   });
-  const { cluster, state } = await run({ invoke: { src, onDone: keep("output") } });
+  const { cluster, state } = await startMachine({ invoke: { src, onDone: assignFromEvent("output") } });
   await cluster.settle();
   expect(await state()).toMatchObject({ context: { output: { count: 1 } } });
 });
@@ -113,8 +121,8 @@ it("migrates a delayed event and the input of an actor from an earlier version",
         id: "m",
         context: {},
         entry: raise({ type }, { delay: 60_000, id: "timer" }),
-        invoke: { src: "echo", input: 1, onDone: keep("output") },
-        on: { [type]: keep("type") },
+        invoke: { src: "echo", input: 1, onDone: assignFromEvent("output") },
+        on: { [type]: assignFromEvent("type") },
       } as never,
       { actors: { echo } },
     );

@@ -52,18 +52,18 @@ describe("a log on three nodes", () => {
       })();
       const ended = following.catch((error: unknown) => error);
       const writers = [startAppending(a, "a"), startAppending(b, "b")];
-      const further = async (): Promise<void> => {
+      const waitForMoreEvents = async (): Promise<void> => {
         const enough = writers.map(({ positions }) => positions.length + 20);
         await eventually("further events of both", EVENT_MS, () =>
           writers.every(({ positions }, index) => positions.length > (enough[index] ?? 0)) ? true : undefined,
         );
       };
-      await further();
+      await waitForMoreEvents();
       // Kill the first writer's node, so that an append is interrupted.
       await cluster.node("n1").kill();
-      await further();
+      await waitForMoreEvents();
       await cluster.start("n1", []);
-      await further();
+      await waitForMoreEvents();
       await Promise.all(writers.map((writer) => writer.stop()));
 
       const log = new Map<number, string>();

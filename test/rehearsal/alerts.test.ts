@@ -5,12 +5,12 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { alerts } from "../../deploy/src/monitoring/alerts.ts";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
-import { needDebian } from "./support/programs.ts";
+import { ensureDebianPrograms } from "./support/programs.ts";
 
 // Evaluates the alerts with promtool, on half an hour of samples from healthy and unhealthy clusters.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-alerts-"));
-beforeAll(() => needDebian(["promtool"], ["prometheus"]));
+beforeAll(() => ensureDebianPrograms(["promtool"], ["prometheus"]));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** One value per minute, in promtool's notation: "1x30" is 1 for half an hour, and "0+60x30" grows by 60 per minute. */
@@ -33,7 +33,7 @@ const validity = (from: number, until: number): Changes => ({
   quorate_tls_certificate_expiry_timestamp_seconds: constant(until),
 });
 /** A target that is scraped for five minutes, and then fails or disappears from service discovery. */
-const lost = (labels: string, how: "fails" | "disappears"): object[] => [
+const lostTarget = (labels: string, how: "fails" | "disappears"): object[] => [
   { series: `up{${labels}}`, values: how === "fails" ? `1x4 0x${minutes - 5}` : "1x4 stale" },
   { series: `quorate_build_info{${labels}}`, values: "1x4 stale" },
 ];
@@ -41,7 +41,7 @@ const lost = (labels: string, how: "fails" | "disappears"): object[] => [
 /**
  * The samples of one node with these peers. `changes` overrides series by name, including all labels except `instance`.
  */
-function node(name: string, peers: Readonly<Record<string, Samples>>, changes: Changes = {}): object[] {
+function nodeSeries(name: string, peers: Readonly<Record<string, Samples>>, changes: Changes = {}): object[] {
   const series: Changes = {
     ...Object.fromEntries(Object.entries(peers).map(([peer, up]) => [`quorate_network_peer_up{peer="${peer}"}`, up])),
     [`quorate_repair_behind{member="${name}"}`]: constant(0),
@@ -78,28 +78,28 @@ function node(name: string, peers: Readonly<Record<string, Samples>>, changes: C
 const [up, down] = [constant(1), constant(0)];
 const healthy = { n2: up, n3: up };
 /** The two healthy nodes other than n1. */
-const others = [...node("n2", { n1: up, n3: up }), ...node("n3", { n1: up, n2: up })];
-const troubled = (changes: Changes): object[] => [...node("n1", healthy, changes), ...others];
+const others = [...nodeSeries("n2", { n1: up, n3: up }), ...nodeSeries("n3", { n1: up, n2: up })];
+const clusterWith = (changes: Changes): object[] => [...nodeSeries("n1", healthy, changes), ...others];
 
 /** A node that proxies requests runs no reads of its own. */
-const relaying = (role: string, changes: Changes = {}): Changes => ({
+const proxyingNode = (role: string, changes: Changes = {}): Changes => ({
   [`quorate_node_info{role="${role}"}`]: up,
   'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(0),
   ...changes,
 });
 /** The voters n1 and n2 and the witness n3, which all report these changes. */
 const withWitness = (changes: Changes): object[] => [
-  ...node("n1", healthy, { 'quorate_node_info{role="voter"}': up, ...changes }),
-  ...node("n2", { n1: up, n3: up }, { 'quorate_node_info{role="voter"}': up, ...changes }),
-  ...node("n3", { n1: up, n2: up }, relaying("witness", changes)),
+  ...nodeSeries("n1", healthy, { 'quorate_node_info{role="voter"}': up, ...changes }),
+  ...nodeSeries("n2", { n1: up, n3: up }, { 'quorate_node_info{role="voter"}': up, ...changes }),
+  ...nodeSeries("n3", { n1: up, n2: up }, proxyingNode("witness", changes)),
 ];
 /** A standby has no configuration and no peers. */
 const standby = (changes: Changes = {}): object[] => {
   const blank = { quorate_cluster_epoch: down, quorate_cluster_level: down, quorate_cluster_members: down };
-  return node("s1", {}, relaying("standby", { ...blank, ...changes }));
+  return nodeSeries("s1", {}, proxyingNode("standby", { ...blank, ...changes }));
 };
 const autopilot = (state: string, reason: string, changes: Changes = {}): object[] =>
-  troubled({
+  clusterWith({
     [`quorate_autopilot_state{state="${state}",reason="${reason}"}`]: up,
     quorate_cluster_standbys: up,
     ...changes,
@@ -111,38 +111,38 @@ const suspended = { quorate_cluster_suspended_voters: up };
 type Case = readonly [what: string, series: object[], firing: readonly string[], stepMinutes?: number];
 
 const cases: readonly Case[] = [
-  ["three healthy nodes", troubled({}), []],
-  ["a cluster of one", node("n1", {}), []],
+  ["three healthy nodes", clusterWith({}), []],
+  ["a cluster of one", nodeSeries("n1", {}), []],
   [
     "all nodes down",
-    ["n1", "n2", "n3"].flatMap((name) => lost(`job="quorate",instance="${name}"`, "fails")),
+    ["n1", "n2", "n3"].flatMap((name) => lostTarget(`job="quorate",instance="${name}"`, "fails")),
     ["QuorateAllTargetsDown", "QuorateTargetDown"],
   ],
   ["no target at all", [], ["QuorateAllTargetsDown"]],
   [
     "a second cluster that has never been scraped",
-    [...troubled({}), { series: 'up{job="quorate-b",instance="b1"}', values: down }],
+    [...clusterWith({}), { series: 'up{job="quorate-b",instance="b1"}', values: down }],
     ["QuorateAllTargetsDown", "QuorateTargetDown"],
   ],
   [
     "all pods of one of two clusters gone from a shared job",
     [
       { series: 'quorate_build_info{job="pods",namespace="a",instance="a1"}', values: up },
-      ...lost('job="pods",namespace="b",instance="b1"', "disappears"),
+      ...lostTarget('job="pods",namespace="b",instance="b1"', "disappears"),
     ],
     ["QuorateAllTargetsDown"],
   ],
-  ["one target down", [...others, ...lost('job="quorate",instance="n1"', "fails")], ["QuorateTargetDown"]],
-  ["a node that was scaled away", [...others, ...lost('job="quorate",instance="n1"', "disappears")], []],
-  ["another program's target down", [...troubled({}), { series: 'up{job="web",instance="w"}', values: down }], []],
+  ["one target down", [...others, ...lostTarget('job="quorate",instance="n1"', "fails")], ["QuorateTargetDown"]],
+  ["a node that was scaled away", [...others, ...lostTarget('job="quorate",instance="n1"', "disappears")], []],
+  ["another program's target down", [...clusterWith({}), { series: 'up{job="web",instance="w"}', values: down }], []],
   [
     "a large disk with 5% left",
-    troubled({ quorate_disk_available_bytes: constant(5 * gibibyte) }),
+    clusterWith({ quorate_disk_available_bytes: constant(5 * gibibyte) }),
     ["QuorateDiskFillingUp"],
   ],
   [
     "a small disk with 20% left",
-    troubled({
+    clusterWith({
       quorate_disk_size_bytes: constant(3 * gibibyte),
       quorate_disk_available_bytes: constant(gibibyte * 0.625),
     }),
@@ -150,42 +150,45 @@ const cases: readonly Case[] = [
   ],
   [
     "a small disk that is nearly empty",
-    troubled({ quorate_disk_size_bytes: constant(gibibyte), quorate_disk_available_bytes: constant(gibibyte * 0.75) }),
+    clusterWith({
+      quorate_disk_size_bytes: constant(gibibyte),
+      quorate_disk_available_bytes: constant(gibibyte * 0.75),
+    }),
     [],
   ],
-  ["a certificate with ten days left", troubled(validity(-355 * day, 10 * day)), ["QuorateCertificateExpiresSoon"]],
-  ["a one-day certificate with half of it left", troubled(validity(-12 * hour, 12 * hour)), []],
+  ["a certificate with ten days left", clusterWith(validity(-355 * day, 10 * day)), ["QuorateCertificateExpiresSoon"]],
+  ["a one-day certificate with half of it left", clusterWith(validity(-12 * hour, 12 * hour)), []],
   [
     "an expired certificate",
-    troubled(validity(-365 * day, -hour)),
+    clusterWith(validity(-365 * day, -hour)),
     ["QuorateCertificateExpiresSoon", "QuorateCertificateExpiryImminent"],
   ],
   [
     "a member that is down",
-    [...node("n1", { n2: up, n3: down }), ...node("n2", { n1: up, n3: down })],
+    [...nodeSeries("n1", { n2: up, n3: down }), ...nodeSeries("n2", { n1: up, n3: down })],
     ["QuorateMembersDown", "QuorateNoFaultToleranceLeft"],
   ],
   [
     "a member that restarts",
-    [...node("n1", { n2: up, n3: briefly(0, 3, 1) }), ...node("n2", { n1: up, n3: briefly(0, 3, 1) })],
+    [...nodeSeries("n1", { n2: up, n3: briefly(0, 3, 1) }), ...nodeSeries("n2", { n1: up, n3: briefly(0, 3, 1) })],
     [],
   ],
   [
     "one of five members down",
-    [...node("n1", { ...healthy, n4: up, n5: down }), ...node("n2", { n1: up, n3: up, n4: up, n5: down })],
+    [...nodeSeries("n1", { ...healthy, n4: up, n5: down }), ...nodeSeries("n2", { n1: up, n3: up, n4: up, n5: down })],
     ["QuorateMembersDown"],
   ],
-  ["two of three members down", node("n1", { n2: down, n3: down }), ["QuorateMembersDown", "QuorateNoQuorum"]],
+  ["two of three members down", nodeSeries("n1", { n2: down, n3: down }), ["QuorateMembersDown", "QuorateNoQuorum"]],
   [
     "a node that reaches all peers but completes no read",
-    troubled({ 'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(7) }),
+    clusterWith({ 'quorate_proposer_requests_total{op="read",outcome="applied"}': constant(7) }),
     ["QuorateNoQuorum"],
   ],
   [
     "a node that waits to be added",
     [
       ...others,
-      ...node(
+      ...nodeSeries(
         "n4",
         {},
         {
@@ -196,32 +199,36 @@ const cases: readonly Case[] = [
     ],
     [],
   ],
-  ["a member that keeps lagging", troubled({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
-  ["a member that catches up", troubled({ 'quorate_repair_behind{member="n3"}': briefly(1, 6, 0) }), []],
+  ["a member that keeps lagging", clusterWith({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
+  ["a member that catches up", clusterWith({ 'quorate_repair_behind{member="n3"}': briefly(1, 6, 0) }), []],
   [
     "a write with an unknown outcome",
-    troubled({ quorate_proposer_outcome_unknown_total: `0x${minutes - 5} 1x4` }),
+    clusterWith({ quorate_proposer_outcome_unknown_total: `0x${minutes - 5} 1x4` }),
     ["QuorateOutcomeUnknown"],
   ],
   [
     "a slow disk",
-    troubled({ [`${fsync}{le="0.01"}`]: constant(0), [`${fsync}{le="0.5"}`]: growing(600) }),
+    clusterWith({ [`${fsync}{le="0.01"}`]: constant(0), [`${fsync}{le="0.5"}`]: growing(600) }),
     ["QuorateHighFsyncDurations"],
   ],
-  ["a full disk", troubled({ quorate_disk_full: up }), ["QuorateDiskLowSpace"]],
-  ["a damaged store", troubled({ quorate_store_damaged: up }), ["QuorateCorruption"]],
+  ["a full disk", clusterWith({ quorate_disk_full: up }), ["QuorateDiskLowSpace"]],
+  ["a damaged store", clusterWith({ quorate_store_damaged: up }), ["QuorateCorruption"]],
   [
     "an implausibly high ballot counter",
-    troubled({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }),
+    clusterWith({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }),
     ["QuorateAbsurdCounters"],
   ],
-  ["a membership change that finishes", troubled({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
-  ["a membership change that is stuck", troubled({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
-  ["an interrupted upgrade", troubled({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
-  ["a failure that is retried", troubled({ 'quorate_machine_failures_stored{kind="effect"}': briefly(1, 3, 0) }), []],
+  ["a membership change that finishes", clusterWith({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
+  ["a membership change that is stuck", clusterWith({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
+  ["an interrupted upgrade", clusterWith({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
+  [
+    "a failure that is retried",
+    clusterWith({ 'quorate_machine_failures_stored{kind="effect"}': briefly(1, 3, 0) }),
+    [],
+  ],
   [
     "an unresolved failure",
-    troubled({ 'quorate_machine_failures_stored{kind="effect"}': up }),
+    clusterWith({ 'quorate_machine_failures_stored{kind="effect"}': up }),
     ["QuorateUnresolvedFailures"],
   ],
   ["two voters and a witness", withWitness({}), []],
@@ -237,19 +244,23 @@ const cases: readonly Case[] = [
   [
     "a suspended voter and a witness without the only voter",
     [
-      ...node("n2", { n1: down, n3: up }, relaying("suspended", { ...suspended, quorate_node_ready: down })),
-      ...node("n3", { n1: down, n2: up }, relaying("witness", { ...suspended, quorate_node_ready: down })),
+      ...nodeSeries("n2", { n1: down, n3: up }, proxyingNode("suspended", { ...suspended, quorate_node_ready: down })),
+      ...nodeSeries("n3", { n1: down, n2: up }, proxyingNode("witness", { ...suspended, quorate_node_ready: down })),
     ],
     ["QuorateNoQuorum", "QuorateMembersDown", "QuorateNoFaultToleranceLeft", "QuorateVoterSuspended"],
   ],
   [
     "a reachable member that cannot write",
-    troubled({ quorate_cluster_failures_tolerated: constant(0) }),
+    clusterWith({ quorate_cluster_failures_tolerated: constant(0) }),
     ["QuorateNoFaultToleranceLeft"],
   ],
   ["a flapping voter", withWitness({ quorate_cluster_failovers_total: growing(1) }), ["QuorateFrequentFailovers"]],
-  ["a standby", [...troubled({}), ...standby()], []],
-  ["a standby that reaches no voter", [...troubled({}), ...standby({ quorate_node_ready: down })], ["QuorateNoQuorum"]],
+  ["a standby", [...clusterWith({}), ...standby()], []],
+  [
+    "a standby that reaches no voter",
+    [...clusterWith({}), ...standby({ quorate_node_ready: down })],
+    ["QuorateNoQuorum"],
+  ],
   ["an idle autopilot", autopilot("idle", "healthy"), []],
   ["a blocked autopilot", autopilot("blocked", "no-standby"), ["QuorateAutopilotBlocked"]],
   ["autopilot paused for half an hour", autopilot("paused", "paused"), []],

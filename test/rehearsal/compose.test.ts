@@ -5,22 +5,22 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
 import { eventually } from "../cluster/support/bed.ts";
-import { Apart } from "./support/apart.ts";
-import { needConda, needDebian } from "./support/programs.ts";
-import { commandsFor } from "./support/readme.ts";
+import { Sandbox } from "./support/apart.ts";
+import { ensureCondaPrograms, ensureDebianPrograms } from "./support/programs.ts";
+import { readmeCommands } from "./support/readme.ts";
 
 // Runs the Docker commands in the README of `deploy` verbatim, on a real Docker engine.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-docker-"));
 const env = { DOCKER_HOST: `unix://${folder}/socket`, DOCKER_CONFIG: folder };
-let machine: Apart | undefined;
+let sandbox: Sandbox | undefined;
 
 beforeAll(async () => {
-  await needDebian(["dockerd", "docker", "iptables"], ["docker.io", "iptables"]);
-  const programs = await needConda(["docker-compose"], ["docker-compose"]);
+  await ensureDebianPrograms(["dockerd", "docker", "iptables"], ["docker.io", "iptables"]);
+  const programs = await ensureCondaPrograms(["docker-compose"], ["docker-compose"]);
   mkdirSync(join(folder, "cli-plugins"));
   symlinkSync(join(programs, "docker-compose"), join(folder, "cli-plugins/docker-compose"));
-  machine = await Apart.start(join(import.meta.dirname, "support/docker.sh"), [folder]);
+  sandbox = await Sandbox.start(join(import.meta.dirname, "support/docker.sh"), [folder]);
   await eventually("Docker", 60_000, async () => {
     const { code } = await run("docker", ["version"], { env, deadlineMs: 10_000 });
     return code === 0 || undefined;
@@ -28,13 +28,13 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await machine?.end();
+  await sandbox?.stop();
   rmSync(join(root, "deploy/certs"), { recursive: true, force: true });
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
 it("the README's Docker commands build the image, start three nodes, and write and read a key", async () => {
-  const commands = commandsFor("docker");
+  const commands = readmeCommands("docker");
   expect(commands).toContain("docker compose");
   const { code, output, stdout } = await run("bash", ["-euxo", "pipefail", "-c", commands], {
     env,

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RunResult, run } from "../../tools/run.ts";
 import { eventually } from "../cluster/support/bed.ts";
-import { layOut } from "./support/image.ts";
-import { needDebian } from "./support/programs.ts";
+import { prepareBuildContext } from "./support/image.ts";
+import { ensureDebianPrograms } from "./support/programs.ts";
 
 // Tests the image, built by buildah without a network and run by podman without privileges.
 
@@ -20,7 +20,7 @@ async function command(name: string, ...args: readonly string[]): Promise<RunRes
 }
 
 /** Starts a node container with a volume, under the strictest settings that a platform may apply. */
-async function start(name: string, flags: readonly string[], words: readonly string[]): Promise<string> {
+async function start(name: string, flags: readonly string[], args: readonly string[]): Promise<string> {
   const id = `${name}-${process.pid}`;
   containers.push(id);
   const strict = ["--read-only", "--read-only-tmpfs=false", "--cap-drop=all", "--security-opt=no-new-privileges"];
@@ -39,7 +39,7 @@ async function start(name: string, flags: readonly string[], words: readonly str
     ...limits,
     ...own,
     image,
-    ...words,
+    ...args,
   );
   return id;
 }
@@ -47,8 +47,8 @@ async function start(name: string, flags: readonly string[], words: readonly str
 const quorate = (id: string, ...args: readonly string[]) => command("podman", "exec", id, "quorate", ...args);
 
 beforeAll(async () => {
-  await needDebian(["buildah", "podman", "runc"], ["buildah", "podman", "runc"]);
-  const context = await layOut(folder);
+  await ensureDebianPrograms(["buildah", "podman", "runc"], ["buildah", "podman", "runc"]);
+  const context = await prepareBuildContext(folder);
   // A new network namespace has no external access.
   const build = ["buildah", "build", "--format=docker", "--isolation=chroot", "--tag", image, context];
   await command("unshare", "--net", ...build);

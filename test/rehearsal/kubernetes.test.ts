@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { eventually } from "../cluster/support/bed.ts";
-import { type Credentials, Kubernetes, type Used } from "./support/cluster.ts";
-import { blockWith, commandsFor } from "./support/readme.ts";
+import { type Credentials, Kubernetes, type LoadResult } from "./support/cluster.ts";
+import { findReadmeBlock, readmeCommands } from "./support/readme.ts";
 
 // Tests the manifests on a real single-node Kubernetes, with its scheduler, controllers and kubelet, and pods that run
 // the image.
@@ -21,21 +21,21 @@ beforeAll(async () => {
 }, 900_000);
 
 afterAll(async () => {
-  await kubernetes?.end();
+  await kubernetes?.stop();
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const kubectl = (...words: readonly string[]): Promise<string> => kubernetes.kubectl(...words);
-const settled = (): Promise<string> => kubectl("rollout", "status", "statefulset/quorate", "--timeout=200s");
+const kubectl = (...args: readonly string[]): Promise<string> => kubernetes.kubectl(...args);
+const waitForRollout = (): Promise<string> => kubectl("rollout", "status", "statefulset/quorate", "--timeout=200s");
 
-const quorateIn = (pod: string, ...words: readonly string[]): Promise<string> =>
-  kubectl("exec", pod, "--", "quorate", ...words, ...(credentials === undefined ? [] : ["--token", credentials.token]));
+const quorateIn = (pod: string, ...args: readonly string[]): Promise<string> =>
+  kubectl("exec", pod, "--", "quorate", ...args, ...(credentials === undefined ? [] : ["--token", credentials.token]));
 
 /** Runs the README's commands for TLS on the Kubernetes host. */
-async function encrypt(): Promise<void> {
+async function createTlsSecret(): Promise<void> {
   const cli = join(root, "apps/node/dist/main.js");
   const quorate = `quorate() { ${process.execPath} ${cli} "$@"; }`;
-  await kubernetes.shell(`cd ${folder}; ${quorate}\n${commandsFor("kubernetes")}`);
+  await kubernetes.shell(`cd ${folder}; ${quorate}\n${readmeCommands("kubernetes")}`);
 }
 
 async function members(): Promise<readonly string[]> {
@@ -52,10 +52,10 @@ async function scale(replicas: number): Promise<void> {
   const pods = (await kubectl("get", "pods", "--output=name")).trim().split("\n");
   const gone = pods.filter((pod) => Number(pod.split("-").at(-1)) >= replicas);
   if (gone.length > 0) await kubectl("wait", "--for=delete", ...gone, "--timeout=200s");
-  if (replicas > 0) await settled();
+  if (replicas > 0) await waitForRollout();
 }
 
-function expectWhole({ reports, wrong }: Used): void {
+function expectNoFailedWrites({ reports, wrong }: LoadResult): void {
   expect(wrong).toEqual([]);
   for (const report of reports) {
     expect(report).toMatchObject({ notApplied: [], unknown: [] });
@@ -68,21 +68,21 @@ function expectWhole({ reports, wrong }: Used): void {
 
 it("three pods form one cluster", async () => {
   await kubernetes.deploy();
-  await settled();
+  await waitForRollout();
   expect(await members()).toEqual(["quorate-0", "quorate-1", "quorate-2"]);
 });
 
 it("a rollout restarts the pods one at a time without a failed write", async () => {
-  const used = await kubernetes.used(async () => {
+  const loadResult = await kubernetes.runUnderLoad(async () => {
     await kubectl("rollout", "restart", "statefulset/quorate");
-    await settled();
+    await waitForRollout();
   });
-  expectWhole(used);
+  expectNoFailedWrites(loadResult);
   expect(await members()).toHaveLength(3);
 });
 
 it("scales to 5, 1 and 3 pods without a failed write", async () => {
-  const used = await kubernetes.used(async () => {
+  const loadResult = await kubernetes.runUnderLoad(async () => {
     await scale(5);
     expect(await members()).toHaveLength(5);
     await scale(1);
@@ -90,7 +90,7 @@ it("scales to 5, 1 and 3 pods without a failed write", async () => {
     await scale(3);
     expect(await members()).toHaveLength(3);
   });
-  expectWhole(used);
+  expectNoFailedWrites(loadResult);
 });
 
 it("keeps its data after being scaled to zero and back", async () => {
@@ -105,7 +105,7 @@ it("pod 0 with an empty volume copies the data from the others instead of formin
   await kubectl("delete", "pod/quorate-0");
   rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
   await kubectl("uncordon", "machine");
-  await settled();
+  await waitForRollout();
   expect(await members()).toHaveLength(3);
   expect(await kubectl("exec", "quorate-0", "--", "quorate", "get", "greeting")).toBe("greeting\nhello\n");
   expect(readdirSync(kubernetes.volumeOf(0))).toEqual(["store"]);
@@ -122,7 +122,7 @@ it("a drain evicts only one pod, and a pod without a quorum is not restarted", a
   const [lone = "", other = ""] = left;
   // The pod waits for the drained one until it is stopped as the README describes, which may interrupt that command.
   await kubectl("delete", other, "--wait=false");
-  await kubernetes.shell(blockWith("sh", "process.kill").replace("quorate-2", other)).catch(() => undefined);
+  await kubernetes.shell(findReadmeBlock("sh", "process.kill").replace("quorate-2", other)).catch(() => undefined);
   await eventually("the end of the second pod", 60_000, async () => {
     const running = await kubectl("get", "pods", "--field-selector=status.phase=Running", "--output=name");
     return running.trim() === lone || undefined;
@@ -132,21 +132,21 @@ it("a drain evicts only one pod, and a pod without a quorum is not restarted", a
   const state = "jsonpath={.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].ready}";
   expect(await kubectl("get", lone, `--output=${state}`)).toBe("0 false");
   await kubectl("uncordon", "machine");
-  await settled();
+  await waitForRollout();
   expect(await kubectl("get", lone, `--output=${state}`)).toBe("0 true");
 });
 
 it("the README's command stores the administrator's token in a secret", async () => {
-  await kubernetes.shell(`cd ${folder}; printf secret >alice.token\n${blockWith("sh", "generic quorate-admin")}`);
+  await kubernetes.shell(`cd ${folder}; printf secret >alice.token\n${findReadmeBlock("sh", "generic quorate-admin")}`);
   expect(await kubectl("get", "secret/quorate-admin", "--output=jsonpath={.data.token}")).toBe(btoa("secret"));
   await kubectl("delete", "secret/quorate-admin");
 });
 
 describe("with TLS and authentication", () => {
   beforeAll(async () => {
-    await encrypt();
+    await createTlsSecret();
     await kubernetes.deploy(["../kubernetes/tls"]);
-    await settled();
+    await waitForRollout();
     await quorateIn("quorate-0", "user", "add", "alice", "--role", "admin", "--out", "/data/alice.token");
     await quorateIn("quorate-0", "auth", "enable", "--token-file", "/data/alice.token");
     const file = join(kubernetes.volumeOf(0), "alice.token");
@@ -174,7 +174,7 @@ describe("with TLS and authentication", () => {
     await kubectl("delete", "pod/quorate-0");
     rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
     await kubectl("uncordon", "machine");
-    await settled();
+    await waitForRollout();
     expect(await members()).toHaveLength(3);
     expect(await quorateIn("quorate-0", "get", "greeting")).toBe("greeting\nhello\n");
   });
@@ -182,7 +182,7 @@ describe("with TLS and authentication", () => {
   it("a rollout stops no second pod while pod 0 is down, and no write fails", { timeout: 600_000 }, async () => {
     await kubectl("cordon", "machine");
     await kubectl("delete", "pod/quorate-0");
-    const used = await kubernetes.used(async () => {
+    const loadResult = await kubernetes.runUnderLoad(async () => {
       await kubectl("rollout", "restart", "statefulset/quorate");
       // Depending on its version and feature gates, Kubernetes itself holds the rollout back.
       await kubectl("delete", "pod/quorate-2", "--wait=false");
@@ -191,9 +191,9 @@ describe("with TLS and authentication", () => {
       });
       await quorateIn("quorate-1", "put", "during", "rollout");
       await kubectl("uncordon", "machine");
-      await settled();
+      await waitForRollout();
     }, credentials);
-    expectWhole(used);
+    expectNoFailedWrites(loadResult);
     expect(await members()).toHaveLength(3);
   });
 });

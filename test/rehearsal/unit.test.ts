@@ -7,11 +7,11 @@ import { readOptions } from "../../apps/node/src/start/settings/options.ts";
 import { mergeFlagSources } from "../../apps/node/src/start/settings/sources.ts";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
-import { needDebian } from "./support/programs.ts";
-import { blockWith } from "./support/readme.ts";
+import { ensureDebianPrograms } from "./support/programs.ts";
+import { findReadmeBlock } from "./support/readme.ts";
 
 it("systemd-analyze accepts every directive of the unit and rates its exposure as low", async () => {
-  await needDebian(["systemd-analyze"], ["systemd"]);
+  await ensureDebianPrograms(["systemd-analyze"], ["systemd"]);
   const folder = mkdtempSync(join(tmpdir(), "quorate-unit-"));
   try {
     const unit = join(folder, "quorate.service");
@@ -32,7 +32,7 @@ it("systemd-analyze accepts every directive of the unit and rates its exposure a
 });
 
 it("the node parses the README's environment file", () => {
-  const settings = parseEnv(blockWith("sh", "QUORATE_NAME"));
+  const settings = parseEnv(findReadmeBlock("sh", "QUORATE_NAME"));
   expect(readOptions(mergeFlagSources({}, settings))).toMatchObject({
     name: "n1",
     word: { kind: "initial-cluster", members: [{ node: "n1" }, { node: "n2" }, { node: "n3" }] },

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { withEmptyCluster } from "../cluster/support/bed.ts";
 import { unpack } from "./support/archive.ts";
-import { createProject, dataOf, releases } from "./support/release.ts";
+import { createProject, dataArchivePath, releases } from "./support/release.ts";
 
 const program = "every-operation.ts";
 
@@ -13,10 +13,12 @@ it.each(releases)("every operation of release %s's client works with current nod
   try {
     copyFileSync(join(import.meta.dirname, "support", program), join(project, program));
     // The state machine file was also written for that release.
-    await unpack(dataOf(release), project, ["./tally.ts"]);
+    await unpack(dataArchivePath(release), project, ["./tally.ts"]);
     await withEmptyCluster({ flags: ["--machines", join(project, "tally.ts")] }, async (cluster) => {
-      const words = { n1: "--form", n2: "--standby", n3: "--standby" };
-      const nodes = await Promise.all(Object.entries(words).map(([name, word]) => cluster.start(name, [word])));
+      const bootstrapFlags = { n1: "--form", n2: "--standby", n3: "--standby" };
+      const nodes = await Promise.all(
+        Object.entries(bootstrapFlags).map(([name, flag]) => cluster.start(name, [flag])),
+      );
       const urls = nodes.map(({ info }) => info.grpcUrl);
       const ended = await run(process.execPath, [program, ...urls], { cwd: project, deadlineMs: 60_000 });
       expect(ended.output).toBe("all is well\n");

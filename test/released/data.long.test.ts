@@ -8,22 +8,22 @@ import { openLevelStore } from "@quorate/store-level";
 import { describe, expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/bed.ts";
 import { unpack } from "./support/archive.ts";
-import { type Contents, contentsOf, type Stored } from "./support/contents.ts";
+import { type Contents, readContents, type Stored } from "./support/contents.ts";
 import {
   authorization,
   backupFile,
-  call,
+  callRest,
   observeFeatures,
   passphraseFile,
   type StoredFeatures,
   type Target,
 } from "./support/features.ts";
 import { finishPendingWork, observePendingWork, type PendingWork } from "./support/pending-work.ts";
-import { dataOf, releases } from "./support/release.ts";
+import { dataArchivePath, releases } from "./support/release.ts";
 
 const preload = join(import.meta.dirname, "support/stored-addresses.ts");
 
-function storedIn(folder: string): Stored {
+function readExpectedData(folder: string): Stored {
   const stored: Stored = JSON.parse(readFileSync(join(folder, "expected.json"), "utf8"));
   return stored;
 }
@@ -34,10 +34,10 @@ function machineFlags(folder: string): readonly string[] {
 
 async function expectFeatures(target: Target, { lease, fence, observed }: StoredFeatures): Promise<void> {
   expect(await observeFeatures(target, lease)).toEqual(observed);
-  const next = await call(target, "POST", "locks/free/acquire", { ttlMs: 5_000 });
+  const next = await callRest(target, "POST", "locks/free/acquire", { ttlMs: 5_000 });
   expect(next.body["fence"]).toBeGreaterThan(fence);
-  await call(target, "DELETE", `leases/${lease}`);
-  expect((await call(target, "GET", "kv/leased")).status).toBe(404);
+  await callRest(target, "DELETE", `leases/${lease}`);
+  expect((await callRest(target, "GET", "kv/leased")).status).toBe(404);
 }
 
 async function expectPendingWork(target: Target, stored: PendingWork | undefined): Promise<void> {
@@ -49,14 +49,14 @@ async function expectPendingWork(target: Target, stored: PendingWork | undefined
 describe.each(releases)("data stored by release %s", (release) => {
   it("is served unchanged by current nodes, and can be modified", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
-      await unpack(dataOf(release), cluster.directory);
+      await unpack(dataArchivePath(release), cluster.directory);
       const { directory } = cluster;
-      const { members, features, pendingWork, ...expected } = storedIn(directory);
+      const { members, features, pendingWork, ...expected } = readExpectedData(directory);
       const root = features === undefined ? {} : authorization(directory);
       const listening = new Map<string, number>();
       for (const name of Object.keys(members)) listening.set(name, await freePort());
-      const today = Object.entries(members).map(([name, url]) => [new URL(url).port, listening.get(name)]);
-      const env = { NODE_OPTIONS: `--import=${preload}`, PORTS_TODAY: JSON.stringify(Object.fromEntries(today)) };
+      const portMapping = Object.entries(members).map(([name, url]) => [new URL(url).port, listening.get(name)]);
+      const env = { NODE_OPTIONS: `--import=${preload}`, PORTS_TODAY: JSON.stringify(Object.fromEntries(portMapping)) };
       const nodes = await Promise.all(
         Object.entries(members).map(([name, url]) => {
           const urls = ["--listen-url", `http://127.0.0.1:${listening.get(name)}`, "--advertise-url", url];
@@ -64,7 +64,7 @@ describe.each(releases)("data stored by release %s", (release) => {
         }),
       );
       const urls = nodes.map(({ info }) => info.httpUrl);
-      expect(await contentsOf(urls, Object.keys(expected.keys), root)).toEqual(expected);
+      expect(await readContents(urls, Object.keys(expected.keys), root)).toEqual(expected);
 
       const [key = "", entry] = Object.entries(expected.keys).find(([, found]) => found !== null) ?? [];
       const change = { method: "PUT", headers: { ...root, "If-Match": entry?.etag ?? "" }, body: "changed" };
@@ -78,7 +78,7 @@ describe.each(releases)("data stored by release %s", (release) => {
       const { info } = await cluster.start("restored", ["--form", ...restore, ...machineFlags(directory)]);
       // A restore writes each key with a new revision.
       const valuesOf = ({ keys }: Contents) => new Map(Object.entries(keys).map(([key, entry]) => [key, entry?.value]));
-      const restored = await contentsOf([info.httpUrl], Object.keys(expected.keys), root);
+      const restored = await readContents([info.httpUrl], Object.keys(expected.keys), root);
       expect(valuesOf(restored)).toEqual(valuesOf(expected));
       // A restore also raises every fencing token above those that the old cluster may have issued (R25).
       const holder = { fence: expect.toSatisfy((fence: number) => fence > features.fence) };
@@ -90,8 +90,8 @@ describe.each(releases)("data stored by release %s", (release) => {
   it("decodes and re-encodes byte for byte with the current code", async () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-stored-"));
     try {
-      await unpack(dataOf(release), folder);
-      for (const name of Object.keys(storedIn(folder).members)) {
+      await unpack(dataArchivePath(release), folder);
+      for (const name of Object.keys(readExpectedData(folder).members)) {
         const store = openLevelStore({ directory: join(folder, name) });
         await store.open();
         const { entries, last } = await store.list(undefined, 10_000, 2 ** 26);

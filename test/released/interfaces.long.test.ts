@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { freePort, quorateScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Example, parseExamples, runExample } from "../../tools/checks/examples.ts";
-import { compile, compileAgainstToday, type Grown } from "./support/interfaces.ts";
+import { compile, compileAgainstCurrent, type ExtendedTypes } from "./support/interfaces.ts";
 import { createProject, releases } from "./support/release.ts";
 
 /**
@@ -12,7 +12,7 @@ import { createProject, releases } from "./support/release.ts";
  * than before, such as a new error reason, and a class with private members is compatible only with itself. A program
  * that constructs such a value, or switches over all of its cases, must be updated.
  */
-const grown: Readonly<Record<string, Grown>> = {
+const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
   "0.1.0": {
     "@quorate/synod": ["Brand"],
     "@quorate/membership": ["ChangeState", "StepName", "Effect", "Refusal"],
@@ -72,33 +72,33 @@ const loopbackPort = /(?<=127\.0\.0\.1:)[1-9]\d*/g;
 
 describe.each(releases)("code written for release %s", (release) => {
   const examples: Example[] = [];
-  let nobody: Server;
-  let [old, today] = ["", ""];
+  let droppingServer: Server;
+  let [old, current] = ["", ""];
 
   beforeAll(async () => {
-    [old, today] = [await createProject(release), await createProject()];
-    nobody = createServer((socket) => socket.destroy());
-    await new Promise<void>((resolve) => nobody.listen(0, "127.0.0.1", resolve));
+    [old, current] = [await createProject(release), await createProject()];
+    droppingServer = createServer((socket) => socket.destroy());
+    await new Promise<void>((resolve) => droppingServer.listen(0, "127.0.0.1", resolve));
     for (const file of globSync("node_modules/@quorate/*/README.md", { cwd: old }).toSorted()) {
       for (const example of parseExamples(readFileSync(join(old, file), "utf8"), file)) {
-        examples.push({ ...example, code: await elsewhere(example.code) });
+        examples.push({ ...example, code: await remapPorts(example.code) });
       }
     }
   });
   afterAll(() => {
-    nobody.close();
-    for (const project of [old, today]) rmSync(project, { recursive: true, force: true });
+    droppingServer.close();
+    for (const project of [old, current]) rmSync(project, { recursive: true, force: true });
   });
 
   /**
    * Replaces an example's ports with free ones, because the originals may be in use here. An example expects ports
    * below 1024 to be closed, so they map to a server that drops every connection.
    */
-  async function elsewhere(code: string): Promise<string> {
+  async function remapPorts(code: string): Promise<string> {
     const own = new Map<string, number>();
     for (const [port] of code.matchAll(loopbackPort)) {
       if (!own.has(port))
-        own.set(port, Number(port) < 1024 ? (nobody.address() as AddressInfo).port : await freePort());
+        own.set(port, Number(port) < 1024 ? (droppingServer.address() as AddressInfo).port : await freePort());
     }
     return code.replaceAll(loopbackPort, (port) => String(own.get(port)));
   }
@@ -106,29 +106,29 @@ describe.each(releases)("code written for release %s", (release) => {
   it("still compiles, for the examples in that release's READMEs", async () => {
     const programs = examples.flatMap(({ language, code }, index) => {
       if (language !== "ts") return [];
-      for (const project of [old, today]) writeFileSync(join(project, `example${index}.ts`), code);
+      for (const project of [old, current]) writeFileSync(join(project, `example${index}.ts`), code);
       return `example${index}.ts`;
     });
     // Some examples use plain strings as ids, so they run but never compiled.
     const { output: complaints } = await compile(old, programs);
     const compiling = programs.filter((file) => !complaints.includes(`${file}(`));
     expect(compiling.length).toBeGreaterThan(programs.length / 2);
-    const compiled = await compile(today, compiling);
+    const compiled = await compile(current, compiling);
     expect(compiled.code, compiled.output).toBe(0);
   });
 
   it("still runs, for the examples in that release's READMEs", async () => {
-    const binaries = mkdtempSync(join(today, "binaries-"));
+    const binaries = mkdtempSync(join(current, "binaries-"));
     const quorate = `#!/bin/sh\nexec "${process.execPath}" "${quorateScript()}" "$@"\n`;
     writeFileSync(join(binaries, "quorate"), quorate, { mode: 0o755 });
     for (const example of examples) {
-      const ended = await runExample(example, { cwd: today, binaries, nodeArguments: [] });
+      const ended = await runExample(example, { cwd: current, binaries, nodeArguments: [] });
       expect(ended.code, `${example.place}\n${ended.output}`).toBe(0);
     }
   });
 
   it("finds every exported name with a compatible signature", async () => {
-    const { code, output } = await compileAgainstToday(old, grown[release] ?? {});
+    const { code, output } = await compileAgainstCurrent(old, extendedTypes[release] ?? {});
     expect(code, output).toBe(0);
   });
 });

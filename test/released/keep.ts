@@ -6,10 +6,10 @@ import { packAll } from "../../tools/pack/pack.ts";
 import { readManifest } from "../../tools/workspace.ts";
 import { inParallel, withEmptyCluster } from "../cluster/support/bed.ts";
 import { pack, packPackages } from "./support/archive.ts";
-import { contentsOf, type Stored } from "./support/contents.ts";
+import { readContents, type Stored } from "./support/contents.ts";
 import { saveBackup, writeFeatures } from "./support/features.ts";
 import { writePendingWork } from "./support/pending-work.ts";
-import { dataOf, packagesOf } from "./support/release.ts";
+import { dataArchivePath, packagesArchivePath } from "./support/release.ts";
 
 // Archives the packages of the current version and the data that its nodes store, for the tests in this directory: `npm
 // run keep`.
@@ -18,7 +18,7 @@ const machines = ["tally.ts", "order.ts", "desk.ts"].map((file) => join(import.m
 const [registers, visits, width] = [300, 25, 16];
 
 /** Writes, updates and deletes keys, and replaces a member. Returns every key that was written. */
-async function write(client: Client, replace: () => Promise<unknown>): Promise<readonly string[]> {
+async function writeTestData(client: Client, replace: () => Promise<unknown>): Promise<readonly string[]> {
   const keys = Array.from({ length: registers }, (_, index) => `config/service-${index}`);
   await inParallel(keys.entries(), width, async ([index, key]) => {
     await client.put(key, `value ${index}`);
@@ -38,11 +38,11 @@ async function write(client: Client, replace: () => Promise<unknown>): Promise<r
   return [...keys, ...Object.keys(special)];
 }
 
-async function keepData(archive: string): Promise<void> {
+async function archiveData(archive: string): Promise<void> {
   await withEmptyCluster({ flags: machines.flatMap((file) => ["--machines", file]) }, async (cluster) => {
     await cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3" });
     const client = connect({ endpoints: cluster.endpoints() });
-    const keys = await write(client, async () => {
+    const keys = await writeTestData(client, async () => {
       const { info } = await cluster.start("n4", ["--standby"]);
       await client.replaceMember("n2", "n4", info.grpcUrl);
       await cluster.node("n2").stop();
@@ -52,7 +52,7 @@ async function keepData(archive: string): Promise<void> {
     const target = { directory: cluster.directory, ...cluster.node("n1").info };
     const stored: Stored = {
       members: Object.fromEntries(members.map(({ name, peerUrl }) => [name, peerUrl])),
-      ...(await contentsOf(
+      ...(await readContents(
         cluster.running().map(({ info }) => info.httpUrl),
         keys,
       )),
@@ -69,12 +69,12 @@ async function keepData(archive: string): Promise<void> {
   });
 }
 
-async function keep(version: string): Promise<void> {
+async function archiveRelease(version: string): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), "quorate-pack-"));
   try {
     mkdirSync(join(import.meta.dirname, version), { recursive: true });
-    await packPackages(await packAll(work), packagesOf(version));
-    await keepData(dataOf(version));
+    await packPackages(await packAll(work), packagesArchivePath(version));
+    await archiveData(dataArchivePath(version));
     console.log(`kept release ${version} in test/released/${version}`);
   } finally {
     rmSync(work, { recursive: true });
@@ -82,9 +82,9 @@ async function keep(version: string): Promise<void> {
 }
 
 const { version } = readManifest("apps/node");
-if (existsSync(dataOf(version))) {
+if (existsSync(dataArchivePath(version))) {
   console.error(`test/released/${version} is there, and what was released does not change`);
   process.exitCode = 1;
 } else {
-  await keep(version);
+  await archiveRelease(version);
 }

@@ -17,7 +17,7 @@ describe("a member that was down for 300 backups", () => {
       await cluster.form(...names.map((name) => ({ name })));
       await cluster.node("n3").kill();
       await backUp(cluster, backups);
-      await returnToNewcomer(cluster);
+      await rejoinWithNewMember(cluster);
     });
   });
 
@@ -30,7 +30,7 @@ describe("a member that was down for 300 backups", () => {
       await cluster.node("n3").kill();
       await backUp(cluster, backups);
       await Promise.all(["n1", "n2"].map((name) => restart(cluster, name)));
-      await returnToNewcomer(cluster, script);
+      await rejoinWithNewMember(cluster, script);
 
       await Promise.all(["n1", "n3"].map((name) => restart(cluster, name)));
       const client = clientOf(cluster, "n4");
@@ -60,7 +60,7 @@ async function backUp(cluster: Cluster, times: number): Promise<void> {
 }
 
 /** Replaces n2 with n4, kills n1, and restarts n3, with `script` if one is given. */
-async function returnToNewcomer(cluster: Cluster, script?: string): Promise<void> {
+async function rejoinWithNewMember(cluster: Cluster, script?: string): Promise<void> {
   const n4 = await cluster.start("n4", ["--standby"]);
   await clientOf(cluster, "n1").replaceMember("n2", "n4", n4.info.grpcUrl);
   await Promise.all(["n1", "n2"].map((name) => cluster.node(name).kill()));

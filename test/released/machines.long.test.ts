@@ -27,7 +27,7 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
     const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false }));
     onTestFinished(() => clients.forEach((client) => client.close()));
     const [old, , current] = clients as [Client, Client, Client];
-    const reaches = (id: string, expected: object) =>
+    const waitForState = (id: string, expected: object) =>
       eventually(`the state of ${id}`, 30_000, async () => {
         expect(await current.machine(parcel, id).get()).toMatchObject({ state: expected });
         return true;
@@ -42,10 +42,10 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
       }
     };
     await Promise.all(clients.map(contend));
-    await reaches("shared", { scans: names.length * scansEach });
+    await waitForState("shared", { scans: names.length * scansEach });
     expect(await old.machine(parcel, "deleted").get()).toMatchObject({ version: 0 });
     for (const [index, client] of clients.entries()) await client.machine(parcel, `p${index}`).execute("plan");
-    for (const index of clients.keys()) await reaches(`p${index}`, { reminders: 1 });
+    for (const index of clients.keys()) await waitForState(`p${index}`, { reminders: 1 });
 
     const outdated = { reason: "MEMBER_OUTDATED", outcome: "not-applied" };
     for (const transition of ["ship", "close"] as const) {
@@ -55,6 +55,6 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
     for (const name of ["n1", "n2"]) await update(name);
     await current.upgrade();
     await eventually("the first message", 30_000, () => current.machine(parcel, "shared").execute("ship"));
-    await reaches("depot", { scans: 1 });
+    await waitForState("depot", { scans: 1 });
   });
 });

@@ -16,13 +16,13 @@ const readyMs = 30_000;
 /** Covers the six restarts, each of which has its own deadlines. */
 const rolloutMs = 400_000;
 
-async function eachWrites(writers: readonly Writer[]): Promise<void> {
+async function waitForWrites(writers: readonly Writer[]): Promise<void> {
   const enough = writers.map((writer) => writer.acknowledged() + writesEach);
   const haveAll = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
   await eventually("the next writes", writesMs, () => haveAll() || undefined);
 }
 
-async function ready(url: string): Promise<void> {
+async function waitUntilReady(url: string): Promise<void> {
   await eventually(url, readyMs, async () => (await fetch(url)).ok || undefined);
 }
 
@@ -40,24 +40,24 @@ describe.each(releases)("a cluster of release %s", (release) => {
     const rollOut = async (cluster: Cluster): Promise<void> => {
       await cluster.form(...names.map((name) => ({ name, script })));
       for (const next of [undefined, script]) {
-        const isBack = next !== undefined;
+        const isRollback = next !== undefined;
         const ledger = new Ledger();
         const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
         const writers = clients.map((client, index) =>
           startWriter(`w${index}`, (turn) => `w${index}/${turn % 20}`, ledger, paced(clientWrite(client))),
         );
-        for (const name of isBack ? names.toReversed() : names) {
+        for (const name of isRollback ? names.toReversed() : names) {
           const { grpcUrl } = cluster.node(name).info;
           await cluster.node(name).stop();
           // Both remaining nodes are needed for a quorum. Halfway through, they run different releases.
-          await eachWrites(writers);
+          await waitForWrites(writers);
           const { info } = await cluster.start(name, ["--listen-url", grpcUrl], { script: next });
           // A rollout waits for this endpoint, whichever releases the other two nodes run.
-          await ready(`${info.httpUrl}${isBack ? "/readyz" : "/healthz"}`);
+          await waitUntilReady(`${info.httpUrl}${isRollback ? "/readyz" : "/healthz"}`);
           // The first node runs the current release, which supports lists, until the last step.
-          if (isBack && name === names[0]) continue;
+          if (isRollback && name === names[0]) continue;
           const lister = connect({ endpoints: [cluster.node(names[0] ?? "").info.grpcUrl] });
-          await seeAllKeys(lister, new Set(ledger.keys()));
+          await expectAllKeysListed(lister, new Set(ledger.keys()));
           lister.close();
         }
         for (const writer of writers) expect(await writer.stop()).toMatchObject({ notApplied: [], unknown: [] });
@@ -77,7 +77,7 @@ describe.each(releases)("a cluster of release %s", (release) => {
  * Lists keys in both directions and reads a snapshot. Members of an older release list only in ascending order, and do
  * not support comparisons.
  */
-async function seeAllKeys(client: Client, keys: ReadonlySet<string>): Promise<void> {
+async function expectAllKeysListed(client: Client, keys: ReadonlySet<string>): Promise<void> {
   const listed = async (options: ListOptions): Promise<readonly string[]> => {
     const all: string[] = [];
     for await (const key of client.listKeys(options)) all.push(key);

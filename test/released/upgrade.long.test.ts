@@ -29,35 +29,35 @@ describe.each(releases)("a cluster of release %s with the current release rolled
     const script = join(project, "node_modules/@quorate/node/dist/main.js");
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? undefined : script })));
-      await rollIn(cluster, ["n1", "n2"], undefined);
-      await rollIn(cluster, ["n1"], script);
+      await rollingRestart(cluster, ["n1", "n2"], undefined);
+      await rollingRestart(cluster, ["n1"], script);
       const client = connect({ endpoints: cluster.endpoints("n2") });
       await client.put("k", "before");
-      const isRefused = { reason: "MEMBER_OUTDATED", message: expect.stringContaining("n1 at") };
-      await expect(client.upgrade()).rejects.toMatchObject(isRefused);
-      expect(await levelsOf(client, cluster)).toEqual(levelsBefore[release]);
+      const rejection = { reason: "MEMBER_OUTDATED", message: expect.stringContaining("n1 at") };
+      await expect(client.upgrade()).rejects.toMatchObject(rejection);
+      expect(await fetchLevels(client, cluster)).toEqual(levelsBefore[release]);
 
-      await rollIn(cluster, ["n1"], undefined);
+      await rollingRestart(cluster, ["n1"], undefined);
       expect(await upgrade(cluster)).toContain("now uses format level 5");
       expect(await upgrade(cluster)).toContain("already uses the latest format level, 5");
-      expect(await levelsOf(client, cluster)).toEqual([5, 5, 5]);
+      expect(await fetchLevels(client, cluster)).toEqual([5, 5, 5]);
       expect((await client.get("k"))?.version).toBe(1);
 
-      const [today, old] = [
+      const [current, old] = [
         await cluster.start("n4", ["--standby"]),
         await cluster.start("n5", ["--standby"], { script }),
       ];
       await expect(client.addMember("n5", old.info.grpcUrl)).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
-      await client.replaceMember("n3", "n4", today.info.grpcUrl);
+      await client.replaceMember("n3", "n4", current.info.grpcUrl);
       expect((await client.members()).members.map(({ name }) => name)).toEqual(["n1", "n2", "n4"]);
       await client.put("k", "after");
 
       await cluster.node("n1").stop();
       const refused = cluster.spawn("n1", [], { script });
       expect(await refused.exited).toMatchObject({ code: 1 });
-      const said = refused.logs().join("\n");
-      expect(said).toContain("UNSUPPORTED");
-      expect(said).toMatch(/(start the version that wrote it|run the release that wrote this store), or a later one/);
+      const logs = refused.logs().join("\n");
+      expect(logs).toContain("UNSUPPORTED");
+      expect(logs).toMatch(/(start the version that wrote it|run the release that wrote this store), or a later one/);
       await cluster.start("n1", []);
       expect((await client.get("k"))?.version).toBe(2);
       client.close();
@@ -66,7 +66,7 @@ describe.each(releases)("a cluster of release %s with the current release rolled
 });
 
 /** Restarts these nodes one at a time with another release's script. */
-async function rollIn(cluster: Cluster, which: readonly string[], script: string | undefined): Promise<void> {
+async function rollingRestart(cluster: Cluster, which: readonly string[], script: string | undefined): Promise<void> {
   for (const name of which) {
     const { grpcUrl } = cluster.node(name).info;
     await cluster.node(name).stop();
@@ -81,6 +81,6 @@ async function upgrade(cluster: Cluster): Promise<string> {
   return output;
 }
 
-async function levelsOf(client: Client, cluster: Cluster): Promise<readonly number[]> {
+async function fetchLevels(client: Client, cluster: Cluster): Promise<readonly number[]> {
   return await Promise.all(names.map(async (name) => (await client.status(cluster.node(name).info.grpcUrl)).level));
 }

@@ -2,7 +2,7 @@ import { type BackupEntry, type CallOptions, type Client, QuorateError } from "@
 import { type Transport, connectWith } from "@quorate/client/local";
 import { Owner, type Simulation, type Stream } from "@quorate/simulator/services";
 import type { ClientNetwork } from "@quorate/testing/internal";
-import { snapshotOf } from "../actors/operations.ts";
+import { readSnapshot } from "../actors/operations.ts";
 import { slowdownOf } from "./dimensions.ts";
 import { inProcess } from "./globals.ts";
 import type { History } from "./history.ts";
@@ -117,7 +117,7 @@ export function outcomeOf({ plan, simulation, count }: Context, error: unknown):
 
 /** Reads all registers in one snapshot. Resolves with undefined if a fault prevents it. */
 export function takeBackup(context: Context, { client }: ClientProcess): Promise<readonly BackupEntry[] | undefined> {
-  return snapshotOf(client).catch((error: unknown) => {
+  return readSnapshot(client).catch((error: unknown) => {
     // A backup fails if a member whose snapshot it reads crashes.
     if (!(error instanceof QuorateError && error.reason === "MEMBER_UNREACHABLE")) outcomeOf(context, error);
     return undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { matches, readArguments, UsageError } from "./arguments.ts";
+import { matchesPattern, readArguments, UsageError } from "./arguments.ts";
 
 describe("readArguments", () => {
   it("returns the defaults for an empty command line", () => {
@@ -51,6 +51,6 @@ describe("matchesPattern", () => {
     ["*", "anything", true],
     ["change/3.to", "change/3-to", false],
   ])("for pattern %s and name %s, returns %s", (pattern, name, expected) => {
-    expect(matches(pattern, name)).toBe(expected);
+    expect(matchesPattern(pattern, name)).toBe(expected);
   });
 });

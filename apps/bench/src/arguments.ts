@@ -35,26 +35,26 @@ const REPETITIONS_MAX = 100;
 
 /** Parses the command line. Throws a {@link UsageError}. */
 export function readArguments(argv: readonly string[]): Arguments | "help" {
-  const values = parsed(argv);
+  const values = parseFlags(argv);
   if (values.help === true) return "help";
   if (values.quick === true && values.full === true) throw new UsageError("--quick and --full are mutually exclusive");
   if (values.results === "") throw new UsageError("--results must be a directory, got an empty string");
   return {
     mode: values.quick === true ? "quick" : values.full === true ? "full" : "normal",
     results: values.results,
-    repetitions: values.repetitions === undefined ? undefined : repetitionsOf(values.repetitions),
+    repetitions: values.repetitions === undefined ? undefined : parseRepetitions(values.repetitions),
     only: values.only ?? [],
     list: values.list === true,
   };
 }
 
 /** Whether the whole name matches the pattern; `*` is a wildcard. */
-export function matches(pattern: string, name: string): boolean {
+export function matchesPattern(pattern: string, name: string): boolean {
   const parts = pattern.split("*").map((part) => part.replaceAll(/[.+?^${}()|[\]\\]/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`).test(name);
 }
 
-function parsed(argv: readonly string[]) {
+function parseFlags(argv: readonly string[]) {
   try {
     return parseArgs({
       args: [...argv],
@@ -74,7 +74,7 @@ function parsed(argv: readonly string[]) {
   }
 }
 
-function repetitionsOf(text: string): number {
+function parseRepetitions(text: string): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= 1 && value <= REPETITIONS_MAX) return value;
   throw new UsageError(`--repetitions must be an integer from 1 to ${REPETITIONS_MAX}, got ${JSON.stringify(text)}`);

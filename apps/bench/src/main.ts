@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readArguments, usage, UsageError } from "./arguments.ts";
-import { planOf } from "./plan.ts";
+import { buildPlan } from "./plan.ts";
 import { runPlan } from "./run.ts";
 
 const EXIT_FAILED = 1;
@@ -9,7 +9,7 @@ const EXIT_USAGE = 2;
 const EXIT_INTERRUPTED = 130;
 
 const startedAtMs = performance.now();
-const say = (line: string): void => {
+const log = (line: string): void => {
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1).padStart(7);
   process.stdout.write(`${seconds} s  ${line}\n`);
 };
@@ -32,15 +32,15 @@ async function main(argv: readonly string[]): Promise<number> {
       process.stdout.write(usage);
       return 0;
     }
-    const plan = planOf(given);
+    const plan = buildPlan(given);
     if (given.list) {
       process.stdout.write(plan.cells.map(({ id, title }) => `${id.padEnd(24)} ${title}\n`).join(""));
       return 0;
     }
     const folder = given.results === undefined ? fileURLToPath(new URL("../results", import.meta.url)) : given.results;
-    const broken = await runPlan(plan, { folder: resolve(folder), say });
-    if (broken.length === 0) return 0;
-    process.stderr.write(`bench: these cells failed and were not measured: ${broken.join(", ")}\n`);
+    const failedCells = await runPlan(plan, { folder: resolve(folder), log });
+    if (failedCells.length === 0) return 0;
+    process.stderr.write(`bench: these cells failed and were not measured: ${failedCells.join(", ")}\n`);
     return EXIT_FAILED;
   } catch (error) {
     if (error instanceof UsageError) {

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { readArguments, UsageError } from "./arguments.ts";
-import { type Plan, planOf } from "./plan.ts";
+import { type Plan, buildPlan } from "./plan.ts";
 
 function planFor(...given: string[]): Plan {
   const read = readArguments(given);
   if (read === "help") throw new Error("asked for help");
-  return planOf(read);
+  return buildPlan(read);
 }
 
 it("gives every cell a unique id", () => {

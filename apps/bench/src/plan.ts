@@ -1,10 +1,10 @@
-import { type Arguments, matches, type Mode, UsageError } from "./arguments.ts";
+import { type Arguments, matchesPattern, type Mode, UsageError } from "./arguments.ts";
 import { limitsCell } from "./limits/cell.ts";
 import { changeCell, changedKeys } from "./scenarios/change.ts";
 import { faultsCell } from "./scenarios/faults.ts";
 import { handoverCell, reclaimCell } from "./scenarios/locks.ts";
 import { membersCell } from "./scenarios/members.ts";
-import { idleCell, messageCell, messagings } from "./scenarios/messages.ts";
+import { idleCell, messageCell, messageWorkloads } from "./scenarios/messages.ts";
 import { repairCell } from "./scenarios/repair.ts";
 import { replicationCell } from "./scenarios/replication.ts";
 import { keyCounts, scaleCell } from "./scenarios/scale.ts";
@@ -33,36 +33,36 @@ export interface Plan {
 const SMALL = 128;
 const KIBIBYTE = 1024;
 
-const times: Readonly<Record<Mode, Omit<Plan, "mode" | "cells">>> = {
+const timings: Readonly<Record<Mode, Omit<Plan, "mode" | "cells">>> = {
   quick: { repetitions: 1, warmUpMs: 500, measureMs: 1_500, jitWarmUpMs: 0, keys: 3_000 },
   normal: { repetitions: 5, warmUpMs: 500, measureMs: 1_800, jitWarmUpMs: 12_000, keys: 10_000 },
   full: { repetitions: 5, warmUpMs: 2_000, measureMs: 6_000, jitWarmUpMs: 12_000, keys: 10_000 },
 };
 
 /** Builds the plan for a command line. Throws a {@link UsageError} if it selects no cell. */
-export function planOf({ mode, repetitions, only }: Arguments): Plan {
-  const all = cellsOf(mode);
-  const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matches(pattern, id)));
+export function buildPlan({ mode, repetitions, only }: Arguments): Plan {
+  const all = cellsForMode(mode);
+  const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matchesPattern(pattern, id)));
   if (cells.length === 0) {
     const names = all.map(({ id }) => id).join(", ");
     throw new UsageError(`--only ${only.join(" --only ")} matches no cell; the cells of this mode are: ${names}`);
   }
-  return { mode, cells, ...times[mode], repetitions: repetitions ?? times[mode].repetitions };
+  return { mode, cells, ...timings[mode], repetitions: repetitions ?? timings[mode].repetitions };
 }
 
 /** The cells that the normal and the full run share. */
-const whole: readonly Cell[] = [
+const commonCells: readonly Cell[] = [
   ...sharedInFlight.map(sharedCell),
   ...listedKeys.map(listCell),
   ...watcherCounts.map(watchCell),
   ...transfers.map(transferCell),
-  ...messagings.map(messageCell),
+  ...messageWorkloads.map(messageCell),
   ...applications.map(applicationCell),
   starvationCell(),
   witnessCell(),
 ];
 
-function cellsOf(mode: Mode): readonly Cell[] {
+function cellsForMode(mode: Mode): readonly Cell[] {
   switch (mode) {
     case "quick":
       return [
@@ -77,7 +77,7 @@ function cellsOf(mode: Mode): readonly Cell[] {
         throughputCell("hot", 1024, SMALL),
         throughputCell("list", 1, SMALL),
         throughputCell("list", 16, SMALL),
-        ...whole,
+        ...commonCells,
         faultsCell(),
         repairCell(),
         replicationCell(),
@@ -86,7 +86,7 @@ function cellsOf(mode: Mode): readonly Cell[] {
       return [
         faultsCell(),
         repairCell(),
-        ...whole,
+        ...commonCells,
         replicationCell(),
         wideAreaCell(),
         membersCell(),

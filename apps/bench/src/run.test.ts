@@ -8,10 +8,10 @@ import { runPlan } from "./run.ts";
 import type { Cell } from "./workloads/cell.ts";
 
 let folder = "";
-let said: string[];
+let logged: string[];
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-run-"));
-  said = [];
+  logged = [];
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
@@ -19,16 +19,16 @@ function cellOf(id: string, run: Cell["run"]): Cell {
   return { id, title: id, run };
 }
 
-function runOf(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<readonly string[]> {
+function runCells(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<readonly string[]> {
   const plan = { mode, cells, repetitions: 2, warmUpMs: 1, measureMs: 1, jitWarmUpMs: 0, keys: 1 };
-  return runPlan(plan, { folder, say: (line) => said.push(line) });
+  return runPlan(plan, { folder, log: (line) => logged.push(line) });
 }
 
 it("reports a failed cell and still measures the others", async () => {
   const broken = cellOf("put/1/128B", () => Promise.reject(new Error("no quorum")));
   const good = cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)]);
-  expect(await runOf([broken, good])).toEqual(["put/1/128B"]);
-  expect(said.join("\n")).toContain("no quorum");
+  expect(await runCells([broken, good])).toEqual(["put/1/128B"]);
+  expect(logged.join("\n")).toContain("no quorum");
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1\/128B +quorate session/);
 });
 
@@ -39,14 +39,14 @@ it("skips the cells that an earlier full run finished", async () => {
     return [sampleOf("quorate session", 1, 5)];
   });
   const later = cellOf("put/1/128B", async () => [sampleOf("quorate session", 1, 7)]);
-  await runOf([good]);
-  await runOf([good, later]);
+  await runCells([good]);
+  await runCells([good, later]);
   expect(runs).toBe(1);
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1[^]*put\/1/);
 });
 
 it("writes a table, a JSON file with every sample, and a chart", async () => {
-  await runOf([cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)])], "quick");
+  await runCells([cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)])], "quick");
   expect(readdirSync(folder).toSorted()).toEqual(["quick.json", "quick.svg", "quick.txt"]);
   const { machine, cells } = JSON.parse(readFileSync(join(folder, "quick.json"), "utf8")) as Record<string, unknown>;
   expect(machine).toMatchObject({ node: process.versions.node });

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Driver } from "./generators/driver.ts";
-import { dated } from "./generators/timestamps.ts";
+import { withTimestamp } from "./generators/timestamps.ts";
 import { etcdDriver } from "./generators/etcd.ts";
 import { etcd3Driver } from "./generators/etcd3.ts";
 import { keyOf } from "./generators/loops.ts";
 import { sessionDriver } from "./generators/session.ts";
-import { totalOf } from "./generators/transfer.ts";
+import { totalBalance } from "./generators/transfer.ts";
 import { unaryDriver } from "./generators/unary.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { findTools } from "./report/machine-facts.ts";
@@ -28,7 +28,7 @@ afterAll(() => testbed.close(), DEADLINE_MS);
 it.each(["put", "get", "modify"] as const)(
   "measures a %s with every contender that is installed",
   async (operation) => {
-    const noted: Sample[] = [];
+    const reported: Sample[] = [];
     const context: Context = {
       repetitions: 1,
       warmUpMs: 100,
@@ -36,11 +36,11 @@ it.each(["put", "get", "modify"] as const)(
       jitWarmUpMs: 0,
       tools,
       testbed,
-      note: (sample) => noted.push(sample),
-      say: () => undefined,
+      note: (sample) => reported.push(sample),
+      log: () => undefined,
     };
     const samples = await throughputCell(operation, 4, 128).run(context);
-    expect(noted).toEqual(samples);
+    expect(reported).toEqual(samples);
     expect(samples.map(({ contender }) => contender)).toEqual(contendersFor({ operation, inFlight: 4 }, { tools }));
     for (const { contender, metrics, errors } of samples) {
       expect(errors, contender).toEqual({});
@@ -62,7 +62,7 @@ it.each(applications)(
       tools,
       testbed,
       note: () => undefined,
-      say: () => undefined,
+      log: () => undefined,
     });
     const measured = samples.map(({ contender }) => contender);
     expect(measured).toContain("quorate clients");
@@ -79,7 +79,7 @@ it.each(applications)(
 it(
   "preserves the total balance across transfers with every driver",
   async () => {
-    for (const [name, driver] of await drivers()) {
+    for (const [name, driver] of await createDrivers()) {
       const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
       const balances = async (): Promise<readonly Uint8Array[]> =>
         (await driver.list(`${name}/few/`)).map(({ value }) => value);
@@ -89,7 +89,7 @@ it(
       await Promise.all(others.map((other) => driver.transfer([first, other], () => false)));
       const after = await balances();
       expect(after, name).not.toEqual(before);
-      expect(totalOf(after), name).toBe(totalOf(before));
+      expect(totalBalance(after), name).toBe(totalBalance(before));
       driver.close();
     }
   },
@@ -99,11 +99,13 @@ it(
 it(
   "delivers the final values to watchers with every driver that supports watches",
   async () => {
-    for (const [name, driver] of await drivers()) {
+    for (const [name, driver] of await createDrivers()) {
       if (driver.watch === undefined) continue;
       const keys = { prefix: `${name}/watched`, count: 10, digits: 1 };
       const watchers = await startWatchers(driver, { keys, watchers: 100, withinMs: DEADLINE_MS });
-      const puts = Array.from({ length: 10 }, (_, index) => driver.put(keyOf(keys, index), dated(Buffer.alloc(8))));
+      const puts = Array.from({ length: 10 }, (_, index) =>
+        driver.put(keyOf(keys, index), withTimestamp(Buffer.alloc(8))),
+      );
       const { operations, errors } = await watchers.record(0, Promise.all(puts));
       expect(errors, name).toEqual({});
       expect(operations, name).toBeLessThanOrEqual(100);
@@ -113,7 +115,7 @@ it(
   DEADLINE_MS,
 );
 
-async function drivers(): Promise<readonly (readonly [string, Driver])[]> {
+async function createDrivers(): Promise<readonly (readonly [string, Driver])[]> {
   const quorate = endpointsOf(await testbed.quorate());
   const ours = [
     ["session", sessionDriver(quorate)],

@@ -8,11 +8,11 @@ const REPLACED_WITHIN_MS = 60_000;
 const POLL_MS = 100;
 
 /** The steps of an automatic replacement that the caller provides. */
-export interface Failure {
+export interface VoterFailure {
   /** The name of the voter that fails. */
   readonly voter: string;
   readonly kill: () => Promise<void>;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   readonly stop: AbortSignal;
 }
 
@@ -22,7 +22,7 @@ export interface Failure {
  */
 export async function awaitReplacement(
   cluster: Cluster,
-  { voter, kill, say, stop }: Failure,
+  { voter, kill, log, stop }: VoterFailure,
 ): Promise<readonly AutopilotAttempt[]> {
   const survivors = cluster.running().filter(({ name }) => name !== voter);
   const client = connect({ endpoints: survivors.map(({ info }) => info.grpcUrl), tls: cluster.tls });
@@ -38,7 +38,7 @@ export async function awaitReplacement(
       }
       if (reason === shown || (reason !== "voter-unreachable" && state !== "changing")) continue;
       shown = reason;
-      say(`  autopilot is ${state}: ${explanation}`);
+      log(`  autopilot is ${state}: ${explanation}`);
     }
   } finally {
     client.close();

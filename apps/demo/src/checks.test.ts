@@ -12,9 +12,9 @@ import {
 import type { SentIncrements } from "./load.ts";
 import type { CounterState } from "./machines/counter.ts";
 
-const ALL_IN = "every acknowledged increment was applied";
+const ALL_APPLIED = "every acknowledged increment was applied";
 const ONCE = "no increment was applied twice";
-const NONE_INVENTED = "no rejected or unsent increment was applied";
+const NONE_UNEXPECTED = "no rejected or unsent increment was applied";
 const SUMS = "every counter equals the number of its increments";
 
 const sent = (book: Partial<SentIncrements> = {}): SentIncrements[] => [
@@ -23,28 +23,29 @@ const sent = (book: Partial<SentIncrements> = {}): SentIncrements[] => [
 const state = (changes: Partial<CounterState> = {}): Record<string, CounterState> => ({
   c: { value: 4, applied: { a: [[1, 4]] }, doubled: 0, doubledFirst: [], ...changes },
 });
-const failed = (checks: readonly Check[]): string[] => checks.filter(({ passed }) => !passed).map(({ claim }) => claim);
+const failedClaims = (checks: readonly Check[]): string[] =>
+  checks.filter(({ passed }) => !passed).map(({ claim }) => claim);
 
 describe("checkIncrements", () => {
   it("passes whether or not increments with an unknown outcome were applied", () => {
-    expect(failed(checkIncrements(sent(), state()))).toEqual([]);
-    expect(failed(checkIncrements(sent(), state({ value: 5, applied: { a: [[1, 5]] } })))).toEqual([]);
+    expect(failedClaims(checkIncrements(sent(), state()))).toEqual([]);
+    expect(failedClaims(checkIncrements(sent(), state({ value: 5, applied: { a: [[1, 5]] } })))).toEqual([]);
   });
 
   it("fails and names the increment if an acknowledged increment is lost", () => {
     const checks = checkIncrements(sent(), state({ value: 3, applied: { a: [[1, 3]] } }));
-    expect(failed(checks)).toEqual([ALL_IN]);
-    expect(checks.find(({ claim }) => claim === ALL_IN)?.detail).toBe("1: c a/4");
+    expect(failedClaims(checks)).toEqual([ALL_APPLIED]);
+    expect(checks.find(({ claim }) => claim === ALL_APPLIED)?.detail).toBe("1: c a/4");
   });
 
   it("fails if an entire counter is lost", () => {
-    expect(failed(checkIncrements(sent(), {}))).toEqual([ALL_IN]);
+    expect(failedClaims(checkIncrements(sent(), {}))).toEqual([ALL_APPLIED]);
   });
 
   it("fails if any increment was applied twice", () => {
     for (const doubledFirst of [["a/2"], ["a/3"]]) {
       const checks = checkIncrements(sent(), state({ value: 5, doubled: 1, doubledFirst }));
-      expect(failed(checks)).toEqual([ONCE]);
+      expect(failedClaims(checks)).toEqual([ONCE]);
       expect(checks.find(({ claim }) => claim === ONCE)?.detail).toBe(`1: c ${doubledFirst[0]}`);
     }
   });
@@ -59,28 +60,28 @@ describe("checkIncrements", () => {
         ],
       },
     });
-    expect(failed(checkIncrements(sent(), refused))).toEqual([NONE_INVENTED]);
+    expect(failedClaims(checkIncrements(sent(), refused))).toEqual([NONE_UNEXPECTED]);
     const stranger = state({ value: 5, applied: { a: [[1, 4]], b: [[1, 1]] } });
-    expect(failed(checkIncrements(sent(), stranger))).toEqual([NONE_INVENTED]);
+    expect(failedClaims(checkIncrements(sent(), stranger))).toEqual([NONE_UNEXPECTED]);
   });
 
   it("fails if a counter's value differs from the number of its increments", () => {
-    expect(failed(checkIncrements(sent(), state({ value: 3 })))).toEqual([SUMS]);
+    expect(failedClaims(checkIncrements(sent(), state({ value: 3 })))).toEqual([SUMS]);
   });
 });
 
 describe("checkLaunches", () => {
-  const told = { Lee: ["l1"], Ross: ["l1"] };
+  const reported = { Lee: ["l1"], Ross: ["l1"] };
   const launch = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
 
   it("passes if two different generals signed the launch", () => {
-    expect(failed(checkLaunches(launch(["Ross", "Lee"]), told))).toEqual([]);
+    expect(failedClaims(checkLaunches(launch(["Ross", "Lee"]), reported))).toEqual([]);
   });
 
   it.each([[["Lee"]], [["Lee", "Lee"]], [["Lee", "Ross", "Lee"]], [["Lee", "Kong"]], [[]]])(
     "fails if a launch was signed by %j",
     (by) => {
-      expect(failed(checkLaunches(launch(by), told))).toEqual([
+      expect(failedClaims(checkLaunches(launch(by), reported))).toEqual([
         "every launch had sign-offs from two different clients",
       ]);
     },
@@ -88,14 +89,14 @@ describe("checkLaunches", () => {
 
   it("fails if a launch that was reported to a general is undone or missing", () => {
     const claim = "every launch reported to a client happened";
-    expect(failed(checkLaunches(launch(null), told))).toContain(claim);
-    expect(failed(checkLaunches([{ id: "l2", state: { signed: [], launchedBy: ["Lee", "Ross"] } }], told))).toEqual([
-      claim,
-    ]);
+    expect(failedClaims(checkLaunches(launch(null), reported))).toContain(claim);
+    expect(
+      failedClaims(checkLaunches([{ id: "l2", state: { signed: [], launchedBy: ["Lee", "Ross"] } }], reported)),
+    ).toEqual([claim]);
   });
 
   it("fails if no launch happened", () => {
-    expect(failed(checkLaunches([], { Lee: [], Ross: [] }))).toHaveLength(1);
+    expect(failedClaims(checkLaunches([], { Lee: [], Ross: [] }))).toHaveLength(1);
   });
 });
 
@@ -129,7 +130,7 @@ describe("checkLoad", () => {
   });
 
   it("fails if a client made no progress in a phase or paused too long, and names the client and the phase", () => {
-    expect(failed(checkLoad([phase({})], ["Lee"], 1_000))).toEqual([]);
+    expect(failedClaims(checkLoad([phase({})], ["Lee"], 1_000))).toEqual([]);
     expect(checkLoad([phase({})], ["Lee", "Ross"], 1_000)[0]).toMatchObject({
       passed: false,
       detail: '1: Ross in "p"',

@@ -27,22 +27,22 @@ const OFFENDERS_SHOWN = 5;
 /** Compares the increments that were sent with those that the counters recorded. */
 export function checkIncrements(sent: readonly SentIncrements[], counters: Counters): readonly Check[] {
   const lost: string[] = [];
-  const invented: string[] = [];
-  let unknownIn = 0;
-  for (const book of sent) {
-    const applied = appliedBy(counters, book);
-    const label = (sequence: number): string => `${book.counter} ${book.client}/${sequence}`;
-    lost.push(...book.acknowledged.filter((sequence) => !contains(applied, sequence)).map(label));
-    const settled = book.unknown.filter((sequence) => contains(applied, sequence));
-    unknownIn += settled.length;
-    const allowed = new Set([...book.acknowledged, ...settled]);
-    invented.push(
-      ...numbersOf(applied)
+  const unexpected: string[] = [];
+  let unknownApplied = 0;
+  for (const increments of sent) {
+    const applied = appliedIntervals(counters, increments);
+    const label = (sequence: number): string => `${increments.counter} ${increments.client}/${sequence}`;
+    lost.push(...increments.acknowledged.filter((sequence) => !contains(applied, sequence)).map(label));
+    const settled = increments.unknown.filter((sequence) => contains(applied, sequence));
+    unknownApplied += settled.length;
+    const allowed = new Set([...increments.acknowledged, ...settled]);
+    unexpected.push(
+      ...expandIntervals(applied)
         .filter((sequence) => !allowed.has(sequence))
         .map(label),
     );
   }
-  invented.push(...strangers(sent, counters));
+  unexpected.push(...findUnknownSenders(sent, counters));
   const states = Object.entries(counters);
   const doubled = states.flatMap(([id, { doubledFirst }]) => doubledFirst.map((one) => `${id} ${one}`));
   const doubledCount = states.reduce((sum, [, state]) => sum + state.doubled, 0);
@@ -50,9 +50,9 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
     const sum = Object.values(state.applied).reduce((total, intervals) => total + size(intervals), 0) + state.doubled;
     return sum === state.value ? [] : [`${id} is ${state.value}, but has ${sum} increments`];
   });
-  const acknowledged = total(sent.map((book) => book.acknowledged.length));
-  const unknown = total(sent.map((book) => book.unknown.length));
-  const refused = total(sent.map((book) => book.refused.length));
+  const acknowledged = total(sent.map((increments) => increments.acknowledged.length));
+  const unknown = total(sent.map((increments) => increments.unknown.length));
+  const refused = total(sent.map((increments) => increments.refused.length));
   return [
     check("every acknowledged increment was applied", lost.length, lost, `${acknowledged} acknowledged`),
     check(
@@ -63,9 +63,9 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
     ),
     check(
       "no rejected or unsent increment was applied",
-      invented.length,
-      invented,
-      `${refused} rejected, none applied; ${unknown} with unknown outcome, ${unknownIn} applied`,
+      unexpected.length,
+      unexpected,
+      `${refused} rejected, none applied; ${unknown} with unknown outcome, ${unknownApplied} applied`,
     ),
     check(
       "every counter equals the number of its increments",
@@ -84,15 +84,15 @@ export function checkLaunches(
   const generals = new Set(Object.keys(launchedByGeneral));
   const states = new Map(launches.map(({ id, state }) => [id, state]));
   const launched = launches.filter(({ state }) => state.launchedBy !== null);
-  const unlawful = launched.filter(({ state }) => {
+  const invalid = launched.filter(({ state }) => {
     const by = new Set(state.launchedBy);
     return by.size !== 2 || state.launchedBy?.length !== 2 || [...by].some((general) => !generals.has(general));
   });
-  const untrue = Object.entries(launchedByGeneral).flatMap(([general, ids]) =>
+  const notLaunched = Object.entries(launchedByGeneral).flatMap(([general, ids]) =>
     ids.filter((id) => (states.get(id)?.launchedBy ?? null) === null).map((id) => `${general} saw ${id}`),
   );
   const seen = Object.entries(launchedByGeneral).map(([general, ids]) => `${general} saw ${ids.length}`);
-  const shown = unlawful.map(({ id, state }) => `${id} by ${state.launchedBy?.join(" and ")}`);
+  const shown = invalid.map(({ id, state }) => `${id} by ${state.launchedBy?.join(" and ")}`);
   const enough = launched.length === 0 ? ["no launch happened"] : shown;
   return [
     check(
@@ -101,7 +101,7 @@ export function checkLaunches(
       enough,
       `${launched.length} launches`,
     ),
-    check("every launch reported to a client happened", untrue.length, untrue, seen.join(", ")),
+    check("every launch reported to a client happened", notLaunched.length, notLaunched, seen.join(", ")),
   ];
 }
 
@@ -178,11 +178,11 @@ export function check(claim: string, failures: number, offenders: readonly strin
   return { passed: false, claim, detail: `${failures}: ${offenders.slice(0, OFFENDERS_SHOWN).join(", ")}${more}` };
 }
 
-function appliedBy(counters: Counters, { counter, client }: SentIncrements): Intervals {
+function appliedIntervals(counters: Counters, { counter, client }: SentIncrements): Intervals {
   return counters[counter]?.applied[client] ?? [];
 }
 
-function strangers(sent: readonly SentIncrements[], counters: Counters): string[] {
+function findUnknownSenders(sent: readonly SentIncrements[], counters: Counters): string[] {
   const known = new Set(sent.map(({ counter, client }) => `${counter} ${client}`));
   return Object.entries(counters).flatMap(([id, { applied }]) =>
     Object.keys(applied)
@@ -191,7 +191,7 @@ function strangers(sent: readonly SentIncrements[], counters: Counters): string[
   );
 }
 
-function numbersOf(intervals: Intervals): number[] {
+function expandIntervals(intervals: Intervals): number[] {
   return intervals.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
 }
 

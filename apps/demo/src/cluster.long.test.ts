@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { createCluster } from "./cluster.ts";
-import { DeadlineError, within } from "./deadline.ts";
+import { DeadlineError, withTimeout } from "./deadline.ts";
 import { spawnNode, startNode } from "./node-process.ts";
 
 // The tests start real processes, and the machine may be busy.
@@ -45,7 +45,7 @@ describe("process cluster harness", () => {
       const options = { name: "n1", directory: join(directory, "n1"), flags: [] };
       await expect(startNode(options)).rejects.toThrow(/n1 exited before it was ready \(exit code 64\)[^]*--form/);
       const spawned = spawnNode({ ...options, flags: ["--no-such-flag"] });
-      expect(await within("the node to end", 30_000, spawned.exited)).toEqual({ code: 64, signal: null });
+      expect(await withTimeout("the node to end", 30_000, spawned.exited)).toEqual({ code: 64, signal: null });
       expect(spawned.logs().join("\n")).toContain("--no-such-flag");
     } finally {
       await rm(directory, { recursive: true });
@@ -55,9 +55,9 @@ describe("process cluster harness", () => {
 
 describe("withTimeout", () => {
   it("rejects with a DeadlineError that names what timed out", async () => {
-    const late = within("the answer", 5, new Promise<never>(() => undefined));
+    const late = withTimeout("the answer", 5, new Promise<never>(() => undefined));
     await expect(late).rejects.toThrow(DeadlineError);
     await expect(late).rejects.toThrow(/0\.005 s .*the answer/);
-    expect(await within("the answer", 1_000, Promise.resolve(42))).toBe(42);
+    expect(await withTimeout("the answer", 1_000, Promise.resolve(42))).toBe(42);
   });
 });

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, QuorateError } from "@quorate/client";
 import { type Certificates, makeCertificates } from "./certificates.ts";
-import { within } from "./deadline.ts";
-import { lastLines, type NodeProcess, type ReadyNode, spawnNode, whenReady } from "./node-process.ts";
+import { withTimeout } from "./deadline.ts";
+import { formatLastLogLines, type NodeProcess, type ReadyNode, spawnNode, whenReady } from "./node-process.ts";
 import { freePort } from "./ports.ts";
 
 export interface ClusterOptions {
@@ -30,7 +30,7 @@ export interface NodeSettings {
 }
 
 /** An initial member. */
-export interface Founder extends NodeSettings {
+export interface InitialMember extends NodeSettings {
   readonly name: string;
   /** Added to the cluster's flags. Must not include a bootstrap flag. */
   readonly flags?: readonly string[];
@@ -46,7 +46,7 @@ export interface Cluster {
   /** The most recently started node with this name. Throws if there is none. */
   node(name: string): ReadyNode;
   /** Starts the nodes concurrently; the first forms the cluster and adds the others. Resolves when all are members. */
-  form(...founders: readonly Founder[]): Promise<void>;
+  form(...initialMembers: readonly InitialMember[]): Promise<void>;
   /** Starts one more node and resolves when it is ready. */
   start(name: string, flags: readonly string[], settings?: NodeSettings): Promise<ReadyNode>;
   /** Starts a node without waiting for it to become ready. The cluster still stops it and collects its log. */
@@ -102,7 +102,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     processes.push(node);
     return node;
   };
-  const listening = async (flags: readonly string[]): Promise<readonly string[]> => {
+  const withListenUrl = async (flags: readonly string[]): Promise<readonly string[]> => {
     if ([...options.flags, ...flags].some((flag) => flag.startsWith("--listen-url"))) return flags;
     return ["--listen-url", `${tls === undefined ? "http" : "https"}://127.0.0.1:${await freePort()}`, ...flags];
   };
@@ -116,18 +116,18 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
       return found;
     },
     spawn: spawnOne,
-    async form(...founders) {
+    async form(...initialMembers) {
       const bootstrapFlag = (index: number) => (index === 0 ? "--form" : "--standby");
-      const starting = founders.map(async ({ name, flags = [], ...settings }, index) =>
-        whenReady(spawnOne(name, [bootstrapFlag(index), ...(await listening(flags))], settings)),
+      const starting = initialMembers.map(async ({ name, flags = [], ...settings }, index) =>
+        whenReady(spawnOne(name, [bootstrapFlag(index), ...(await withListenUrl(flags))], settings)),
       );
       const ready = await Promise.all(starting);
       nodes.push(...ready);
       if (ready.length > 1)
-        await within("the initial members to form a cluster", MEMBERS_MS, addAllMembers(ready, tls));
+        await withTimeout("the initial members to form a cluster", MEMBERS_MS, addAllMembers(ready, tls));
     },
     async start(name, flags, settings) {
-      const node = await whenReady(spawnOne(name, await listening(flags), settings));
+      const node = await whenReady(spawnOne(name, await withListenUrl(flags), settings));
       nodes.push(node);
       return node;
     },
@@ -138,11 +138,11 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     },
     async close() {
       closed = true;
-      await Promise.allSettled(processes.filter((one) => one.running()).map((one) => endOf(one)));
+      await Promise.allSettled(processes.filter((one) => one.running()).map((one) => stopNode(one)));
       await rm(directory, { recursive: true, force: true });
       process.off("exit", atExit);
     },
-    logs: () => processes.map((node) => `${node.name}${lastLines(node.logs())}`).join("\n"),
+    logs: () => processes.map((node) => `${node.name}${formatLastLogLines(node.logs())}`).join("\n"),
   };
 }
 
@@ -157,8 +157,8 @@ async function addAllMembers(nodes: readonly ReadyNode[], tls: Cluster["tls"]): 
         () => true,
         (error: unknown) => {
           // A node that has just started may be slow to respond, so retry a rejected change, as a joining node does.
-          const isRefused = error instanceof QuorateError && error.outcome === "not-applied";
-          if (isRefused && performance.now() < endMs) return false;
+          const isRejected = error instanceof QuorateError && error.outcome === "not-applied";
+          if (isRejected && performance.now() < endMs) return false;
           throw error;
         },
       );
@@ -171,7 +171,7 @@ async function addAllMembers(nodes: readonly ReadyNode[], tls: Cluster["tls"]): 
   }
 }
 
-async function endOf(node: NodeProcess): Promise<void> {
+async function stopNode(node: NodeProcess): Promise<void> {
   // A paused process would not handle SIGTERM.
   node.resume();
   await node.stop();

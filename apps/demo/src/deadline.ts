@@ -7,13 +7,13 @@ export class DeadlineError extends Error {
 }
 
 /** Awaits a promise with a timeout. Rejects with a {@link DeadlineError} that names `what`. */
-export async function within<Value>(what: string, afterMs: number, promise: Promise<Value>): Promise<Value> {
+export async function withTimeout<Value>(what: string, afterMs: number, promise: Promise<Value>): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new DeadlineError(what, afterMs)), afterMs);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timeout]);
   } finally {
     clearTimeout(timer);
   }

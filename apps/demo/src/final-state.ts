@@ -11,7 +11,7 @@ import type { CounterState } from "./machines/counter.ts";
 import type { ReadyNode } from "./node-process.ts";
 
 const READ_WITHIN_MS = 10_000;
-const READS_AT_ONCE = 32;
+const READ_CONCURRENCY = 32;
 
 /** Reads every counter through each node separately, over REST. */
 export async function readCounters(
@@ -40,18 +40,18 @@ export async function readLaunches(clients: readonly Client[], ids: readonly str
       launches.push({ id, state: (await client.machine(icbm, id).get({ timeoutMs: READ_WITHIN_MS })).state });
     }
   };
-  await Promise.all(Array.from({ length: READS_AT_ONCE }, reader));
+  await Promise.all(Array.from({ length: READ_CONCURRENCY }, reader));
   return launches.toSorted((one, other) => (one.id < other.id ? -1 : 1));
 }
 
 async function readCounter(httpUrl: string, id: string, tls: Cluster["tls"]): Promise<CounterState> {
   const url = `${httpUrl}/v1/machines/counter/${encodeURIComponent(id)}`;
-  const { status, body } = await read(url, tls);
+  const { status, body } = await httpGet(url, tls);
   if (status !== 200) throw new Error(`GET ${url} returned ${status}: ${body.slice(0, 500)}`);
   return (JSON.parse(body) as { readonly state: CounterState }).state;
 }
 
-async function read(url: string, tls: Cluster["tls"]): Promise<{ readonly status?: number; readonly body: string }> {
+async function httpGet(url: string, tls: Cluster["tls"]): Promise<{ readonly status?: number; readonly body: string }> {
   const signal = AbortSignal.timeout(READ_WITHIN_MS);
   if (tls === undefined) {
     const response = await fetch(url, { signal });

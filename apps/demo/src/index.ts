@@ -2,11 +2,11 @@ export {
   type Cluster,
   type ClusterOptions,
   createCluster,
-  type Founder,
+  type InitialMember,
   type NodeSettings,
   startCluster,
 } from "./cluster.ts";
-export { within } from "./deadline.ts";
+export { withTimeout } from "./deadline.ts";
 export { machineFiles } from "./machine-files.ts";
 export {
   type Exit,

@@ -1,7 +1,7 @@
 import { type Client, connect, type QuorateError } from "@quorate/client";
 import type { Statistics } from "./statistics.ts";
 import type { Cluster } from "./cluster.ts";
-import { within } from "./deadline.ts";
+import { withTimeout } from "./deadline.ts";
 import { type LoadOptions, runGeneral, runIncrements, type SentIncrements } from "./load.ts";
 
 /** The record of the load, for the checks. */
@@ -19,7 +19,7 @@ export interface LoadClients {
   /** Starts a client that increments the counters through this node until the load ends. */
   addIncrements(node: string): void;
   /** Rejects if a client throws an unexpected error; never resolves. */
-  readonly broken: Promise<never>;
+  readonly unexpectedError: Promise<never>;
   /** Ends the load; resolves when every client has finished its last operation. */
   finish(): Promise<LoadResult>;
   /** Ends the load immediately after a failure, and discards the clients' results. */
@@ -42,15 +42,15 @@ export function createLoadClients(
   const generals: Promise<readonly [string, readonly string[]]>[] = [];
   const incrementers: Promise<readonly SentIncrements[]>[] = [];
   const clients: Client[] = [];
-  const { promise: broken, reject } = Promise.withResolvers<never>();
-  broken.catch(() => undefined);
+  const { promise: unexpectedError, reject } = Promise.withResolvers<never>();
+  unexpectedError.catch(() => undefined);
 
   const options: LoadOptions = {
     statistics,
     now,
     stop: stop.signal,
     onError: (client, error) => {
-      if (errors.length < ERRORS_KEPT_MAX) errors.push(inWords(client, error, now()));
+      if (errors.length < ERRORS_KEPT_MAX) errors.push(formatClientError(client, error, now()));
     },
   };
   const clientFor = (node: string): Client => {
@@ -61,24 +61,24 @@ export function createLoadClients(
   const close = (): void => {
     for (const client of clients) client.close();
   };
-  const watched = <Result>(work: Promise<Result>): Promise<Result> => {
+  const reportRejection = <Result>(work: Promise<Result>): Promise<Result> => {
     work.catch(reject);
     return work;
   };
   return {
     addGeneral(general, node) {
       const play = runGeneral(general, clientFor(node), options);
-      generals.push(watched(play.then((launched) => [general, launched] as const)));
+      generals.push(reportRejection(play.then((launched) => [general, launched] as const)));
     },
     addIncrements(node) {
-      incrementers.push(watched(runIncrements(`via-${node}`, clientFor(node), counters, options)));
+      incrementers.push(reportRejection(runIncrements(`via-${node}`, clientFor(node), counters, options)));
     },
-    broken,
+    unexpectedError,
     async finish() {
       stop.abort();
       try {
         const all = Promise.all([Promise.all(generals), Promise.all(incrementers)]);
-        const [launched, sent] = await within("the pending operations to finish", FINISH_WITHIN_MS, all);
+        const [launched, sent] = await withTimeout("the pending operations to finish", FINISH_WITHIN_MS, all);
         return { sent: sent.flat(), launchedByGeneral: Object.fromEntries(launched), errors };
       } finally {
         close();
@@ -91,6 +91,6 @@ export function createLoadClients(
   };
 }
 
-function inWords(client: string, { reason, outcome, message }: QuorateError, atMs: number): string {
+function formatClientError(client: string, { reason, outcome, message }: QuorateError, atMs: number): string {
   return `${(atMs / 1_000).toFixed(1)} s ${client}: ${message} [${reason}, outcome: ${outcome}]`;
 }

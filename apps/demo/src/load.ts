@@ -37,11 +37,11 @@ const AFTER_FAILURE_MS = 20;
 export async function runGeneral(general: string, client: Client, options: LoadOptions): Promise<readonly string[]> {
   const { statistics, now, stop } = options;
   const launched: string[] = [];
-  statistics.enter(general, now());
+  statistics.addClient(general, now());
   for (let turn = 0; !stop.aborted; turn += 1) {
     const id = launchId(launched.length + 1);
     const transition = turn % 2 === 0 ? "unsign" : "sign";
-    const result = await attempt(general, options, () =>
+    const result = await tryOperation(general, options, () =>
       client.machine(icbm, id).execute(transition, { general }, { timeoutMs: OPERATION_MS }),
     );
     if (result.kind === "acknowledged" && result.output.launched) {
@@ -50,7 +50,7 @@ export async function runGeneral(general: string, client: Client, options: LoadO
     }
     await sleep(THINKING_MS);
   }
-  statistics.leave(general, now());
+  statistics.removeClient(general, now());
   return launched;
 }
 
@@ -70,39 +70,39 @@ export async function runIncrements(
   options: LoadOptions,
 ): Promise<readonly SentIncrements[]> {
   const { statistics, now, stop } = options;
-  const books = counters.map((id) => ({ client: name, counter: id, ...emptyBook() }));
-  statistics.enter(name, now());
+  const records = counters.map((id) => ({ client: name, counter: id, ...emptyRecord() }));
+  statistics.addClient(name, now());
   for (let turn = 0; !stop.aborted; turn += 1) {
-    const book = books[turn % books.length];
-    if (book === undefined) throw new Error("there are no counters to increment");
-    const sequence = book.acknowledged.length + book.unknown.length + 1;
+    const record = records[turn % records.length];
+    if (record === undefined) throw new Error("there are no counters to increment");
+    const sequence = record.acknowledged.length + record.unknown.length + 1;
     let refused: boolean;
     do {
-      const result = await attempt(name, options, () =>
+      const result = await tryOperation(name, options, () =>
         client
-          .machine(counter, book.counter)
+          .machine(counter, record.counter)
           .execute("increment", { client: name, sequence }, { timeoutMs: OPERATION_MS }),
       );
       refused = result.kind === "not-applied";
-      if (result.kind === "acknowledged") book.acknowledged.push(sequence);
-      else if (result.kind === "unknown") book.unknown.push(sequence);
+      if (result.kind === "acknowledged") record.acknowledged.push(sequence);
+      else if (result.kind === "unknown") record.unknown.push(sequence);
     } while (refused && !stop.aborted);
-    if (refused) book.refused.push(sequence);
+    if (refused) record.refused.push(sequence);
   }
-  statistics.leave(name, now());
-  return books;
+  statistics.removeClient(name, now());
+  return records;
 }
 
-type Attempt<Output> =
+type OperationResult<Output> =
   | { readonly kind: "acknowledged"; readonly output: Output }
   | { readonly kind: "not-applied" }
   | { readonly kind: "unknown" };
 
-async function attempt<Output>(
+async function tryOperation<Output>(
   client: string,
   { statistics, now, onError }: LoadOptions,
   operation: () => Promise<{ readonly output: Output }>,
-): Promise<Attempt<Output>> {
+): Promise<OperationResult<Output>> {
   try {
     const { output } = await operation();
     statistics.acknowledge(client, now());
@@ -110,13 +110,13 @@ async function attempt<Output>(
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
     const kind = error.outcome === "not-applied" ? "not-applied" : "unknown";
-    statistics.fail(kind);
+    statistics.recordFailure(kind);
     onError(client, error);
     await sleep(AFTER_FAILURE_MS);
     return { kind };
   }
 }
 
-function emptyBook(): { acknowledged: number[]; unknown: number[]; refused: number[] } {
+function emptyRecord(): { acknowledged: number[]; unknown: number[]; refused: number[] } {
   return { acknowledged: [], unknown: [], refused: [] };
 }

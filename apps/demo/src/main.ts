@@ -2,9 +2,9 @@ import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
 import { type Cluster, createCluster } from "./cluster.ts";
-import { within } from "./deadline.ts";
+import { withTimeout } from "./deadline.ts";
 import { machineFiles } from "./machine-files.ts";
-import { checkLine, phaseLine, totals, writeReport } from "./report.ts";
+import { formatCheck, formatPhase, totals, writeReport } from "./report.ts";
 import { COUNTERS, type RunResult, runScenario } from "./scenario.ts";
 
 interface Options {
@@ -28,7 +28,7 @@ const RUN_WITHIN_MS = 300_000;
 
 const startedAtMs = performance.now();
 const now = (): number => performance.now() - startedAtMs;
-const say = (line: string): void => void process.stdout.write(`${(now() / 1_000).toFixed(1).padStart(5)} s  ${line}\n`);
+const log = (line: string): void => void process.stdout.write(`${(now() / 1_000).toFixed(1).padStart(5)} s  ${line}\n`);
 
 // A closed stdout must not prevent the checks or the cleanup.
 process.stdout.on("error", () => undefined);
@@ -41,17 +41,17 @@ async function main(argv: readonly string[]): Promise<number> {
     return 0;
   }
   if (options === undefined) return EXIT_USAGE;
-  const interruption = interrupted();
+  const interruption = waitForInterrupt();
   const stop = new AbortController();
   const cluster = await createCluster({
     flags: machineFiles.flatMap((file) => ["--machines", file]),
     tls: options.tls,
   });
   try {
-    const run = within("the demo", RUN_WITHIN_MS, runMainJob(cluster, options, stop.signal));
+    const run = withTimeout("the demo", RUN_WITHIN_MS, runMainJob(cluster, options, stop.signal));
     const code = await Promise.race([run, interruption]);
     if (code !== "interrupted" && options.keep) {
-      explainUse(cluster);
+      printExampleCommands(cluster);
       await interruption;
     }
     if (code !== "interrupted") return code;
@@ -70,36 +70,36 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 async function runMainJob(cluster: Cluster, options: Options, stop: AbortSignal): Promise<number> {
-  say("starting three node processes: n1 forms a cluster, then n2 and n3 join it");
+  log("starting three node processes: n1 forms a cluster, then n2 and n3 join it");
   for (const name of ["n1", "n2", "n3"]) {
     const { info } = await cluster.start(name, name === "n1" ? ["--form"] : ["--join", cluster.endpoints().join(",")]);
-    say(`  ${name} is ready: gRPC ${info.grpcUrl}, REST ${info.httpUrl}`);
+    log(`  ${name} is ready: gRPC ${info.grpcUrl}, REST ${info.httpUrl}`);
   }
-  say("workload 1: clients Lee (through n1) and Ross (through n2) sign off on launches, which need both sign-offs");
-  say(`workload 2: one client per node increments the counters ${COUNTERS.join(", ")}`);
-  const result = await runScenario({ cluster, now, say, stop, onPhase: (phase) => say(phaseLine(phase)) });
-  const passed = conclude(result);
+  log("workload 1: clients Lee (through n1) and Ross (through n2) sign off on launches, which need both sign-offs");
+  log(`workload 2: one client per node increments the counters ${COUNTERS.join(", ")}`);
+  const result = await runScenario({ cluster, now, log, stop, onPhase: (phase) => log(formatPhase(phase)) });
+  const passed = printSummary(result);
   if (options.report !== undefined) {
     await writeReport(options.report, result, now());
-    say(`report written to ${options.report}`);
+    log(`report written to ${options.report}`);
   }
   return passed ? 0 : 1;
 }
 
-function conclude({ phases, checks, load }: RunResult): boolean {
+function printSummary({ phases, checks, load }: RunResult): boolean {
   const { operations, longestPauseMs, longestPauseClient } = totals(phases);
   const pause = `${Math.round(longestPauseMs)} ms (${longestPauseClient})`;
-  say(`${operations} operations in total; the longest client pause was ${pause}`);
+  log(`${operations} operations in total; the longest client pause was ${pause}`);
   const failures = checks.filter(({ passed }) => !passed).length;
-  process.stdout.write(`\n${checks.map((check) => `${checkLine(check)}\n`).join("")}\n`);
+  process.stdout.write(`\n${checks.map((check) => `${formatCheck(check)}\n`).join("")}\n`);
   if (failures > 0 && load.errors.length > 0) {
     process.stdout.write(`First client errors:\n${load.errors.slice(0, 10).join("\n")}\n`);
   }
-  say(failures === 0 ? `all ${checks.length} checks passed` : `${failures} of ${checks.length} checks FAILED`);
+  log(failures === 0 ? `all ${checks.length} checks passed` : `${failures} of ${checks.length} checks FAILED`);
   return failures === 0;
 }
 
-function explainUse(cluster: Cluster): void {
+function printExampleCommands(cluster: Cluster): void {
   const { info } = cluster.running()[0] ?? {};
   if (info === undefined) return;
   // A client discovers the other endpoints from one. Only `endpoint status` needs all of them.
@@ -126,7 +126,7 @@ The cluster runs until you press Ctrl-C. Try these commands in another terminal,
 }
 
 /** Resolves at the first SIGINT, SIGTERM or SIGHUP. A second signal exits immediately, which kills the nodes. */
-async function interrupted(): Promise<"interrupted"> {
+async function waitForInterrupt(): Promise<"interrupted"> {
   return await new Promise((done) => {
     let count = 0;
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { DeadlineError, within } from "./deadline.ts";
+import { DeadlineError, withTimeout } from "./deadline.ts";
 
 /** The line a node prints when it is ready. */
 export interface ReadyInfo {
@@ -76,10 +76,10 @@ export function quorateScript(): string {
 /** Starts a node and does not wait; for nodes that are expected not to become ready. */
 export function spawnNode(options: NodeOptions): NodeProcess {
   const { name, directory, script = quorateScript(), by = [] } = options;
-  const [command = "", ...words] = [...by, process.execPath, script, "start", ...nodeFlags(options)];
-  const child = spawn(command, words, {
+  const [command = "", ...args] = [...by, process.execPath, script, "start", ...nodeFlags(options)];
+  const child = spawn(command, args, {
     stdio: ["ignore", "pipe", "pipe"],
-    env: { ...withoutSettings(process.env), ...options.env },
+    env: { ...withoutQuorateVariables(process.env), ...options.env },
   });
   const logs: string[] = [];
   const log = (line: string): void => {
@@ -93,17 +93,17 @@ export function spawnNode(options: NodeOptions): NodeProcess {
     });
     child.once("close", (code, signal) => resolve({ code, signal }));
   });
-  const ready = readyLine(child.stdout, log);
+  const ready = waitForReadyLine(child.stdout, log);
   forEachLine(child.stderr, log);
   const signal = async (chosen: NodeJS.Signals, withinMs: number): Promise<Exit> => {
     child.kill(chosen);
-    return await within(`${name} to exit after ${chosen}`, withinMs, exited);
+    return await withTimeout(`${name} to exit after ${chosen}`, withinMs, exited);
   };
   const node: NodeProcess = {
     name,
     directory,
     pid: child.pid,
-    ready: Promise.race([ready, exited.then((exit) => Promise.reject(endedEarly(name, exit, logs)))]),
+    ready: Promise.race([ready, exited.then((exit) => Promise.reject(earlyExitError(name, exit, logs)))]),
     exited,
     running: () => child.exitCode === null && child.signalCode === null && child.pid !== undefined,
     logs: () => logs,
@@ -132,21 +132,22 @@ export async function startNode(options: NodeOptions): Promise<ReadyNode> {
 /** Waits up to a minute for the node to become ready. Otherwise kills it, and rejects with its last log lines. */
 export async function whenReady(node: NodeProcess): Promise<ReadyNode> {
   try {
-    return { ...node, info: await within(`${node.name} to become ready`, READY_WITHIN_MS, node.ready) };
+    return { ...node, info: await withTimeout(`${node.name} to become ready`, READY_WITHIN_MS, node.ready) };
   } catch (error) {
     if (node.running()) await node.kill();
-    if (error instanceof DeadlineError) throw new Error(`${error.message}${lastLines(node.logs())}`, { cause: error });
+    if (error instanceof DeadlineError)
+      throw new Error(`${error.message}${formatLastLogLines(node.logs())}`, { cause: error });
     throw error;
   }
 }
 
 /** Formats the last log lines as the suffix of an error message. */
-export function lastLines(logs: readonly string[]): string {
+export function formatLastLogLines(logs: readonly string[]): string {
   return logs.length === 0 ? "; it logged nothing" : `; last log lines:\n${logs.slice(-LOG_LINES_SHOWN).join("\n")}`;
 }
 
 /** Formats an exit status, such as `SIGKILL` or `exit code 5`. */
-export function exitInWords({ code, signal }: Exit): string {
+export function formatExit({ code, signal }: Exit): string {
   return signal ?? `exit code ${code}`;
 }
 
@@ -159,13 +160,13 @@ function nodeFlags({ name, directory, flags }: NodeOptions): string[] {
 }
 
 /** Every server flag is also an environment variable, so inherited variables would change the node's settings. */
-function withoutSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+function withoutQuorateVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(
     Object.entries(env).filter(([name]) => !name.startsWith("QUORATE_") && name !== "NODE_OPTIONS"),
   );
 }
 
-function readyLine(stdout: Readable, log: (line: string) => void): Promise<ReadyInfo> {
+function waitForReadyLine(stdout: Readable, log: (line: string) => void): Promise<ReadyInfo> {
   return new Promise((resolve) => {
     forEachLine(stdout, (line) => {
       const info = parseReady(line);
@@ -188,6 +189,6 @@ function forEachLine(stream: Readable, act: (line: string) => void): void {
   createInterface({ input: stream }).on("line", act);
 }
 
-function endedEarly(name: string, exit: Exit, logs: readonly string[]): Error {
-  return new Error(`${name} exited before it was ready (${exitInWords(exit)})${lastLines(logs)}`);
+function earlyExitError(name: string, exit: Exit, logs: readonly string[]): Error {
+  return new Error(`${name} exited before it was ready (${formatExit(exit)})${formatLastLogLines(logs)}`);
 }

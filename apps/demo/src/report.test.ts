@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Phase } from "./statistics.ts";
-import { checkLine, phaseLine, totals, writeReport } from "./report.ts";
+import { formatCheck, formatPhase, totals, writeReport } from "./report.ts";
 
 const PHASES: readonly Phase[] = [
   {
@@ -32,9 +32,9 @@ const PHASES: readonly Phase[] = [
 
 describe("demo report", () => {
   it("formats each check and each phase as one line", () => {
-    expect(checkLine({ passed: true, claim: "all is well", detail: "3" })).toBe("PASS all is well (3)");
-    expect(checkLine({ passed: false, claim: "all is well", detail: "1: x" })).toBe("FAIL all is well (1: x)");
-    expect(PHASES.map(phaseLine)).toEqual([
+    expect(formatCheck({ passed: true, claim: "all is well", detail: "3" })).toBe("PASS all is well (3)");
+    expect(formatCheck({ passed: false, claim: "all is well", detail: "1: x" })).toBe("FAIL all is well (1: x)");
+    expect(PHASES.map(formatPhase)).toEqual([
       "  100 operations in 2.0 s, 50 per second; longest pause 30 ms (Lee); 1 not applied, 2 with unknown outcome",
       "  5 operations in 1.0 s, 5 per second; longest pause 900 ms (Ross); no failures",
     ]);

@@ -4,12 +4,12 @@ import type { Phase } from "./statistics.ts";
 import type { Check } from "./checks.ts";
 import type { RunResult } from "./scenario.ts";
 
-export function checkLine({ passed, claim, detail }: Check): string {
+export function formatCheck({ passed, claim, detail }: Check): string {
   return `${passed ? "PASS" : "FAIL"} ${claim} (${detail})`;
 }
 
 /** The summary that is printed after a phase. */
-export function phaseLine(phase: Phase): string {
+export function formatPhase(phase: Phase): string {
   const seconds = lengthMs(phase) / 1_000;
   const rate = Math.round(phase.operations / Math.max(seconds, 0.001));
   const { notApplied, unknown, operations, longestPauseMs, longestPauseClient } = phase;

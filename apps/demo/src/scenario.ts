@@ -16,11 +16,11 @@ import {
 } from "./checks.ts";
 import type { Cluster } from "./cluster.ts";
 import { type LoadClients, createLoadClients, type LoadResult } from "./load-clients.ts";
-import { within } from "./deadline.ts";
+import { withTimeout } from "./deadline.ts";
 import { readCounters, readLaunches } from "./final-state.ts";
 import { launchId } from "./load.ts";
 import icbm from "./machines/icbm.ts";
-import { type Exit, exitInWords } from "./node-process.ts";
+import { type Exit, formatExit } from "./node-process.ts";
 import { type ExitMonitor, createExitMonitor } from "./exit-monitor.ts";
 
 /** The statistics and check results of a run. */
@@ -31,12 +31,12 @@ export interface RunResult {
 }
 
 /** The cluster, clock and output of a scenario. */
-export interface Stage {
+export interface ScenarioContext {
   readonly cluster: Cluster;
   /** Milliseconds since the start. */
   readonly now: () => number;
   /** Prints a progress message. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** Called at the end of each phase. */
   readonly onPhase: (phase: Phase) => void;
   /** Aborted to cancel the run. */
@@ -66,8 +66,8 @@ const REMOVED_EXIT_MS = 20_000;
 const PAUSE_MAX_MS = 10_000;
 
 /** Runs the demo on the members n1, n2 and n3: load, a kill, four membership changes, an automatic replacement, and the checks. */
-export async function runScenario(stage: Stage): Promise<RunResult> {
-  const { cluster, now } = stage;
+export async function runScenario(context: ScenarioContext): Promise<RunResult> {
+  const { cluster, now } = context;
   const statistics = createStatistics();
   const loadClients = createLoadClients(cluster, statistics, now, COUNTERS);
   const exitMonitor = createExitMonitor();
@@ -75,26 +75,26 @@ export async function runScenario(stage: Stage): Promise<RunResult> {
   let load: LoadResult | undefined;
   try {
     const changes = await Promise.race([
-      playPhases(stage, statistics, loadClients, exitMonitor),
-      loadClients.broken,
-      exitMonitor.lost,
+      runPhases(context, statistics, loadClients, exitMonitor),
+      loadClients.unexpectedError,
+      exitMonitor.unexpectedExit,
     ]);
     load = await loadClients.finish();
-    return { phases: statistics.phases(), load, checks: await runChecks(stage, statistics, load, changes) };
+    return { phases: statistics.phases(), load, checks: await runChecks(context, statistics, load, changes) };
   } finally {
     if (load === undefined) loadClients.abandon();
     exitMonitor.end();
   }
 }
 
-async function playPhases(
-  stage: Stage,
+async function runPhases(
+  context: ScenarioContext,
   statistics: Statistics,
   loadClients: LoadClients,
   exitMonitor: ExitMonitor,
 ): Promise<Changes> {
-  const { cluster } = stage;
-  const phase = phaseRunner(stage, statistics);
+  const { cluster } = context;
+  const phase = phaseRunner(context, statistics);
   const startStandby = async (name: string): Promise<string> => {
     const node = await cluster.start(name, ["--standby"]);
     exitMonitor.add(node);
@@ -104,54 +104,58 @@ async function playPhases(
     loadClients.addGeneral("Lee", "n1");
     loadClients.addGeneral("Ross", "n2");
     for (const { name } of cluster.running()) loadClients.addIncrements(name);
-    await giveOrders(cluster);
+    await createLaunchOrders(cluster);
   });
   await phase("kill -9 n2, the node that Ross uses", PHASE_MS, async () => {
-    exitMonitor.release("n2");
+    exitMonitor.allowExit("n2");
     await cluster.node("n2").kill();
   });
   await phase("add n4 and n5", PHASE_MS, async () => {
     for (const name of ["n4", "n5"]) {
       const members = cluster.endpoints();
       const url = await startStandby(name);
-      await change(stage, `add ${name}`, members, (client, options) => client.addMember(name, url, options));
+      await changeMembership(context, `add ${name}`, members, (client, options) =>
+        client.addMember(name, url, options),
+      );
       loadClients.addIncrements(name);
     }
   });
   await phase("remove the failed node n2", PHASE_MS, async () => {
-    await change(stage, "remove n2", cluster.endpoints(), (client, options) => client.removeMember("n2", options));
+    await changeMembership(context, "remove n2", cluster.endpoints(), (client, options) =>
+      client.removeMember("n2", options),
+    );
     await rm(cluster.node("n2").directory, { recursive: true });
   });
   const removed = await phase("replace n1, the node that Lee uses, with n6", PHASE_MS, async () => {
     const members = cluster.endpoints();
     const url = await startStandby("n6");
-    exitMonitor.release("n1");
-    await change(stage, "replace n1 with n6", members, (client, options) =>
+    exitMonitor.allowExit("n1");
+    await changeMembership(context, "replace n1 with n6", members, (client, options) =>
       client.replaceMember("n1", "n6", url, options),
     );
     loadClients.addIncrements("n6");
-    const exit = await within("the removed node n1 to exit", REMOVED_EXIT_MS, cluster.node("n1").exited);
+    const exit = await withTimeout("the removed node n1 to exit", REMOVED_EXIT_MS, cluster.node("n1").exited);
     await rm(cluster.node("n1").directory, { recursive: true });
     return exit;
   });
   const autopilotHistory = await phase("kill -9 n3; autopilot replaces it with the standby n7", PHASE_MS, async () => {
     exitMonitor.add(await cluster.start("n7", ["--join", cluster.endpoints().join(","), "--role", "standby"]));
     loadClients.addIncrements("n7");
-    exitMonitor.release("n3");
+    exitMonitor.allowExit("n3");
     const kill = async (): Promise<void> => void (await cluster.node("n3").kill());
-    return await awaitReplacement(cluster, { ...stage, voter: "n3", kill });
+    return await awaitReplacement(cluster, { ...context, voter: "n3", kill });
   });
   await phase("four members (n4 to n7), steady load", STEADY_MS, async () => undefined);
   return { removed, autopilotHistory };
 }
 
 /** Returns a function that runs one phase for at least `lengthMs`, and reports its statistics. */
-function phaseRunner({ now, stop, say, onPhase }: Stage, statistics: Statistics) {
+function phaseRunner({ now, stop, log, onPhase }: ScenarioContext, statistics: Statistics) {
   return async <Result>(name: string, lengthMs: number, act: () => Promise<Result>): Promise<Result> => {
     stop.throwIfAborted();
     const endsAtMs = now() + lengthMs;
     statistics.beginPhase(name, now());
-    say(`${name} …`);
+    log(`${name} …`);
     const result = await act();
     await sleep(Math.max(0, endsAtMs - now()), undefined, { signal: stop });
     statistics.end(now());
@@ -162,7 +166,7 @@ function phaseRunner({ now, stop, say, onPhase }: Stage, statistics: Statistics)
 }
 
 /** General Lee gives two orders that expire; General Ross signs one of them. */
-async function giveOrders(cluster: Cluster): Promise<void> {
+async function createLaunchOrders(cluster: Cluster): Promise<void> {
   const client = connect({ endpoints: cluster.endpoints(), tls: cluster.tls });
   try {
     for (const id of Object.values(ORDERS)) {
@@ -174,8 +178,8 @@ async function giveOrders(cluster: Cluster): Promise<void> {
   }
 }
 
-async function change(
-  { cluster, now, say }: Stage,
+async function changeMembership(
+  { cluster, now, log }: ScenarioContext,
   name: string,
   endpoints: readonly string[],
   act: (client: Client, options: ChangeOptions) => Promise<unknown>,
@@ -188,8 +192,8 @@ async function change(
   };
   try {
     // A backstop in case the client does not honor its own timeout.
-    await within("the membership change", CHANGE_MS + 5_000, act(client, { onProgress, timeoutMs: CHANGE_MS }));
-    say(
+    await withTimeout("the membership change", CHANGE_MS + 5_000, act(client, { onProgress, timeoutMs: CHANGE_MS }));
+    log(
       `  ${name}: ${steps.join(", ").toLowerCase().replaceAll("_", "-")} in ${((now() - startedAtMs) / 1_000).toFixed(1)} s`,
     );
   } catch (error) {
@@ -200,22 +204,22 @@ async function change(
 }
 
 async function runChecks(
-  stage: Stage,
+  context: ScenarioContext,
   statistics: Statistics,
   load: LoadResult,
   { removed, autopilotHistory }: Changes,
 ): Promise<readonly Check[]> {
-  const { cluster } = stage;
+  const { cluster } = context;
   const nodes = cluster.running();
-  stage.say(`reading the final state through ${nodes.map(({ name }) => name).join(", ")} …`);
+  context.log(`reading the final state through ${nodes.map(({ name }) => name).join(", ")} …`);
   const clients = nodes.map(({ name }) => connect({ endpoints: cluster.endpoints(name), tls: cluster.tls }));
   try {
     const seen = Object.values(load.launchedByGeneral);
     // The launch after the last one a general saw may have happened just when the load ended.
     const count = Math.max(0, ...seen.map((ids) => ids.length)) + 1;
     const ids = Array.from({ length: count }, (_, index) => launchId(index + 1));
-    const launches = await within("the launches to be read", CHANGE_MS, readLaunches(clients, ids));
-    const countersByNode = await within(
+    const launches = await withTimeout("the launches to be read", CHANGE_MS, readLaunches(clients, ids));
+    const countersByNode = await withTimeout(
       "the counters to be read",
       CHANGE_MS,
       readCounters(nodes, COUNTERS, cluster.tls),
@@ -240,7 +244,7 @@ async function runChecks(
       check(
         "the removed node shut down with exit code 0",
         removed.code === 0 ? 0 : 1,
-        [`it exited with ${exitInWords(removed)}`],
+        [`it exited with ${formatExit(removed)}`],
         "n1",
       ),
       ...checkLoad(statistics.phases(), firstClients, PAUSE_MAX_MS),

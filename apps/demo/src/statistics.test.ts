@@ -5,13 +5,13 @@ describe("Statistics", () => {
   it("counts operations and failures in the phase they end in", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
-    statistics.enter("a", 0);
+    statistics.addClient("a", 0);
     statistics.acknowledge("a", 10);
-    statistics.fail("unknown");
+    statistics.recordFailure("unknown");
     statistics.beginPhase("two", 20);
     statistics.acknowledge("a", 30);
     statistics.acknowledge("a", 31);
-    statistics.fail("not-applied");
+    statistics.recordFailure("not-applied");
     statistics.end(40);
     expect(statistics.phases()).toMatchObject([
       { name: "one", startedAtMs: 0, endedAtMs: 20, operations: 1, unknown: 1, notApplied: 0 },
@@ -30,8 +30,8 @@ describe("Statistics", () => {
   it("reports the longest pause of a single client, even while other clients make progress", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
-    statistics.enter("slow", 0);
-    statistics.enter("quick", 0);
+    statistics.addClient("slow", 0);
+    statistics.addClient("quick", 0);
     for (let atMs = 10; atMs <= 500; atMs += 10) statistics.acknowledge("quick", atMs);
     statistics.acknowledge("slow", 500);
     expect(statistics.phases()).toMatchObject([{ longestPauseMs: 500, longestPauseClient: "slow" }]);
@@ -40,7 +40,7 @@ describe("Statistics", () => {
   it("counts a pause in every phase that it overlaps, and in no other", () => {
     const statistics = createStatistics();
     statistics.beginPhase("before", 0);
-    statistics.enter("a", 0);
+    statistics.addClient("a", 0);
     statistics.acknowledge("a", 10);
     statistics.acknowledge("a", 20);
     statistics.beginPhase("stall begins", 20);
@@ -55,9 +55,9 @@ describe("Statistics", () => {
   it("counts the final pause of a client when the client is removed", () => {
     const statistics = createStatistics();
     statistics.beginPhase("one", 0);
-    statistics.enter("a", 0);
+    statistics.addClient("a", 0);
     statistics.acknowledge("a", 10);
-    statistics.leave("a", 1_000);
+    statistics.removeClient("a", 1_000);
     statistics.end(1_000);
     expect(statistics.phases()).toMatchObject([{ longestPauseMs: 990, operations: 1 }]);
   });

@@ -21,12 +21,12 @@ export interface Phase {
 export interface Statistics {
   beginPhase(name: string, atMs: number): void;
   /** Registers a client, and starts timing its first pause. */
-  enter(client: string, atMs: number): void;
+  addClient(client: string, atMs: number): void;
   /** Records an acknowledged operation. */
   acknowledge(client: string, atMs: number): void;
-  fail(outcome: FailedOutcome): void;
+  recordFailure(outcome: FailedOutcome): void;
   /** Unregisters a client, and ends its last pause. */
-  leave(client: string, atMs: number): void;
+  removeClient(client: string, atMs: number): void;
   /** Ends the last phase. */
   end(atMs: number): void;
   phases(): readonly Phase[];
@@ -48,7 +48,7 @@ export function createStatistics(): Statistics {
     const entry = entries.at(-1);
     if (entry !== undefined) entry.endedAtMs ??= atMs;
   };
-  const pause = (client: string, atMs: number): void => {
+  const recordPause = (client: string, atMs: number): void => {
     const sinceMs = lastSeen.get(client) ?? atMs;
     for (const entry of entries.toReversed()) {
       if (entry.endedAtMs !== undefined && entry.endedAtMs <= sinceMs) break;
@@ -64,18 +64,18 @@ export function createStatistics(): Statistics {
       end(atMs);
       entries.push(emptyEntry(name, atMs));
     },
-    enter: (client, atMs) => void lastSeen.set(client, atMs),
+    addClient: (client, atMs) => void lastSeen.set(client, atMs),
     acknowledge(client, atMs) {
       const entry = current();
       entry.operations += 1;
       entry.operationsByClient[client] = (entry.operationsByClient[client] ?? 0) + 1;
-      pause(client, atMs);
+      recordPause(client, atMs);
     },
-    fail(outcome) {
+    recordFailure(outcome) {
       current()[outcome === "unknown" ? "unknown" : "notApplied"] += 1;
     },
-    leave(client, atMs) {
-      pause(client, atMs);
+    removeClient(client, atMs) {
+      recordPause(client, atMs);
       lastSeen.delete(client);
     },
     end,

@@ -7,14 +7,14 @@ const namespace = "$(NAMESPACE)";
 /** The host names by which clients reach the REST API (R27). */
 const hosts = [name, `${name}.${namespace}`, `${name}.${namespace}.svc`, `${name}.${namespace}.svc.cluster.local`];
 
-const field = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
+const fromPodField = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
 /**
  * A variable can refer only to earlier ones, and kustomize prepends the variables it adds, so the TLS patch repeats
  * these.
  */
-export const self: NonNullable<IContainer["env"]> = [
-  { name: "NAMESPACE", ...field("metadata.namespace") },
-  { name: "QUORATE_NAME", ...field("metadata.name") },
+export const podIdentityEnv: NonNullable<IContainer["env"]> = [
+  { name: "NAMESPACE", ...fromPodField("metadata.namespace") },
+  { name: "QUORATE_NAME", ...fromPodField("metadata.name") },
 ];
 const probe = (path: string) => ({ httpGet: { path, port: "http" } });
 
@@ -22,7 +22,7 @@ const probe = (path: string) => ({ httpGet: { path, port: "http" } });
  * The URL includes the namespace, so that it resolves from other namespaces and one wildcard certificate covers all
  * nodes.
  */
-export function advertised(scheme: "http" | "https"): string {
+export function advertiseUrl(scheme: "http" | "https"): string {
   return `${scheme}://$(QUORATE_NAME).${peers}.${namespace}.svc:${peerPort}`;
 }
 
@@ -31,8 +31,8 @@ export const container: IContainer = {
   image: name,
   command: ["quorate-pod", "start"],
   env: [
-    ...self,
-    { name: "QUORATE_ADVERTISE_URL", value: advertised("http") },
+    ...podIdentityEnv,
+    { name: "QUORATE_ADVERTISE_URL", value: advertiseUrl("http") },
     // Use a subdirectory, because the volume's root may contain `lost+found`.
     { name: "QUORATE_DATA_DIR", value: "/data/store" },
     { name: "QUORATE_ALLOWED_HOSTS", value: hosts.join(",") },

@@ -38,12 +38,12 @@ const services = [
 const budget = new PodDisruptionBudget({ metadata, spec: { maxUnavailable: 1, selector: { matchLabels: labels } } });
 
 /** Prefer separate hosts and zones: losing a host that runs two of three nodes loses the quorum. */
-const apart = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
+const antiAffinityTerms = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
   weight: 100,
   podAffinityTerm: { topologyKey, labelSelector: { matchLabels: labels } },
 }));
 
-const set = new StatefulSet({
+const statefulSet = new StatefulSet({
   metadata,
   spec: {
     replicas: 3,
@@ -69,7 +69,7 @@ const set = new StatefulSet({
           fsGroupChangePolicy: "OnRootMismatch",
           seccompProfile: { type: "RuntimeDefault" },
         },
-        affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: apart } },
+        affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: antiAffinityTerms } },
         containers: [container],
         // With authentication but without TLS, a pod with an empty volume has no other credentials.
         volumes: [{ name: "admin", secret: { secretName: "quorate-admin", optional: true, defaultMode: 0o440 } }],
@@ -87,4 +87,4 @@ const set = new StatefulSet({
 });
 
 /** The objects that run a cluster in one namespace, in manifest order. */
-export const objects = [...access, ...services, budget, set];
+export const objects = [...access, ...services, budget, statefulSet];

@@ -11,15 +11,15 @@ export interface Alert {
 }
 
 /** The number of members that a node can reach, including itself. */
-const heard = "(sum without (peer) (quorate_network_peer_up) + 1)";
+const reachableMembers = "(sum without (peer) (quorate_network_peer_up) + 1)";
 /** Each node runs a health-check read every second, so minutes without a successful read mean that it has no quorum. */
-const readsNothing =
+const noSuccessfulReads =
   'sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0';
 
 /**
  * Nodes that proxy requests. They run no reads of their own, and need a voter rather than a majority of the members.
  */
-const relays = 'on (job, instance) quorate_node_info{role=~"witness|suspended|standby"}';
+const proxyingNodes = 'on (job, instance) quorate_node_info{role=~"witness|suspended|standby"}';
 /** One alert per cluster for a condition that every node reports. */
 const perCluster = "max without (instance, pod)";
 
@@ -56,7 +56,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateNoQuorum",
     severity: "critical",
-    expr: `${heard} <= quorate_cluster_members / 2 or (${readsNothing} and quorate_cluster_epoch > 0 unless ${relays}) or (quorate_node_ready == 0 and ${relays})`,
+    expr: `${reachableMembers} <= quorate_cluster_members / 2 or (${noSuccessfulReads} and quorate_cluster_epoch > 0 unless ${proxyingNodes}) or (quorate_node_ready == 0 and ${proxyingNodes})`,
     for: "1m",
     summary: "{{ $labels.instance }} cannot reach a quorum and cannot serve requests.",
   },
@@ -70,7 +70,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateNoFaultToleranceLeft",
     severity: "critical",
-    expr: `(${heard} == floor(quorate_cluster_members / 2) + 1 or (quorate_cluster_failures_tolerated == 0 and ${heard} > quorate_cluster_members / 2)) and quorate_cluster_members > 2 unless quorate_cluster_joint == 1`,
+    expr: `(${reachableMembers} == floor(quorate_cluster_members / 2) + 1 or (quorate_cluster_failures_tolerated == 0 and ${reachableMembers} > quorate_cluster_members / 2)) and quorate_cluster_members > 2 unless quorate_cluster_joint == 1`,
     for: "5m",
     summary:
       "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable.",

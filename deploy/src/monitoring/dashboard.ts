@@ -12,7 +12,7 @@ export function dashboard(): object {
     const row = { type: "row", title, collapsed: false, gridPos: { x: 0, y, w: 24, h: 1 }, panels: [] };
     const below = y + 1;
     y = below + Math.ceil(all.length / columns) * size.h;
-    return [row, ...all.map((panel, index) => shownAt(panel, index, below))];
+    return [row, ...all.map((panel, index) => renderPanel(panel, index, below))];
   });
   return {
     uid: "quorate",
@@ -27,15 +27,15 @@ export function dashboard(): object {
     templating: {
       list: [
         { name: "datasource", label: "Prometheus", type: "datasource", query: "prometheus" },
-        variable("job", "label_values(quorate_build_info, job)"),
-        variable("instance", 'label_values(quorate_build_info{job=~"$job"}, instance)'),
+        templateVariable("job", "label_values(quorate_build_info, job)"),
+        templateVariable("instance", 'label_values(quorate_build_info{job=~"$job"}, instance)'),
       ],
     },
     panels: panels.map((panel, index) => ({ id: index + 1, ...panel })),
   };
 }
 
-function shownAt({ title, metric, queries, unit = "short" }: Panel, index: number, below: number): object {
+function renderPanel({ title, metric, queries, unit = "short" }: Panel, index: number, below: number): object {
   const gridPos = { x: (index % columns) * size.w, y: below + Math.floor(index / columns) * size.h, ...size };
   return {
     type: "timeseries",
@@ -54,7 +54,7 @@ function shownAt({ title, metric, queries, unit = "short" }: Panel, index: numbe
   };
 }
 
-function variable(name: string, query: string): object {
+function templateVariable(name: string, query: string): object {
   const all = { includeAll: true, multi: true, allValue: ".*", current: { text: "All", value: "$__all" } };
   return { name, type: "query", datasource, definition: query, query: { query, refId: name }, refresh: 2, ...all };
 }

@@ -4,14 +4,14 @@ import { headings, metricDescriptions } from "./manual.ts";
 import { rowsFor } from "./panels.ts";
 
 const panels = rowsFor(metricDescriptions.keys()).flatMap(([, all]) => all);
-const metricsIn = (expr: string): readonly string[] =>
+const extractMetricNames = (expr: string): readonly string[] =>
   [...expr.matchAll(/quorate_\w+/g)].map(([name]) => name.replace(/_bucket$/, ""));
 
 describe("alerts", () => {
   it("query only documented metrics", () => {
-    const asked = alerts.flatMap(({ expr }) => metricsIn(expr));
-    expect(asked.length).toBeGreaterThan(alerts.length);
-    expect(asked.filter((name) => !metricDescriptions.has(name))).toEqual([]);
+    const queried = alerts.flatMap(({ expr }) => extractMetricNames(expr));
+    expect(queried.length).toBeGreaterThan(alerts.length);
+    expect(queried.filter((name) => !metricDescriptions.has(name))).toEqual([]);
   });
 
   it("each have a runbook heading in the manual", () => {
@@ -21,7 +21,7 @@ describe("alerts", () => {
 
 describe("dashboard", () => {
   it("shows exactly the documented metrics", () => {
-    const shown = panels.flatMap(({ queries }) => queries.flatMap(([, expr]) => metricsIn(expr)));
+    const shown = panels.flatMap(({ queries }) => queries.flatMap(([, expr]) => extractMetricNames(expr)));
     expect([...new Set(shown)].toSorted()).toEqual([...metricDescriptions.keys()].toSorted());
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Pod, type Stage, bootstrapActionOf, isLeaving, othersOf } from "./bootstrap.ts";
+import { type Pod, type Stage, chooseBootstrapAction, isLeaving, otherPodUrls } from "./bootstrap.ts";
 
 const pod = (ordinal: number): Pod => ({
   name: `quorate-${ordinal}`,
@@ -12,27 +12,27 @@ const stages = (...all: readonly Stage[]): ReadonlyMap<string, Stage> =>
 
 describe("bootstrap of a pod that is not a member", () => {
   it("lists the URLs of all other pods of the StatefulSet", () => {
-    expect(othersOf(pod(1), set)).toEqual([url(0), url(2)]);
-    expect(othersOf(pod(5), { replicas: 2, first: 5 })).toEqual([url(6)]);
+    expect(otherPodUrls(pod(1), set)).toEqual([url(0), url(2)]);
+    expect(otherPodUrls(pod(5), { replicas: 2, first: 5 })).toEqual([url(6)]);
   });
 
   it("forms a cluster only in the first pod, and only if no other pod belongs to one", () => {
-    expect(bootstrapActionOf(pod(0), set, stages("blank", "blank"))).toEqual({ kind: "form" });
-    expect(bootstrapActionOf(pod(0), { ...set, replicas: 1 }, new Map())).toEqual({ kind: "form" });
-    expect(bootstrapActionOf(pod(1), set, stages("blank", "blank"))).toEqual({ kind: "join" });
+    expect(chooseBootstrapAction(pod(0), set, stages("blank", "blank"))).toEqual({ kind: "form" });
+    expect(chooseBootstrapAction(pod(0), { ...set, replicas: 1 }, new Map())).toEqual({ kind: "form" });
+    expect(chooseBootstrapAction(pod(1), set, stages("blank", "blank"))).toEqual({ kind: "join" });
   });
 
   it("waits if another pod may belong to an existing cluster", () => {
-    expect(bootstrapActionOf(pod(0), set, stages("blank", undefined))).toMatchObject({
+    expect(chooseBootstrapAction(pod(0), set, stages("blank", undefined))).toMatchObject({
       kind: "wait",
       because: expect.stringContaining(url(2)),
     });
-    expect(bootstrapActionOf(pod(0), set, stages("blank", "joining")).kind).toBe("wait");
+    expect(chooseBootstrapAction(pod(0), set, stages("blank", "joining")).kind).toBe("wait");
   });
 
   it("queries an existing member regardless of its own ordinal, because its volume may have been lost", () => {
     for (const ordinal of [0, 2]) {
-      expect(bootstrapActionOf(pod(ordinal), set, stages(undefined, "member"))).toEqual({
+      expect(chooseBootstrapAction(pod(ordinal), set, stages(undefined, "member"))).toEqual({
         kind: "ask",
         member: url(2),
       });

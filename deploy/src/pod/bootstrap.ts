@@ -31,29 +31,29 @@ function ordinalOf({ name }: Pick<Pod, "name">): number {
 }
 
 /** Returns the StatefulSet's name: the pod's name without its ordinal. */
-export function setOf({ name }: Pick<Pod, "name">): string {
+export function statefulSetName({ name }: Pick<Pod, "name">): string {
   return name.replace(/-\d+$/, "");
 }
 
 /** Returns the URLs of the other pods that the StatefulSet should have. */
-export function othersOf(pod: Pod, { first, replicas }: StatefulSet): readonly string[] {
+export function otherPodUrls(pod: Pod, { first, replicas }: StatefulSet): readonly string[] {
   const ordinals = Array.from({ length: replicas }, (_, index) => first + index);
   return ordinals
     .filter((ordinal) => ordinal !== ordinalOf(pod))
-    .map((ordinal) => pod.url.replace(pod.name, `${setOf(pod)}-${ordinal}`));
+    .map((ordinal) => pod.url.replace(pod.name, `${statefulSetName(pod)}-${ordinal}`));
 }
 
 /**
  * The first pod bootstraps the cluster, but only after every other pod has reported that it belongs to none. Otherwise
  * a lost volume could create a second cluster behind the same Service. All other pods join.
  */
-export function bootstrapActionOf(pod: Pod, set: StatefulSet, stages: ReadonlyMap<string, Stage>): BootstrapAction {
+export function chooseBootstrapAction(pod: Pod, set: StatefulSet, stages: ReadonlyMap<string, Stage>): BootstrapAction {
   const [member] = [...stages].find(([, stage]) => stage === "member") ?? [];
   if (member !== undefined) return { kind: "ask", member };
   if (ordinalOf(pod) !== set.first) return { kind: "join" };
-  const silent = [...stages].filter(([, stage]) => stage !== "blank").map(([url]) => url);
-  if (silent.length === 0) return { kind: "form" };
-  return { kind: "wait", because: `waiting for ${silent.join(", ")} to confirm that no cluster exists yet` };
+  const unconfirmed = [...stages].filter(([, stage]) => stage !== "blank").map(([url]) => url);
+  if (unconfirmed.length === 0) return { kind: "form" };
+  return { kind: "wait", because: `waiting for ${unconfirmed.join(", ")} to confirm that no cluster exists yet` };
 }
 
 /**

@@ -2,14 +2,14 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Runs a subcommand with JSON output and the pod's credentials. */
-export type Cli = (args: readonly string[], endpoints: readonly string[], timeoutMs?: number) => Promise<Ended>;
+export type Cli = (args: readonly string[], endpoints: readonly string[], timeoutMs?: number) => Promise<CommandResult>;
 
 export interface CliOptions {
   /** The path of the `quorate` script. */
@@ -34,7 +34,7 @@ const changeTimeoutMs = 60_000;
  * the volume is empty, an administrator's token.
  */
 export function createCli({ program, env, directory, adminTokenFile }: CliOptions): Cli {
-  const run = (args: readonly string[], timeoutMs: number): Promise<Ended> =>
+  const run = (args: readonly string[], timeoutMs: number): Promise<CommandResult> =>
     new Promise((resolve) => {
       const flags = [...certificateFlags(env), "--timeout", `${timeoutMs}ms`, "--write-out", "json"];
       // The margin covers the start of a process whose CPU is throttled.
@@ -46,8 +46,8 @@ export function createCli({ program, env, directory, adminTokenFile }: CliOption
   return async (args, endpoints, timeoutMs = readTimeoutMs) => {
     const command = [...args, "--endpoints", endpoints.join(",")];
     for (const file of [join(directory, "quorate-pass"), adminTokenFile].filter((path) => existsSync(path))) {
-      const ended = await run([...command, "--token-file", file], timeoutMs);
-      if (!isDenied(ended)) return ended;
+      const result = await run([...command, "--token-file", file], timeoutMs);
+      if (!isDenied(result)) return result;
     }
     return await run(command, timeoutMs);
   };
@@ -61,25 +61,26 @@ function certificateFlags(env: NodeJS.ProcessEnv): readonly string[] {
 }
 
 /** Whether a node rejected the credentials. */
-export function isDenied({ code, stdout, stderr }: Ended): boolean {
+export function isDenied({ code, stdout, stderr }: CommandResult): boolean {
   return code !== 0 && /\b(UNAUTHENTICATED|PERMISSION_DENIED)\b/.test(stdout + stderr);
 }
 
 export async function listMembers(quorate: Cli, endpoints: readonly string[]): Promise<readonly Member[]> {
-  const ended = await quorate(["member", "list"], endpoints);
-  if (ended.code !== 0) throw failure("cannot list the members", ended);
-  return (JSON.parse(ended.stdout) as { readonly members: readonly Member[] }).members;
+  const result = await quorate(["member", "list"], endpoints);
+  if (result.code !== 0) throw commandError("cannot list the members", result);
+  return (JSON.parse(result.stdout) as { readonly members: readonly Member[] }).members;
 }
 
 /** Also resolves if there is no such member. */
 export async function removeMember(quorate: Cli, endpoints: readonly string[], name: string): Promise<void> {
-  const ended = await quorate(["member", "remove", name], endpoints, changeTimeoutMs);
-  if (ended.code !== 0 && !ended.stderr.includes("MEMBER_NOT_FOUND")) throw failure(`cannot remove ${name}`, ended);
+  const result = await quorate(["member", "remove", name], endpoints, changeTimeoutMs);
+  if (result.code !== 0 && !result.stderr.includes("MEMBER_NOT_FOUND"))
+    throw commandError(`cannot remove ${name}`, result);
 }
 
-function failure(problem: string, ended: Ended): Error {
+function commandError(problem: string, result: CommandResult): Error {
   const advice =
     "the cluster requires authentication; use the TLS component, or run " +
     "`kubectl create secret generic quorate-admin --from-file token=FILE` with an administrator's token";
-  return new Error(`${problem}: ${isDenied(ended) ? advice : ended.stderr}`);
+  return new Error(`${problem}: ${isDenied(result) ? advice : result.stderr}`);
 }

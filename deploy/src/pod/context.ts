@@ -11,9 +11,9 @@ export interface Context {
   readonly directory: string;
   readonly quorate: Cli;
   /** Resolves with undefined if the StatefulSet is deleted. */
-  readonly readSet: () => Promise<StatefulSet | undefined>;
+  readonly readStatefulSet: () => Promise<StatefulSet | undefined>;
   /** The URLs of the other pods that the StatefulSet should have. */
-  readonly othersIn: (set: StatefulSet) => readonly string[];
+  readonly otherPodUrls: (set: StatefulSet) => readonly string[];
   readonly log: (message: string) => void;
 }
 

@@ -19,9 +19,9 @@ it("passes the liveness and health probes against a server that requires a clien
   try {
     await run(process.execPath, [...quorate, "cert", "n1=127.0.0.1", "--out", folder]);
     const own = { cert: readFileSync(cert), key: readFileSync(key), ca: readFileSync(join(folder, "ca.pem")) };
-    const asked: (string | undefined)[] = [];
+    const requestedPaths: (string | undefined)[] = [];
     const node = createServer({ ...own, requestCert: true, rejectUnauthorized: true }, ({ url }, response) => {
-      asked.push(url);
+      requestedPaths.push(url);
       response.end();
     });
     await once(node.listen(0, "127.0.0.1"), "listening");
@@ -31,7 +31,7 @@ it("passes the liveness and health probes against a server that requires a clien
       for (const verb of ["live", "healthy"]) {
         await run(process.execPath, [join(import.meta.dirname, "main.ts"), verb], { env });
       }
-      expect(asked).toEqual(["/livez", "/healthz"]);
+      expect(requestedPaths).toEqual(["/livez", "/healthz"]);
     } finally {
       node.close();
     }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
-import { othersOf, setOf } from "./bootstrap.ts";
+import { otherPodUrls, statefulSetName } from "./bootstrap.ts";
 import { createCli } from "./command.ts";
 import type { Context } from "./context.ts";
 import { readStatefulSet } from "./kubernetes.ts";
@@ -11,7 +11,7 @@ import { prepareStop } from "./stop.ts";
 // The container's helper. `live` is the image's health check, and `healthy` also requires a quorum. `start` and `leave` are
 // the entry point and the preStop hook of a StatefulSet's pods.
 
-const askMs = 3_000;
+const probeTimeoutMs = 3_000;
 const program = "/usr/local/bin/quorate";
 /** The optional secret `quorate-admin`. */
 const adminTokenFile = "/admin/token";
@@ -22,23 +22,23 @@ const context: Context = {
   pod,
   directory,
   quorate: createCli({ program, env: process.env, directory, adminTokenFile }),
-  readSet: () => readStatefulSet(setOf(pod)),
-  othersIn: (set) => othersOf(pod, set),
-  log: say,
+  readStatefulSet: () => readStatefulSet(statefulSetName(pod)),
+  otherPodUrls: (set) => otherPodUrls(pod, set),
+  log,
 };
 
 const [verb, ...rest] = process.argv.slice(2);
 switch (verb) {
   case "live":
-    ask("/livez");
+    probeAndExit("/livez");
     break;
   case "healthy":
-    ask("/healthz");
+    probeAndExit("/healthz");
     break;
   case "start":
     // The kernel does not deliver a signal to PID 1 unless it has a handler.
     for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => process.exit(0));
-    become(await prepareStart(context));
+    execNode(await prepareStart(context));
     break;
   case "leave":
     await prepareStop(context);
@@ -49,15 +49,15 @@ switch (verb) {
 }
 
 /** Exits with 0 if this container's node responds to `path` with 200. Health paths require no token. */
-function ask(path: string): void {
+function probeAndExit(path: string): void {
   const { port, protocol } = new URL(process.env["QUORATE_LISTEN_HTTP_URL"] ?? "http://127.0.0.1:4280");
   const fail = (): void => process.exit(1);
   // The request goes to localhost, so the server's certificate need not be verified.
-  const options = { port, path, timeout: askMs, rejectUnauthorized: false, ...ownCertificate() };
-  const asked = (protocol === "https:" ? https : http).get(options, ({ statusCode }) =>
+  const options = { port, path, timeout: probeTimeoutMs, rejectUnauthorized: false, ...ownCertificate() };
+  const request = (protocol === "https:" ? https : http).get(options, ({ statusCode }) =>
     process.exit(statusCode === 200 ? 0 : 1),
   );
-  asked.on("timeout", fail).on("error", fail);
+  request.on("timeout", fail).on("error", fail);
 }
 
 /** With `--client-cert-auth`, every request needs a client certificate. The node's own certificate is valid as one. */
@@ -67,16 +67,16 @@ function ownCertificate(): https.RequestOptions {
 }
 
 /** Replaces this process with the node, which becomes process 1. */
-function become(bootstrapFlags: readonly string[]): void {
+function execNode(bootstrapFlags: readonly string[]): void {
   const flags = [...bootstrapFlags, ...rest];
   const needsToken = bootstrapFlags.includes("--join") && existsSync(adminTokenFile);
   const env = { ...(needsToken ? { QUORATE_TOKEN_FILE: adminTokenFile } : {}), ...process.env };
-  say(`quorate start ${flags.join(" ")}`);
+  log(`quorate start ${flags.join(" ")}`);
   process.execve?.(process.execPath, [process.execPath, program, "start", ...flags], env);
 }
 
 /** Writes to the container's log through PID 1, because Kubernetes discards a hook's output. */
-function say(text: string): void {
+function log(text: string): void {
   const line = `${JSON.stringify({ level: 30, time: new Date().toISOString(), node: pod.name, msg: text.trim() })}\n`;
   try {
     writeFileSync("/proc/1/fd/2", line);

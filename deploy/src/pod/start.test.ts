@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { othersOf } from "./bootstrap.ts";
+import { otherPodUrls } from "./bootstrap.ts";
 import { prepareStart } from "./start.ts";
 
 it("pod 0 with an empty volume joins the surplus pods of a scale-down instead of forming a second cluster", async () => {
@@ -16,8 +16,8 @@ it("pod 0 with an empty volume joins the surplus pods of a scale-down instead of
       const answer = subcommand === "endpoint" ? [{ stage: "member" }] : { members: [] };
       return { code: 0, stdout: JSON.stringify(answer), stderr: "" };
     },
-    readSet: async () => ({ first: 0, replicas: 1, pods: 3 }),
-    othersIn: (set) => othersOf(pod, set),
+    readStatefulSet: async () => ({ first: 0, replicas: 1, pods: 3 }),
+    otherPodUrls: (set) => otherPodUrls(pod, set),
     log: () => {},
   });
   expect(flags).toEqual(["--join", "http://quorate-1:4270,http://quorate-2:4270"]);

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Stage, bootstrapActionOf, setOf } from "./bootstrap.ts";
+import { type Stage, chooseBootstrapAction, statefulSetName } from "./bootstrap.ts";
 import { type Cli, isDenied, listMembers, removeMember } from "./command.ts";
 import { type Context, retry } from "./context.ts";
 
@@ -13,12 +13,12 @@ export async function prepareStart(context: Context): Promise<readonly string[]>
   }
   if (existsSync(join(directory, "quorate-member.json"))) return [];
   return await retry(context, "not started yet", async () => {
-    const set = await context.readSet();
-    if (set === undefined) throw new Error(`the StatefulSet ${setOf(pod)} is deleted`);
+    const set = await context.readStatefulSet();
+    if (set === undefined) throw new Error(`the StatefulSet ${statefulSetName(pod)} is deleted`);
     // During a scale-down to one pod, the surplus pods may hold the only copies of the data.
-    const others = context.othersIn({ ...set, replicas: Math.max(set.replicas, set.pods ?? 0) });
-    const stages = await Promise.all(others.map(async (url) => [url, await stageOf(quorate, url)] as const));
-    const found = bootstrapActionOf(pod, set, new Map(stages));
+    const others = context.otherPodUrls({ ...set, replicas: Math.max(set.replicas, set.pods ?? 0) });
+    const stages = await Promise.all(others.map(async (url) => [url, await fetchStage(quorate, url)] as const));
+    const found = chooseBootstrapAction(pod, set, new Map(stages));
     if (found.kind === "wait") throw new Error(found.because);
     if (found.kind === "form") return ["--form"];
     if (found.kind === "ask") await removeLostStore(context, found.member);
@@ -26,7 +26,7 @@ export async function prepareStart(context: Context): Promise<readonly string[]>
   });
 }
 
-async function stageOf(quorate: Cli, url: string): Promise<Stage> {
+async function fetchStage(quorate: Cli, url: string): Promise<Stage> {
   const ended = await quorate(["endpoint", "status"], [url]);
   // Only a node that belongs to a cluster has users.
   if (isDenied(ended)) return "member";

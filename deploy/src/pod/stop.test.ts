@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { canSpareOne } from "./stop.ts";
+import { canStopOneMember } from "./stop.ts";
 
 it.each([
   { members: 3, down: 0, replicas: 3, mayStop: true },
@@ -11,5 +11,5 @@ it.each([
   { members: 2, down: 0, replicas: 2, mayStop: true },
   { members: 2, down: 0, replicas: 3, mayStop: false },
 ])("with $down of $members members down and $replicas pods, a member may stop: $mayStop", (row) => {
-  expect(canSpareOne(row.members, row.down, row.replicas)).toBe(row.mayStop);
+  expect(canStopOneMember(row.members, row.down, row.replicas)).toBe(row.mayStop);
 });

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type StatefulSet, isLeaving, setOf } from "./bootstrap.ts";
+import { type StatefulSet, isLeaving, statefulSetName } from "./bootstrap.ts";
 import { type Cli, type Member, listMembers, removeMember } from "./command.ts";
 import { type Context, retry } from "./context.ts";
 
@@ -16,7 +16,7 @@ const newcomerAttemptsMax = 10;
  */
 export async function prepareStop(context: Context): Promise<void> {
   const { pod, directory, quorate, log } = context;
-  const readSet = tolerantReader(context);
+  const readSet = readWithFallback(context);
   let failedChecks = 0;
   let leaveAttempts = 0;
   await retry(context, "not stopping yet", async () => {
@@ -25,12 +25,13 @@ export async function prepareStop(context: Context): Promise<void> {
     if (set === undefined || set.replicas === 0 || existsSync(join(directory, "quorate-removed.json"))) return;
     const isMember = existsSync(join(directory, "quorate-member.json"));
     // A pod that is not a member yet may be in the middle of joining, or may never reach a cluster.
-    if (isLeaving(pod, set) && (isMember || leaveAttempts++ < newcomerAttemptsMax)) return await leave(context, set);
+    if (isLeaving(pod, set) && (isMember || leaveAttempts++ < newcomerAttemptsMax))
+      return await leaveCluster(context, set);
     if (!isMember) return;
     const members = await listMembers(quorate, [pod.url]).catch(() => []);
-    const unhealthy = await unhealthyAmong(quorate, members);
+    const unhealthy = await findUnhealthyMembers(quorate, members);
     const down = unhealthy.filter((name) => name !== pod.name);
-    if (members.length > 0 && canSpareOne(members.length, down.length, set.replicas)) return;
+    if (members.length > 0 && canStopOneMember(members.length, down.length, set.replicas)) return;
     const isServing = members.length > 0 && !(await hasNoQuorum(quorate, pod.url));
     failedChecks = isServing ? 0 : failedChecks + 1;
     if (failedChecks >= failedChecksMax)
@@ -44,27 +45,27 @@ export async function prepareStop(context: Context): Promise<void> {
  * Whether a member may stop while `down` others are unhealthy. Waiting cannot help a cluster of one or two, unless it is
  * that small only until a pod has joined, as after a lost volume.
  */
-export function canSpareOne(members: number, down: number, replicas: number): boolean {
+export function canStopOneMember(members: number, down: number, replicas: number): boolean {
   return members - down - 1 > members / 2 || (down === 0 && replicas < 3);
 }
 
-async function leave(context: Context, set: StatefulSet): Promise<void> {
+async function leaveCluster(context: Context, set: StatefulSet): Promise<void> {
   const { pod, quorate, log } = context;
-  const endpoints = context.othersIn(set);
+  const endpoints = context.otherPodUrls(set);
   const members = await listMembers(quorate, endpoints);
   // A surplus pod that is down never runs this hook, and the cluster rejects the removal of a live member while a dead
   // one remains.
   const surplus = members.filter(
-    (member) => member.name !== pod.name && setOf(member) === setOf(pod) && isLeaving(member, set),
+    (member) => member.name !== pod.name && statefulSetName(member) === statefulSetName(pod) && isLeaving(member, set),
   );
-  for (const name of [...(await unhealthyAmong(quorate, surplus)), pod.name]) {
+  for (const name of [...(await findUnhealthyMembers(quorate, surplus)), pod.name]) {
     await removeMember(quorate, endpoints, name);
     log(`${name} has left the cluster`);
   }
 }
 
 /** The names of the members that do not serve or are still catching up. */
-async function unhealthyAmong(quorate: Cli, members: readonly Member[]): Promise<readonly string[]> {
+async function findUnhealthyMembers(quorate: Cli, members: readonly Member[]): Promise<readonly string[]> {
   const urls = members.map(({ peerUrl }) => peerUrl);
   const checks = urls.length === 0 ? [] : await checkHealth(quorate, urls);
   return members.filter((_, index) => !checks[index]?.healthy).map(({ name }) => name);
@@ -87,12 +88,12 @@ async function checkHealth(
  * Falls back to the last response while the API server is unavailable. Without any response the stop counts as a
  * restart: a member that should have left can be removed later, but a removal cannot be undone.
  */
-function tolerantReader({ readSet, log }: Context): Context["readSet"] {
+function readWithFallback({ readStatefulSet, log }: Context): Context["readStatefulSet"] {
   let last: StatefulSet | undefined;
   let failures = 0;
   return async () => {
     try {
-      last = await readSet();
+      last = await readStatefulSet();
     } catch (error) {
       if (last === undefined && ++failures < failedReadsMax) throw error;
       if (last === undefined) log(`cannot read the StatefulSet, so this node stays a member: ${String(error)}`);

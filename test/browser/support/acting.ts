@@ -15,7 +15,7 @@ export function button(page: Page, panel: string, name: string, at?: string): Lo
 }
 
 /** Locates a drop-down list by its name. */
-export function choice(page: Page, name: string): Locator {
+export function dropdown(page: Page, name: string): Locator {
   return page.getByRole("combobox", { name, exact: true });
 }
 
@@ -27,7 +27,7 @@ export async function press(page: Page, panel: string, name: string, at?: string
 }
 
 /** Resolves after the page has repainted. */
-export async function drawn(page: Page): Promise<void> {
+export async function waitForRepaint(page: Page): Promise<void> {
   await page.evaluate(
     () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(resolve)))),
   );
@@ -39,38 +39,38 @@ export async function deliver(page: Page, ...titles: readonly string[]): Promise
 }
 
 /** The name of the response to each request of a proposer. */
-const answers = { prepare: "promise", accept: "accepted" } as const;
+const responseNames = { prepare: "promise", accept: "accepted" } as const;
 
 /** Delivers a request, such as `prepare 100`, to each acceptor, and delivers each response. */
-export async function exchange(
+export async function deliverRoundTrips(
   page: Page,
-  question: `${keyof typeof answers} ${number}`,
+  request: `${keyof typeof responseNames} ${number}`,
   general: string,
   ...acceptors: readonly string[]
 ): Promise<void> {
-  const [name, ballot] = question.split(" ") as [keyof typeof answers, string];
+  const [name, ballot] = request.split(" ") as [keyof typeof responseNames, string];
   for (const acceptor of acceptors) {
     await deliver(
       page,
-      `${question} · ${general} → ${acceptor}`,
-      `${answers[name]} ${ballot} · ${acceptor} → ${general}`,
+      `${request} · ${general} → ${acceptor}`,
+      `${responseNames[name]} ${ballot} · ${acceptor} → ${general}`,
     );
   }
 }
 
 /** The titles of the messages in flight, in the order in which they are listed. */
-export async function messages(page: Page): Promise<readonly string[]> {
+export async function messagesInFlight(page: Page): Promise<readonly string[]> {
   const rows = region(page, "Network").getByRole("listitem");
   return await rows.evaluateAll((all) => all.map((row) => row.getAttribute("aria-label") ?? ""));
 }
 
 /** Returns the visible text of a panel, without button names and with whitespace collapsed. */
-export async function textOf(page: Page, panel: string): Promise<string> {
+export async function panelText(page: Page, panel: string): Promise<string> {
   return (await region(page, panel).innerText()).replaceAll(/\s+/g, " ");
 }
 
 /** Reads the texts of several panels atomically. Rejects if a panel is missing. */
-export async function textsOf(page: Page, panels: readonly string[]): Promise<Readonly<Record<string, string>>> {
+export async function panelTexts(page: Page, panels: readonly string[]): Promise<Readonly<Record<string, string>>> {
   const found = await page
     .getByRole("region")
     .evaluateAll((all) =>

@@ -4,13 +4,13 @@ import { BROWSER_MS, launchChromium } from "./chromium.ts";
 import { type Site, startSite } from "./site.ts";
 
 /** Opens pages in a real browser for the tests of one file. */
-export interface Visits {
+export interface BrowserFixture {
   /** Returns the site's base URL, which ends with a slash. */
-  address(): string;
+  baseUrl(): string;
   /** Opens a page in a new browser context, like a first-time visitor. */
   open(url: string, options?: BrowserContextOptions): Promise<Page>;
   /** Ignores page errors that match the pattern until the end of the test, for tests that cause them on purpose. */
-  forgive(words: RegExp): void;
+  ignoreErrors(pattern: RegExp): void;
   /** Opens the served site. `rest` is appended to the base URL, such as `#lessons`. */
   visit(rest?: string, options?: BrowserContextOptions): Promise<Page>;
 }
@@ -26,12 +26,12 @@ const SHOWN_MAX = 6_000;
  * Starts a browser and the site for the tests of this file. After each test its pages are closed. A console error, an
  * uncaught exception or a failed request fails the test, and a failed test prints the text of its pages.
  */
-export function useVisits(): Visits {
+export function useBrowser(): BrowserFixture {
   let browser: Browser | undefined;
   let site: Site | undefined;
   const pages: Page[] = [];
   const problems: string[] = [];
-  const forgiven: RegExp[] = [];
+  const ignoredPatterns: RegExp[] = [];
 
   beforeAll(async () => {
     [browser, site] = await Promise.all([launchChromium(), startSite()]);
@@ -40,10 +40,10 @@ export function useVisits(): Visits {
     await Promise.all([browser?.close(), site?.close()]);
   }, CLOSE_MS);
   afterEach(async ({ task }) => {
-    if (task.result?.state === "fail") for (const page of pages) console.error(await shownBy(page));
+    if (task.result?.state === "fail") for (const page of pages) console.error(await describePage(page));
     await Promise.all(pages.splice(0).map((page) => page.context().close()));
-    const allowed = forgiven.splice(0);
-    const wrong = problems.splice(0).filter((problem) => !allowed.some((words) => words.test(problem)));
+    const allowed = ignoredPatterns.splice(0);
+    const wrong = problems.splice(0).filter((problem) => !allowed.some((pattern) => pattern.test(problem)));
     expect(wrong, "page errors").toEqual([]);
   }, CLOSE_MS);
 
@@ -53,23 +53,23 @@ export function useVisits(): Visits {
     context.setDefaultTimeout(ACTION_MS);
     const page = await context.newPage();
     pages.push(page);
-    hear(page, problems);
+    collectPageErrors(page, problems);
     await page.goto(url);
     return page;
   };
-  const address = (): string => {
+  const baseUrl = (): string => {
     if (site === undefined) throw new Error("the site is not started");
     return site.url;
   };
   return {
-    address,
+    baseUrl,
     open,
-    forgive: (words) => void forgiven.push(words),
-    visit: (rest = "#code", options = {}) => open(`${address()}${rest}`, options),
+    ignoreErrors: (pattern) => void ignoredPatterns.push(pattern),
+    visit: (rest = "#code", options = {}) => open(`${baseUrl()}${rest}`, options),
   };
 }
 
-function hear(page: Page, problems: string[]): void {
+function collectPageErrors(page: Page, problems: string[]): void {
   page.on("console", (message) => {
     if (message.type() === "error") problems.push(`console: ${message.text()}`);
   });
@@ -81,7 +81,7 @@ function hear(page: Page, problems: string[]): void {
   });
 }
 
-async function shownBy(page: Page): Promise<string> {
+async function describePage(page: Page): Promise<string> {
   if (page.isClosed()) return "(a page that is closed)";
   const panels = await page.getByRole("region").or(page.getByRole("status")).allInnerTexts();
   const text = panels.filter((panel) => !/^(Engine|Machine)\n/.test(panel)).join("\n");

@@ -3,7 +3,7 @@ import { accessSync, constants, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
-import { findChromium, type Machine } from "./find-chromium.ts";
+import { findChromium, type Host } from "./find-chromium.ts";
 
 /** The timeout for finding, installing if necessary, and starting a browser. */
 export const BROWSER_MS = 460_000;
@@ -27,7 +27,7 @@ export async function launchChromium(): Promise<Browser> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-browser-"));
   const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   process.once("exit", remove);
-  const forget = (): void => {
+  const cleanUp = (): void => {
     process.off("exit", remove);
     remove();
   };
@@ -41,15 +41,15 @@ export async function launchChromium(): Promise<Browser> {
       env: { ...process.env, TMPDIR: folder },
       timeout: LAUNCH_MS,
     });
-    browser.once("disconnected", forget);
+    browser.once("disconnected", cleanUp);
     return browser;
   } catch (error) {
-    forget();
+    cleanUp();
     throw error;
   }
 }
 
-const thisMachine: Machine = {
+const thisMachine: Host = {
   env: process.env,
   isRoot: process.getuid?.() === 0,
   isExecutable(path) {

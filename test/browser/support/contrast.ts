@@ -14,12 +14,12 @@ export interface Contrast {
  * Returns the contrast of every pair of text and background colours on the page, with a sample text. Disabled controls
  * and large text are skipped.
  */
-export async function contrastsOf(page: Page): Promise<readonly Contrast[]> {
+export async function measureContrasts(page: Page): Promise<readonly Contrast[]> {
   return await page.evaluate(() => {
     type Colour = readonly [red: number, green: number, blue: number, alpha: number];
     const canvas = document.createElement("canvas");
     const pen = canvas.getContext("2d", { willReadFrequently: true });
-    const read = (text: string): Colour => {
+    const parseColour = (text: string): Colour => {
       if (pen === null) throw new Error("no canvas");
       pen.clearRect(0, 0, 1, 1);
       pen.fillStyle = text;
@@ -27,18 +27,18 @@ export async function contrastsOf(page: Page): Promise<readonly Contrast[]> {
       const [red = 0, green = 0, blue = 0, alpha = 0] = pen.getImageData(0, 0, 1, 1).data;
       return [red, green, blue, alpha / 255];
     };
-    const over = (top: Colour, under: Colour): Colour => {
+    const blend = (top: Colour, under: Colour): Colour => {
       const mixed = (index: 0 | 1 | 2) => top[index] * top[3] + under[index] * (1 - top[3]);
       return [mixed(0), mixed(1), mixed(2), 1];
     };
-    const brightness = ([red, green, blue]: Colour): number => {
+    const luminance = ([red, green, blue]: Colour): number => {
       const linear = (part: number) => (part <= 10.31475 ? part / 3294.6 : ((part / 255 + 0.055) / 1.055) ** 2.4);
       return 0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue);
     };
     const background = (element: Element | null): Colour => {
       if (element === null) return [255, 255, 255, 1];
-      const own = read(getComputedStyle(element).backgroundColor);
-      return own[3] === 1 ? own : over(own, background(element.parentElement));
+      const own = parseColour(getComputedStyle(element).backgroundColor);
+      return own[3] === 1 ? own : blend(own, background(element.parentElement));
     };
     const found = new Map<string, Contrast>();
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
@@ -56,8 +56,8 @@ export async function contrastsOf(page: Page): Promise<readonly Contrast[]> {
       const style = getComputedStyle(element);
       if (Number.parseFloat(style.fontSize) >= 24) continue;
       const behind = background(element);
-      const front = over(read(style.color), behind);
-      const [low = 0, high = 0] = [brightness(front), brightness(behind)].toSorted((a, b) => a - b);
+      const front = blend(parseColour(style.color), behind);
+      const [low = 0, high = 0] = [luminance(front), luminance(behind)].toSorted((a, b) => a - b);
       const colours = `${style.color} on ${behind.slice(0, 3).map(Math.round).join(" ")}`;
       found.set(colours, {
         text: text.slice(0, 40),

@@ -1,18 +1,18 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { textOf } from "./acting.ts";
+import { panelText } from "./acting.ts";
 
 /** Returns an expectation that polls until it holds, for 30 s by default. */
-export function soon<Value>(
-  look: () => Value | Promise<Value>,
+export function expectEventually<Value>(
+  poll: () => Value | Promise<Value>,
   timeoutMs = 30_000,
 ): ReturnType<typeof expect.poll<Value>> {
-  return expect.poll(look, { timeout: timeoutMs, interval: 30 });
+  return expect.poll(poll, { timeout: timeoutMs, interval: 30 });
 }
 
 /** Waits until a panel shows the text. */
 export async function expectText(page: Page, panel: string, text: string | RegExp, timeoutMs?: number): Promise<void> {
-  const wanted = soon(() => textOf(page, panel), timeoutMs);
+  const wanted = expectEventually(() => panelText(page, panel), timeoutMs);
   if (typeof text === "string") await wanted.toContain(text);
   else await wanted.toMatch(text);
 }

@@ -1,16 +1,16 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
-import { drawn, textOf } from "./acting.ts";
+import { waitForRepaint, panelText } from "./acting.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 
 /** A line in one of the two code editors, numbered from 1. */
-export interface Place {
+export interface SourcePosition {
   readonly text: "Engine" | "Machine";
   readonly number: number;
 }
 
 /** A highlighted line and its text. */
-export interface Highlight extends Place {
+export interface Highlight extends SourcePosition {
   readonly line: string;
 }
 
@@ -20,12 +20,12 @@ const WITHIN_MS = 5_000;
  * Waits until the line that is highlighted for a proposer, and marked with its initial, is the line that the proposer's
  * card names, and returns it. Both editors must be fully visible.
  */
-export async function highlightOf(page: Page, general: string): Promise<Highlight> {
+export async function readHighlight(page: Page, general: string): Promise<Highlight> {
   // Right after a step, both the card and the highlight may still show the previous line.
-  await drawn(page);
-  const wanted = placeIn(await textOf(page, general));
+  await waitForRepaint(page);
+  const wanted = parseSourcePosition(await panelText(page, general));
   const found = await eventually(`the highlight of ${general}`, WITHIN_MS, async () => {
-    const all = await highlights(page, general.slice(0, 1));
+    const all = await findHighlights(page, general.slice(0, 1));
     if (wanted === undefined) return all[0];
     return all.find(({ text, number }) => text === wanted.text && number === wanted.number);
   });
@@ -33,12 +33,12 @@ export async function highlightOf(page: Page, general: string): Promise<Highligh
 }
 
 /** Parses the source position in a card's text. Returns undefined if it names none, as for a waiting proposer. */
-function placeIn(words: string): Place | undefined {
-  const [, text, number] = /at (engine|machine) line (\d+)/.exec(words) ?? [];
+function parseSourcePosition(cardText: string): SourcePosition | undefined {
+  const [, text, number] = /at (engine|machine) line (\d+)/.exec(cardText) ?? [];
   return text === undefined ? undefined : { text: text === "engine" ? "Engine" : "Machine", number: Number(number) };
 }
 
-async function highlights(page: Page, letter: string): Promise<readonly Highlight[]> {
+async function findHighlights(page: Page, letter: string): Promise<readonly Highlight[]> {
   return await page.evaluate((letter) => {
     const rowOf = (element: Element) => {
       const { top, bottom } = element.getBoundingClientRect();

@@ -1,5 +1,5 @@
 import type { Locator, Page } from "playwright-core";
-import { region, textOf } from "./acting.ts";
+import { region, panelText } from "./acting.ts";
 
 /** The button that performs the next action of the lesson. */
 export function mainButton(page: Page): Locator {
@@ -7,7 +7,7 @@ export function mainButton(page: Page): Locator {
 }
 
 /** Whether the Lesson panel reports that the goal is reached. */
-export async function isReached(page: Page): Promise<boolean> {
+export async function isGoalReached(page: Page): Promise<boolean> {
   await region(page, "Lesson").waitFor();
-  return (await textOf(page, "Lesson")).includes("Goal reached");
+  return (await panelText(page, "Lesson")).includes("Goal reached");
 }

@@ -8,7 +8,7 @@ export interface LoadedFile {
 }
 
 /** Records the files that the pages of a context fetch. The returned function lists all files fetched so far. */
-export function listenToFiles(context: BrowserContext): () => Promise<readonly LoadedFile[]> {
+export function recordLoadedFiles(context: BrowserContext): () => Promise<readonly LoadedFile[]> {
   const responses: Response[] = [];
   context.on("response", (response) => responses.push(response));
   return () =>

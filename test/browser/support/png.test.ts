@@ -1,25 +1,25 @@
 import { expect, it } from "vitest";
-import { useVisits } from "./bed.ts";
-import { smallerPng } from "./png.ts";
+import { useBrowser } from "./bed.ts";
+import { recompressPng } from "./png.ts";
 
-const visits = useVisits();
+const browserFixture = useBrowser();
 
 it("makes a screenshot smaller without changing its pixels", async () => {
-  const page = await visits.visit();
+  const page = await browserFixture.visit();
   const png = await page.screenshot();
-  const smaller = smallerPng(png);
+  const smaller = recompressPng(png);
   expect(smaller.length).toBeLessThan(png.length);
-  const pixels = await Promise.all([png, smaller].map((each) => pixelsOf(page, each)));
+  const pixels = await Promise.all([png, smaller].map((each) => samplePixels(page, each)));
   expect(pixels[1]).toBe(pixels[0]);
   expect(new Set(pixels[0]).size).toBeGreaterThan(10);
 });
 
 it("throws if the input is not a PNG", () => {
-  expect(() => smallerPng(Buffer.from("no picture at all, but long enough to have a chunk"))).toThrow("not a PNG");
+  expect(() => recompressPng(Buffer.from("no picture at all, but long enough to have a chunk"))).toThrow("not a PNG");
 });
 
 /** Decodes a PNG in the browser and returns a sample of its pixels as a string. */
-async function pixelsOf(page: Awaited<ReturnType<typeof visits.visit>>, png: Buffer): Promise<string> {
+async function samplePixels(page: Awaited<ReturnType<typeof browserFixture.visit>>, png: Buffer): Promise<string> {
   return await page.evaluate(async (base64) => {
     const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
     const image = await createImageBitmap(new Blob([bytes], { type: "image/png" }));

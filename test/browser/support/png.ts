@@ -7,7 +7,7 @@ const PIXEL_BYTES = 3;
  * Recompresses a PNG losslessly, to about four fifths of its size. Browsers filter the rows of a PNG, which does not
  * help with flat areas and repeated letters. Supports only the 8-bit RGB format that browsers write.
  */
-export function smallerPng(png: Buffer): Buffer {
+export function recompressPng(png: Buffer): Buffer {
   const parts = new Map<string, Buffer[]>();
   for (let at = SIGNATURE_BYTES; at < png.length; ) {
     const length = png.readUInt32BE(at);
@@ -17,18 +17,21 @@ export function smallerPng(png: Buffer): Buffer {
   }
   const head = Buffer.concat(parts.get("IHDR") ?? []);
   if (head.length !== 13 || head[8] !== 8 || head[9] !== 2) throw new Error("this is not a PNG of a browser");
-  const rows = unfiltered(inflateSync(Buffer.concat(parts.get("IDAT") ?? [])), head.readUInt32BE(0) * PIXEL_BYTES);
+  const rows = removeRowFilters(
+    inflateSync(Buffer.concat(parts.get("IDAT") ?? [])),
+    head.readUInt32BE(0) * PIXEL_BYTES,
+  );
   const data = deflateSync(rows, { level: 9 });
   return Buffer.concat([
     png.subarray(0, SIGNATURE_BYTES),
-    chunk("IHDR", head),
-    chunk("IDAT", data),
-    chunk("IEND", Buffer.alloc(0)),
+    encodeChunk("IHDR", head),
+    encodeChunk("IDAT", data),
+    encodeChunk("IEND", Buffer.alloc(0)),
   ]);
 }
 
 /** Removes the row filters (PNG specification, 9.2), so that each row starts with filter type 0. */
-function unfiltered(filtered: Buffer, rowBytes: number): Buffer {
+function removeRowFilters(filtered: Buffer, rowBytes: number): Buffer {
   const rows = Buffer.alloc(filtered.length);
   for (let start = 0; start < filtered.length; start += rowBytes + 1) {
     const filter = filtered[start] ?? 0;
@@ -37,13 +40,13 @@ function unfiltered(filtered: Buffer, rowBytes: number): Buffer {
       const left = isFirst ? 0 : (rows[at - PIXEL_BYTES] ?? 0);
       const above = rows[at - rowBytes - 1] ?? 0;
       const corner = isFirst ? 0 : (rows[at - rowBytes - 1 - PIXEL_BYTES] ?? 0);
-      rows[at] = (filtered[at] ?? 0) + predicted(filter, left, above, corner);
+      rows[at] = (filtered[at] ?? 0) + predictByte(filter, left, above, corner);
     }
   }
   return rows;
 }
 
-function predicted(filter: number, left: number, above: number, corner: number): number {
+function predictByte(filter: number, left: number, above: number, corner: number): number {
   switch (filter) {
     case 0:
       return 0;
@@ -67,7 +70,7 @@ function predicted(filter: number, left: number, above: number, corner: number):
   }
 }
 
-function chunk(type: string, data: Buffer): Buffer {
+function encodeChunk(type: string, data: Buffer): Buffer {
   const body = Buffer.concat([Buffer.from(type, "latin1"), data]);
   const [length, check] = [Buffer.alloc(4), Buffer.alloc(4)];
   length.writeUInt32BE(data.length);

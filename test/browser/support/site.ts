@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { within } from "@quorate/demo";
+import { withTimeout } from "@quorate/demo";
 
 /** The built visualizer, served by the command that users run. */
 export interface Site {
@@ -21,11 +21,11 @@ export async function startSite(): Promise<Site> {
     cwd: root,
     stdio: ["ignore", "pipe", "pipe"],
   });
-  let said = "";
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
+  let stderr = "";
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
   const ended = new Promise<void>((resolve) => {
     child.once("error", (error) => {
-      said += error.message;
+      stderr += error.message;
       resolve();
     });
     child.once("close", () => resolve());
@@ -34,7 +34,7 @@ export async function startSite(): Promise<Site> {
   process.once("exit", killNow);
   const close = async (): Promise<void> => {
     child.kill("SIGTERM");
-    await within("the visualizer to end", END_MS, ended).catch(killNow);
+    await withTimeout("the visualizer to end", END_MS, ended).catch(killNow);
     process.off("exit", killNow);
   };
   const address = new Promise<string>((resolve) => {
@@ -43,10 +43,10 @@ export async function startSite(): Promise<Site> {
       if (url !== undefined) resolve(url);
     });
   });
-  const early = ended.then(() => Promise.reject(new Error(`the visualizer ended early: ${said.trim()}`)));
+  const early = ended.then(() => Promise.reject(new Error(`the visualizer ended early: ${stderr.trim()}`)));
   early.catch(() => undefined);
   try {
-    return { url: await within("the visualizer's address", READY_MS, Promise.race([address, early])), close };
+    return { url: await withTimeout("the visualizer's address", READY_MS, Promise.race([address, early])), close };
   } catch (error) {
     await close();
     throw error;

@@ -8,7 +8,7 @@ export function editor(page: Page, name: "Engine" | "Machine"): Locator {
 }
 
 /** Returns the text of an editor. Lines that are off the screen may be missing. */
-export async function textIn(page: Page, name: "Engine" | "Machine"): Promise<string> {
+export async function editorText(page: Page, name: "Engine" | "Machine"): Promise<string> {
   const lines = await editor(page, name).evaluate((content) => [...content.children].map((line) => line.textContent));
   return lines.join("\n");
 }

@@ -3,16 +3,16 @@ import { type ChangeOptionsReceived, services } from "@quorate/protos";
 import { expect, it, vi } from "vitest";
 import { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
-import { seeded } from "../random.ts";
+import { createSeededRandom } from "../random.ts";
 import { Administrator } from "./administrator.ts";
-import { Tally } from "./tally.ts";
+import { FaultLog } from "./tally.ts";
 
 const seed = Number(process.env["SEED"]);
 const DEADLINE = { timeout: 20_000, interval: 20 };
 
 it(`keeps a joining node running after a change with an unknown outcome, until a later epoch shows the result (seed ${seed})`, async () => {
-  const askedAt: string[] = [];
-  const nodes = await muteNodes((epoch) => askedAt.push(epoch));
+  const requestEpochs: string[] = [];
+  const nodes = await startSilentNodes((epoch) => requestEpochs.push(epoch));
   const slots = ["n1", "n2", "n3", "n4"].map((name) => slotOf(name, nodes.port));
   const newcomer = slots[3];
   const members = slots.slice(0, 3).map(({ name }) => ({ name, storeId: `store of ${name}` }));
@@ -37,15 +37,15 @@ it(`keeps a joining node running after a change with an unknown outcome, until a
     },
   };
   const stop = new AbortController();
-  const tally = new Tally(() => undefined);
-  const work = new Administrator({ fleet, random: seeded(seed), tally, stop: stop.signal }).work();
+  const tally = new FaultLog(() => undefined);
+  const work = new Administrator({ fleet, random: createSeededRandom(seed), tally, stop: stop.signal }).run();
   try {
-    await vi.waitUntil(() => newcomer?.enlisted && askedAt.length > 0, DEADLINE);
-    const before = askedAt.length;
+    await vi.waitUntil(() => newcomer?.enlisted && requestEpochs.length > 0, DEADLINE);
+    const before = requestEpochs.length;
     // The administrator cleans up between changes.
-    await vi.waitUntil(() => askedAt.length > before + 1, DEADLINE);
+    await vi.waitUntil(() => requestEpochs.length > before + 1, DEADLINE);
     expect(dismissed).toBe(0);
-    expect(new Set(askedAt)).toEqual(new Set(["5"]));
+    expect(new Set(requestEpochs)).toEqual(new Set(["5"]));
     await vi.waitUntil(() => {
       epoch += 2;
       return dismissed > 0;
@@ -57,20 +57,25 @@ it(`keeps a joining node running after a change with an unknown outcome, until a
   }
 });
 
-interface Changing {
+interface ChangeRequest {
   readonly options: ChangeOptionsReceived | null;
 }
 
 /** Fake nodes that accept every change and never report its outcome. */
-async function muteNodes(
-  onAsked: (expectedEpoch: string) => void,
+async function startSilentNodes(
+  onRequest: (expectedEpoch: string) => void,
 ): Promise<{ readonly port: number; readonly close: () => void }> {
-  const mute = (call: ServerWritableStream<Changing, unknown>): void => {
-    onAsked(call.request.options?.expectedEpoch ?? "none");
+  const endWithoutResult = (call: ServerWritableStream<ChangeRequest, unknown>): void => {
+    onRequest(call.request.options?.expectedEpoch ?? "none");
     call.end();
   };
   const server = new Server();
-  server.addService(services.Cluster, { MemberAdd: mute, MemberRemove: mute, MemberReplace: mute, Reconfigure: mute });
+  server.addService(services.Cluster, {
+    MemberAdd: endWithoutResult,
+    MemberRemove: endWithoutResult,
+    MemberReplace: endWithoutResult,
+    Reconfigure: endWithoutResult,
+  });
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),
@@ -80,15 +85,15 @@ async function muteNodes(
 }
 
 function slotOf(name: string, port: number): Slot {
-  const nothing = async (): Promise<void> => undefined;
+  const noop = async (): Promise<void> => undefined;
   const disk = {
     directory: "",
     kind: "limit of file sizes" as const,
-    fill: nothing,
-    free: nothing,
-    wipe: nothing,
-    close: nothing,
-    abandon: () => undefined,
+    fill: noop,
+    free: noop,
+    wipe: noop,
+    close: noop,
+    releaseSync: () => undefined,
   };
   return new Slot({ name, port, url: `http://127.0.0.1:${port}`, disk, flags: [], by: [], onEnd: () => undefined });
 }

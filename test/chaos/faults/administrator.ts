@@ -4,29 +4,29 @@ import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
 import type { Random } from "../random.ts";
-import { pause } from "./processes.ts";
-import type { Tally } from "./tally.ts";
-import { type Plan, drawWitnessPlan } from "./witness-plans.ts";
+import { sleepUnlessStopped } from "./processes.ts";
+import type { FaultLog } from "./tally.ts";
+import { type ChangePlan, randomWitnessPlan } from "./witness-plans.ts";
 
 /** The options of an {@link Administrator}. */
 export interface AdministratorOptions {
   readonly fleet: Pick<Fleet, "slots" | "slot" | "enlist" | "dismiss" | "views">;
   readonly random: Random;
-  readonly tally: Tally;
+  readonly tally: FaultLog;
   readonly stop: AbortSignal;
   /** Keeps the cluster at two voters and a witness, apart from conversions to three voters and back. */
   readonly witness?: boolean;
 }
 
-const MEMBERS_LEAST = 3;
-const MEMBERS_MOST = 5;
+const MEMBERS_MIN = 3;
+const MEMBERS_MAX = 5;
 /** Generous, because the run cannot start without the initial nodes, however busy the machine is. */
-const FOUND_MS = 90_000;
+const BOOTSTRAP_TIMEOUT_MS = 90_000;
 const CHANGE_MS = 15_000;
 const SETTLED_MS = 40_000;
 const SUSPENDED_MS = 5_000;
 const POLL_MS = 150;
-const REST_MOST_MS = 800;
+const PAUSE_MAX_MS = 800;
 
 /** Repeatedly changes the membership and tracks the current members. */
 export class Administrator {
@@ -35,7 +35,7 @@ export class Administrator {
   #witness: string | undefined;
   #epoch = 0;
   /** The nodes that changes of unknown outcome would add, and the epoch at which those changes were requested. */
-  #doubtful: { readonly epoch: number; readonly names: ReadonlySet<string> } = { epoch: 0, names: new Set() };
+  #inDoubt: { readonly epoch: number; readonly names: ReadonlySet<string> } = { epoch: 0, names: new Set() };
 
   constructor(options: AdministratorOptions) {
     this.#options = options;
@@ -47,38 +47,38 @@ export class Administrator {
   }
 
   /** Bootstraps a cluster from the first `size` slots. */
-  async found(size: number): Promise<void> {
+  async bootstrap(size: number): Promise<void> {
     const { fleet } = this.#options;
     const [first, ...others] = fleet.slots.slice(0, size);
     if (first === undefined) throw new RangeError("a cluster has at least one node");
-    await fleet.enlist(first, ["--form"], FOUND_MS);
+    await fleet.enlist(first, ["--form"], BOOTSTRAP_TIMEOUT_MS);
     this.#members = [first.name];
     if (others.length > 0) {
-      await Promise.all(others.map((slot) => fleet.enlist(slot, ["--standby"], FOUND_MS)));
-      const members = this.#listed([first, ...others]).map((member, index) =>
+      await Promise.all(others.map((slot) => fleet.enlist(slot, ["--standby"], BOOTSTRAP_TIMEOUT_MS)));
+      const members = this.#toMemberList([first, ...others]).map((member, index) =>
         this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
       );
       // With a witness, a node that stalls for the failover timeout aborts the change. It then waits to be added again.
-      await eventually("the initial membership change", FOUND_MS, () =>
-        this.#with([first], (client) => client.reconfigure(members)),
+      await eventually("the initial membership change", BOOTSTRAP_TIMEOUT_MS, () =>
+        this.#withClient([first], (client) => client.reconfigure(members)),
       );
     }
-    await this.settled();
+    await this.waitForStableView();
   }
 
   /** Makes membership changes, one at a time, until stopped. */
-  async work(): Promise<void> {
+  async run(): Promise<void> {
     const { random, stop, tally } = this.#options;
     while (!stop.aborted) {
-      await pause(random.between(0, REST_MOST_MS), stop);
-      if (stop.aborted || (await this.settled(stop)) === undefined) continue;
+      await sleepUnlessStopped(random.between(0, PAUSE_MAX_MS), stop);
+      if (stop.aborted || (await this.waitForStableView(stop)) === undefined) continue;
       try {
-        await this.#tidy();
-        const plan = this.#mend() ?? this.#draw(random.fork());
-        await this.#carryOut(plan, random.fork());
+        await this.#dismissNonMembers();
+        const plan = this.#planWipedReplacement() ?? this.#randomPlan(random.fork());
+        await this.#executePlan(plan, random.fork());
       } catch (error) {
         tally.count("changes not begun");
-        tally.failed("no change", error);
+        tally.recordFailure("no change", error);
       }
     }
   }
@@ -87,7 +87,7 @@ export class Administrator {
    * Waits until a majority of the members agree on a stable configuration that is the latest known to any node.
    * Resolves with undefined if `stop` fires or the time limit expires first.
    */
-  async settled(stop?: AbortSignal, withinMs: number = SETTLED_MS): Promise<View | undefined> {
+  async waitForStableView(stop?: AbortSignal, withinMs: number = SETTLED_MS): Promise<View | undefined> {
     const until = performance.now() + withinMs;
     while (performance.now() < until && stop?.aborted !== true) {
       const views = await this.#options.fleet.views();
@@ -108,7 +108,7 @@ export class Administrator {
           if (latest.epoch > epochBefore && latest.members.some(({ role }) => role === "suspended")) {
             this.#options.tally.count("epochs seen with a suspended voter");
           }
-          this.#noteLost(latest, views);
+          this.#clearReplacedStores(latest, views);
           return latest;
         }
       }
@@ -124,7 +124,7 @@ export class Administrator {
   async healed(withinMs: number): Promise<View> {
     const until = performance.now() + withinMs;
     for (;;) {
-      const view = await this.settled(undefined, Math.max(0, until - performance.now()));
+      const view = await this.waitForStableView(undefined, Math.max(0, until - performance.now()));
       const views = await this.#options.fleet.views();
       // A node whose store differs from the one in the configuration is not a member: it is waiting to be replaced.
       const behind = (view?.members ?? []).filter(({ name, storeId, role }) => {
@@ -137,7 +137,7 @@ export class Administrator {
       }
       if (performance.now() > until) {
         const latest = view === undefined ? "no majority agrees" : `epoch ${view.epoch} is in force`;
-        const slots = this.#options.fleet.slots.map((slot) => `\n  ${slotInWords(slot, views.get(slot.name))}`);
+        const slots = this.#options.fleet.slots.map((slot) => `\n  ${formatSlot(slot, views.get(slot.name))}`);
         throw new Error(`the members did not agree within ${withinMs} ms; ${latest}${slots.join("")}`);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
@@ -145,7 +145,7 @@ export class Administrator {
   }
 
   /** Clears `lost` for a node once its store is the one in the configuration, or once it is no longer a member. */
-  #noteLost({ members }: View, views: ReadonlyMap<string, View>): void {
+  #clearReplacedStores({ members }: View, views: ReadonlyMap<string, View>): void {
     for (const slot of this.#options.fleet.slots) {
       const member = members.find(({ name }) => name === slot.name);
       if (member === undefined || views.get(slot.name)?.storeId === member.storeId) slot.lost = false;
@@ -156,9 +156,9 @@ export class Administrator {
    * Stops and wipes running nodes that are not members and cannot become members. A change of unknown outcome may still
    * proceed while its epoch appears current, and its new set may include the joining nodes' stores.
    */
-  async #tidy(): Promise<void> {
+  async #dismissNonMembers(): Promise<void> {
     const { fleet, tally } = this.#options;
-    const view = await this.settled(this.#options.stop, 0.5 * SETTLED_MS);
+    const view = await this.waitForStableView(this.#options.stop, 0.5 * SETTLED_MS);
     if (view === undefined) throw new Error("the members do not agree");
     for (const slot of fleet.slots) {
       if (this.#members.includes(slot.name)) {
@@ -166,85 +166,90 @@ export class Administrator {
         slot.enlisted = true;
         continue;
       }
-      if (view.epoch === this.#doubtful.epoch && this.#doubtful.names.has(slot.name)) continue;
-      if (slot.enlisted || slot.condition !== "off") tally.note(`${slot.name} is no member and is dismissed`);
+      if (view.epoch === this.#inDoubt.epoch && this.#inDoubt.names.has(slot.name)) continue;
+      if (slot.enlisted || slot.condition !== "off") tally.record(`${slot.name} is no member and is dismissed`);
       await fleet.dismiss(slot);
     }
   }
 
   /** Plans the replacement of a wiped member. No other store may be lost until it completes. */
-  #mend(): Plan | undefined {
+  #planWipedReplacement(): ChangePlan | undefined {
     const slot = this.#options.fleet.slots.find(({ lost }) => lost);
     if (slot === undefined) return undefined;
     const { name, url } = slot;
-    const ask = (client: Client) => client.replaceMember(name, name, url, this.#fromHere());
-    return { kind: "replace after wipe", newcomers: [], wiped: [], ask };
+    const request = (client: Client) => client.replaceMember(name, name, url, this.#optionsAtCurrentEpoch());
+    return { kind: "replace after wipe", newcomers: [], wiped: [], request };
   }
 
-  #draw(random: Random): Plan {
+  #randomPlan(random: Random): ChangePlan {
     const { fleet } = this.#options;
     const members = random.shuffled(this.#members.map((name) => fleet.slot(name)));
     const free = random.shuffled(fleet.slots.filter(({ name }) => !this.#members.includes(name)));
     const [member, fresh] = [random.pick(members), free[0]];
-    const options = this.#fromHere();
+    const options = this.#optionsAtCurrentEpoch();
     if (this.#options.witness === true && fresh !== undefined) {
       const witness = members.find(({ name }) => name === this.#witness);
-      return drawWitnessPlan({ members, witness, fresh }, random, options);
+      return randomWitnessPlan({ members, witness, fresh }, random, options);
     }
     const choice = random.unit();
-    if (fresh !== undefined && members.length < MEMBERS_MOST && choice < 0.25) {
-      const ask = (client: Client) => client.addMember(fresh.name, fresh.url, options);
-      return { kind: "add", newcomers: [fresh], wiped: [], ask };
+    if (fresh !== undefined && members.length < MEMBERS_MAX && choice < 0.25) {
+      const request = (client: Client) => client.addMember(fresh.name, fresh.url, options);
+      return { kind: "add", newcomers: [fresh], wiped: [], request };
     }
-    if (members.length > MEMBERS_LEAST && choice < 0.5) {
-      return { kind: "remove", newcomers: [], wiped: [], ask: (client) => client.removeMember(member.name, options) };
+    if (members.length > MEMBERS_MIN && choice < 0.5) {
+      return {
+        kind: "remove",
+        newcomers: [],
+        wiped: [],
+        request: (client) => client.removeMember(member.name, options),
+      };
     }
     if (fresh !== undefined && choice < 0.7) {
-      const ask = (client: Client) => client.replaceMember(member.name, fresh.name, fresh.url, options);
-      return { kind: "replace", newcomers: [fresh], wiped: [], ask };
+      const request = (client: Client) => client.replaceMember(member.name, fresh.name, fresh.url, options);
+      return { kind: "replace", newcomers: [fresh], wiped: [], request };
     }
     if (choice < 0.82) {
-      const ask = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
-      return { kind: "replace after wipe", newcomers: [], wiped: [member], ask };
+      const request = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
+      return { kind: "replace after wipe", newcomers: [], wiped: [member], request };
     }
-    const size = MEMBERS_LEAST + random.below(MEMBERS_MOST - MEMBERS_LEAST + 1);
+    const size = MEMBERS_MIN + random.below(MEMBERS_MAX - MEMBERS_MIN + 1);
     const target = random.shuffled(fleet.slots).slice(0, size);
     const newcomers = target.filter(({ name }) => !this.#members.includes(name));
-    const ask = (client: Client) => client.reconfigure(this.#listed(target), options);
-    return { kind: "whole set", newcomers, wiped: [], ask };
+    const request = (client: Client) => client.reconfigure(this.#toMemberList(target), options);
+    return { kind: "whole set", newcomers, wiped: [], request };
   }
 
   /** Pins a change to the current epoch, so that a later epoch resolves any uncertainty about its outcome. */
-  #fromHere(): ChangeOptions {
+  #optionsAtCurrentEpoch(): ChangeOptions {
     return { timeoutMs: CHANGE_MS, expectedEpoch: this.#epoch };
   }
 
-  async #carryOut({ kind, newcomers, wiped, ask }: Plan, random: Random): Promise<void> {
+  async #executePlan({ kind, newcomers, wiped, request }: ChangePlan, random: Random): Promise<void> {
     const { fleet, tally } = this.#options;
-    const before = await this.settled(this.#options.stop);
+    const before = await this.waitForStableView(this.#options.stop);
     for (const slot of wiped) await this.#wipe(slot);
     await Promise.all(newcomers.filter(({ enlisted }) => !enlisted).map((slot) => fleet.enlist(slot)));
-    const askedAt = this.#epoch;
+    const requestEpoch = this.#epoch;
     const aborts = random.chance(0.15);
-    tally.note(`change: ${kind} from ${this.#members.join()}${aborts ? ", to be aborted" : ""}`);
-    const asked = fleet.slots.filter(({ name, lost }) => this.#members.includes(name) && !lost);
+    tally.record(`change: ${kind} from ${this.#members.join()}${aborts ? ", to be aborted" : ""}`);
+    const targets = fleet.slots.filter(({ name, lost }) => this.#members.includes(name) && !lost);
     const aborted = aborts ? this.#abort(random.between(0, 400), random.fork()) : undefined;
-    const end = await this.#with(random.shuffled(asked), (client) => endOf(() => ask(client)));
+    const end = await this.#withClient(random.shuffled(targets), (client) => describeOutcome(() => request(client)));
     await aborted;
-    tally.note(`change: ${end.said}`);
-    if (end.isUnknown) this.#doubt(askedAt, newcomers);
-    const after = await this.settled(this.#options.stop);
+    tally.record(`change: ${end.summary}`);
+    if (end.isUnknown) this.#markInDoubt(requestEpoch, newcomers);
+    const after = await this.waitForStableView(this.#options.stop);
     // Count the actual outcome, regardless of the response that the caller received.
     if (before === undefined || after === undefined) tally.count("changes of unknown end");
-    else if (storesOf(before) !== storesOf(after)) {
+    else if (storeIdsOf(before) !== storeIdsOf(after)) {
       tally.count("changes completed");
       tally.count(`completed: ${kind}`);
     } else tally.count(after.epoch > before.epoch ? "changes aborted" : "changes refused");
   }
 
-  #doubt(epoch: number, newcomers: readonly Slot[]): void {
-    const before = this.#doubtful.epoch === epoch ? [...this.#doubtful.names] : [];
-    this.#doubtful = { epoch, names: new Set([...before, ...newcomers.map(({ name }) => name)]) };
+  #markInDoubt(epoch: number, newcomers: readonly Slot[]): void {
+    const before = this.#inDoubt.epoch === epoch ? [...this.#inDoubt.names] : [];
+    this.#inDoubt = { epoch, names: new Set([...before, ...newcomers.map(({ name }) => name)]) };
   }
 
   /** Wipes a member's disk and restarts it empty, ready to replace itself. */
@@ -279,15 +284,15 @@ export class Administrator {
   }
 
   async #abort(afterMs: number, random: Random): Promise<void> {
-    await pause(afterMs, this.#options.stop);
+    await sleepUnlessStopped(afterMs, this.#options.stop);
     const slots = random.shuffled(this.#members.map((name) => this.#options.fleet.slot(name)));
-    const { said } = await this.#with(slots, (client) =>
-      endOf(() => client.abortReconfiguration({ timeoutMs: CHANGE_MS })),
+    const { summary } = await this.#withClient(slots, (client) =>
+      describeOutcome(() => client.abortReconfiguration({ timeoutMs: CHANGE_MS })),
     );
-    this.#options.tally.note(`abort: ${said}`);
+    this.#options.tally.record(`abort: ${summary}`);
   }
 
-  async #with<Result>(slots: readonly Slot[], act: (client: Client) => Promise<Result>): Promise<Result> {
+  async #withClient<Result>(slots: readonly Slot[], act: (client: Client) => Promise<Result>): Promise<Result> {
     const client = connect({ endpoints: slots.map(({ url }) => url) });
     try {
       return await act(client);
@@ -296,17 +301,17 @@ export class Administrator {
     }
   }
 
-  #listed(slots: readonly Slot[]): { readonly name: string; readonly peerUrl: string }[] {
+  #toMemberList(slots: readonly Slot[]): { readonly name: string; readonly peerUrl: string }[] {
     return slots.map(({ name, url }) => ({ name, peerUrl: url }));
   }
 }
 
-function slotInWords({ name, condition, enlisted, lost }: Slot, view: View | undefined): string {
+function formatSlot({ name, condition, enlisted, lost }: Slot, view: View | undefined): string {
   const about = [condition, enlisted ? "to run" : "to be off", ...(lost ? ["its store was thrown away"] : [])];
   return `${name} (${about.join(", ")}): ${view === undefined ? "no answer" : JSON.stringify(view)}`;
 }
 
-function storesOf({ members }: View): string {
+function storeIdsOf({ members }: View): string {
   return members
     .map(({ storeId }) => storeId)
     .toSorted()
@@ -314,12 +319,14 @@ function storesOf({ members }: View): string {
 }
 
 /** Resolves with `done`, or with the failure reason and whether the change may still take effect. */
-async function endOf(act: () => Promise<unknown>): Promise<{ readonly said: string; readonly isUnknown: boolean }> {
+async function describeOutcome(
+  act: () => Promise<unknown>,
+): Promise<{ readonly summary: string; readonly isUnknown: boolean }> {
   try {
     await act();
-    return { said: "done", isUnknown: false };
+    return { summary: "done", isUnknown: false };
   } catch (error) {
-    if (error instanceof QuorateError) return { said: error.reason, isUnknown: error.outcome === "unknown" };
+    if (error instanceof QuorateError) return { summary: error.reason, isUnknown: error.outcome === "unknown" };
     throw error;
   }
 }

@@ -2,13 +2,13 @@ import { type Client, QuorateError, connect } from "@quorate/client";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
 import { Administrator, type AdministratorOptions } from "./administrator.ts";
-import { pause } from "./processes.ts";
+import { sleepUnlessStopped } from "./processes.ts";
 
 const voters = 3;
 const standbys = 2;
 /** Shorter than some outages and partitions, so that autopilot also replaces voters that are about to return. */
 const replaceAfterMs = 2_000;
-const foundMs = 90_000;
+const bootstrapTimeoutMs = 90_000;
 const replacedMs = 30_000;
 const pollMs = 200;
 
@@ -31,37 +31,37 @@ export class AutopilotOperator {
   }
 
   /** Bootstraps the voters, registers the standbys, and turns autopilot on. */
-  async found(): Promise<void> {
-    await this.#observer.found(voters);
+  async bootstrap(): Promise<void> {
+    await this.#observer.bootstrap(voters);
     for (const [index, slot] of this.#slots.entries()) {
       const seeds = this.#slots.filter((other) => other !== slot).map(({ url }) => url);
       slot.restartFlags = ["--join", seeds.join(","), "--role", "standby", "--zone", `zone${index % voters}`];
     }
     await Promise.all(
-      this.#slots.slice(voters).map((slot) => this.#options.fleet.enlist(slot, slot.restartFlags, foundMs)),
+      this.#slots.slice(voters).map((slot) => this.#options.fleet.enlist(slot, slot.restartFlags, bootstrapTimeoutMs)),
     );
     await this.#withClient((client) => client.autopilot.set({ voters, replaceAfterMs }));
   }
 
   /** Stops one voter at a time until it is replaced, and then restarts it, sometimes with an empty disk. */
-  async work(): Promise<void> {
+  async run(): Promise<void> {
     const { fleet, random, stop, tally } = this.#options;
     while (!stop.aborted) {
-      await pause(random.between(0, 1_000), stop);
-      const view = await this.#settled();
+      await sleepUnlessStopped(random.between(0, 1_000), stop);
+      const view = await this.#waitForStableView();
       if (view === undefined) continue;
       const { name, storeId } = random.pick(view.members);
       const slot = fleet.slot(name);
-      if (slot.held || !slot.serves) continue;
+      if (slot.held || !slot.isServing) continue;
       const isDestroyed = random.chance(0.5);
-      tally.note(`${name} ${isDestroyed ? "loses its disk" : "stops"} until it is replaced`);
+      tally.record(`${name} ${isDestroyed ? "loses its disk" : "stops"} until it is replaced`);
       tally.count(isDestroyed ? "disks wiped" : "long outages");
       slot.restartAt = Number.POSITIVE_INFINITY;
       await (isDestroyed ? fleet.dismiss(slot) : slot.kill());
       // The other fault injectors count an enlisted node that is down, and spare the remaining majority.
       slot.enlisted = true;
       // A second disk must not be lost before this one is replaced.
-      await this.#untilReplaced(storeId, isDestroyed ? Infinity : replacedMs);
+      await this.#waitUntilReplaced(storeId, isDestroyed ? Infinity : replacedMs);
       slot.restartAt = 0;
     }
   }
@@ -69,7 +69,7 @@ export class AutopilotOperator {
   /** Waits until autopilot has nothing left to do, and all members agree. */
   async healed(withinMs: number): Promise<View> {
     const until = performance.now() + withinMs;
-    for (let explanation = "no status"; ; await pause(pollMs, new AbortController().signal)) {
+    for (let explanation = "no status"; ; await sleepUnlessStopped(pollMs, new AbortController().signal)) {
       const status = await this.#withClient((client) => client.autopilot.status()).catch((error: unknown) => {
         if (error instanceof QuorateError) return undefined;
         throw error;
@@ -85,20 +85,20 @@ export class AutopilotOperator {
     return await this.#observer.healed(withinMs);
   }
 
-  async #untilReplaced(store: string, withinMs: number): Promise<void> {
+  async #waitUntilReplaced(store: string, withinMs: number): Promise<void> {
     const { stop, tally } = this.#options;
     for (
       const until = performance.now() + withinMs;
       performance.now() < until && !stop.aborted;
-      await pause(pollMs, stop)
+      await sleepUnlessStopped(pollMs, stop)
     ) {
-      if ((await this.#settled())?.members.every(({ storeId }) => storeId !== store))
+      if ((await this.#waitForStableView())?.members.every(({ storeId }) => storeId !== store))
         return tally.count("changes completed");
     }
   }
 
-  async #settled(): Promise<View | undefined> {
-    const view = await this.#observer.settled(this.#options.stop);
+  async #waitForStableView(): Promise<View | undefined> {
+    const view = await this.#observer.waitForStableView(this.#options.stop);
     if (view === undefined || view.members.length === voters) return view;
     throw new Error(`autopilot must keep ${voters} voters, but epoch ${view.epoch} has ${view.members.length}`);
   }

@@ -1,7 +1,7 @@
 import { clients } from "../fleet/fleet.ts";
-import { type Fault, faultInWords, type Impairment, whole } from "../network/fault.ts";
+import { type Fault, formatFault, type Impairment, noImpairment } from "../network/fault.ts";
 import type { Random } from "../random.ts";
-import { type FaultOptions, pause } from "./processes.ts";
+import { type FaultOptions, sleepUnlessStopped } from "./processes.ts";
 
 const PAUSE_MOST_MS = 3_000;
 const FAULT_LEAST_MS = 300;
@@ -10,19 +10,21 @@ const FAULT_MOST_MS = 3_000;
 const FAULTY_MAX = 2;
 
 /** Injects faults into single links, and occasionally into all links of one node. */
-export async function disturbNetwork(options: FaultOptions): Promise<void> {
+export async function injectNetworkFaults(options: FaultOptions): Promise<void> {
   const { random, stop } = options;
   let faulty = 0;
   while (!stop.aborted) {
-    await pause(random.between(0, PAUSE_MOST_MS), stop);
+    await sleepUnlessStopped(random.between(0, PAUSE_MOST_MS), stop);
     if (stop.aborted) return;
     const members = options.members();
     if (faulty >= FAULTY_MAX || members.length < 2) continue;
     faulty++;
     const failing = random.chance(0.15)
       ? isolate(options, members, random.fork())
-      : fail(options, members, random.fork());
-    void failing.catch((error: unknown) => options.tally.failed("no fault of a link", error)).finally(() => faulty--);
+      : injectLinkFault(options, members, random.fork());
+    void failing
+      .catch((error: unknown) => options.tally.recordFailure("no fault of a link", error))
+      .finally(() => faulty--);
   }
 }
 
@@ -32,18 +34,22 @@ export function isNetworkFault(kind: string): boolean {
 }
 
 /** Injects a fault into one link. */
-async function fail({ fleet, tally, stop }: FaultOptions, members: readonly string[], random: Random): Promise<void> {
+async function injectLinkFault(
+  { fleet, tally, stop }: FaultOptions,
+  members: readonly string[],
+  random: Random,
+): Promise<void> {
   const [to = "", from = ""] = random.shuffled(members);
   const source = random.chance(0.2) ? clients : from;
   const link = fleet.network.link(source, to);
   if (link.fault !== undefined) return;
-  const fault = drawFault(random);
+  const fault = randomFault(random);
   tally.count(`links: ${kindOf(fault)}`);
-  tally.note(`${source} to ${to}: ${faultInWords(fault)}`);
+  tally.record(`${source} to ${to}: ${formatFault(fault)}`);
   link.set(fault);
-  await pause(random.between(FAULT_LEAST_MS, FAULT_MOST_MS), stop);
+  await sleepUnlessStopped(random.between(FAULT_LEAST_MS, FAULT_MOST_MS), stop);
   link.heal();
-  tally.note(`${source} to ${to}: healed`);
+  tally.record(`${source} to ${to}: healed`);
 }
 
 /** Isolates one node from all others, in one or both directions. */
@@ -52,29 +58,31 @@ async function isolate(
   members: readonly string[],
   random: Random,
 ): Promise<void> {
-  const lonely = random.pick(members);
-  const others = members.filter((name) => name !== lonely);
+  const isolated = random.pick(members);
+  const others = members.filter((name) => name !== isolated);
   const cut: Impairment = { kind: random.chance(0.5) ? "hold" : "drop" };
-  const [hears, speaks] = random.pick([
+  const [canReceive, canSend] = random.pick([
     [false, false],
     [true, false],
     [false, true],
   ] as const);
-  const [inwards, outwards] = [hears ? whole : cut, speaks ? whole : cut];
-  tally.count(hears || speaks ? "nodes isolated one way" : "nodes isolated");
-  tally.note(`${lonely} is isolated: ${hears ? "hears" : "hears nothing"}, ${speaks ? "speaks" : "is not heard"}`);
+  const [inwards, outwards] = [canReceive ? noImpairment : cut, canSend ? noImpairment : cut];
+  tally.count(canReceive || canSend ? "nodes isolated one way" : "nodes isolated");
+  tally.record(
+    `${isolated} is isolated: ${canReceive ? "hears" : "hears nothing"}, ${canSend ? "speaks" : "is not heard"}`,
+  );
   const links = others.flatMap((other) => [
-    { link: fleet.network.link(other, lonely), fault: { kind: "impair", there: inwards, back: outwards } as const },
-    { link: fleet.network.link(lonely, other), fault: { kind: "impair", there: outwards, back: inwards } as const },
+    { link: fleet.network.link(other, isolated), fault: { kind: "impair", there: inwards, back: outwards } as const },
+    { link: fleet.network.link(isolated, other), fault: { kind: "impair", there: outwards, back: inwards } as const },
   ]);
   for (const { link, fault } of links) link.set(fault);
-  await pause(random.between(FAULT_LEAST_MS, FAULT_MOST_MS), stop);
+  await sleepUnlessStopped(random.between(FAULT_LEAST_MS, FAULT_MOST_MS), stop);
   for (const { link } of links) link.heal();
-  tally.note(`${lonely} is isolated no more`);
+  tally.record(`${isolated} is isolated no more`);
 }
 
-function drawFault(random: Random): Fault {
-  const impairment = drawImpairment(random);
+function randomFault(random: Random): Fault {
+  const impairment = randomImpairment(random);
   switch (random.below(6)) {
     case 0:
       return { kind: "half-open" };
@@ -85,13 +93,13 @@ function drawFault(random: Random): Fault {
     case 3:
       return { kind: "impair", there: impairment, back: impairment };
     case 4:
-      return { kind: "impair", there: impairment, back: whole };
+      return { kind: "impair", there: impairment, back: noImpairment };
     default:
-      return { kind: "impair", there: whole, back: impairment };
+      return { kind: "impair", there: noImpairment, back: impairment };
   }
 }
 
-function drawImpairment(random: Random): Impairment {
+function randomImpairment(random: Random): Impairment {
   switch (random.below(5)) {
     case 0:
       return { kind: "throttle", bytesPerSecond: random.between(1_000, 200_000) };

@@ -1,13 +1,13 @@
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { Random } from "../random.ts";
-import type { Tally } from "./tally.ts";
+import type { FaultLog } from "./tally.ts";
 
 /** The options of a fault injector. */
 export interface FaultOptions {
   readonly fleet: Fleet;
   readonly random: Random;
-  readonly tally: Tally;
+  readonly tally: FaultLog;
   /** The names of the current members, as far as they are known. */
   readonly members: () => readonly string[];
   readonly stop: AbortSignal;
@@ -20,33 +20,35 @@ const BLACKOUT_CHANCE = 0.05;
 const BLACKOUT_LEAST_MS = 1_000;
 
 /** Kills and pauses node processes and fills their disks, usually leaving a majority available. */
-export async function disturbProcesses(options: FaultOptions): Promise<void> {
+export async function injectProcessFaults(options: FaultOptions): Promise<void> {
   const { fleet, random, stop } = options;
   while (!stop.aborted) {
-    await pause(random.between(PAUSE_LEAST_MS, PAUSE_MOST_MS), stop);
+    await sleepUnlessStopped(random.between(PAUSE_LEAST_MS, PAUSE_MOST_MS), stop);
     if (stop.aborted) return;
     const members = options.members();
     if (random.chance(BLACKOUT_CHANCE)) {
       const most = random.shuffled(members).slice(0, Math.floor(members.length / 2) + 1);
       options.tally.count("times without a quorum");
-      await Promise.all(most.map((name) => disturb(options, fleet.slot(name), random.fork(), BLACKOUT_LEAST_MS)));
+      await Promise.all(
+        most.map((name) => injectProcessFault(options, fleet.slot(name), random.fork(), BLACKOUT_LEAST_MS)),
+      );
       continue;
     }
     const enlisted = fleet.slots.filter((slot) => slot.enlisted && !slot.held);
     const candidates = enlisted.filter(({ condition }) => condition === "running");
     // Joining nodes count too, because a joint configuration also needs a majority of the new set.
-    const troubled = enlisted.filter(({ serves, lost }) => !serves || lost).length;
-    const spare = Math.floor((members.length - 1) / 2) - troubled;
+    const unavailable = enlisted.filter(({ isServing, lost }) => !isServing || lost).length;
+    const spare = Math.floor((members.length - 1) / 2) - unavailable;
     const chosen = candidates.length === 0 ? undefined : random.pick(candidates);
     if (chosen === undefined || spare <= 0) continue;
     // Not awaited, so that another node can fail while this one is down.
-    void disturb(options, chosen, random.fork()).catch((error: unknown) =>
-      options.tally.failed(`no fault of ${chosen.name}`, error),
+    void injectProcessFault(options, chosen, random.fork()).catch((error: unknown) =>
+      options.tally.recordFailure(`no fault of ${chosen.name}`, error),
     );
   }
 }
 
-async function disturb(
+async function injectProcessFault(
   { fleet, tally, stop }: FaultOptions,
   slot: Slot,
   random: Random,
@@ -57,18 +59,18 @@ async function disturb(
   const forMs = leastMs + random.between(0, DOWN_MOST_MS) * random.unit();
   if (choice < 0.5) {
     tally.count("kills");
-    tally.note(`${slot.name} is killed, for ${Math.round(forMs)} ms`);
+    tally.record(`${slot.name} is killed, for ${Math.round(forMs)} ms`);
     slot.restartAt = performance.now() + forMs;
     await slot.kill();
   } else if (choice < 0.92) {
     tally.count("pauses");
-    tally.note(`${slot.name} is paused for ${Math.round(forMs)} ms`);
+    tally.record(`${slot.name} is paused for ${Math.round(forMs)} ms`);
     slot.pause();
-    await pause(forMs, stop);
+    await sleepUnlessStopped(forMs, stop);
     slot.resume();
   } else if (slot.pid !== undefined && !slot.diskIsFull) {
     tally.count(`full disks (${slot.disk.kind})`);
-    tally.note(`the disk of ${slot.name} is full (${slot.disk.kind})`);
+    tally.record(`the disk of ${slot.name} is full (${slot.disk.kind})`);
     slot.diskIsFull = true;
     slot.restartAt = performance.now() + FULL_MS;
     try {
@@ -78,17 +80,17 @@ async function disturb(
       slot.diskIsFull = false;
       throw error;
     }
-    await pause(FULL_MS, stop);
+    await sleepUnlessStopped(FULL_MS, stop);
     // A node that wrote nothing meanwhile has not noticed the full disk. Restart it with free space.
     if (slot.diskIsFull) await slot.kill();
   }
-  await fleet.keep();
+  await fleet.restartExitedNodes();
 }
 
 const FULL_MS = 2_500;
 
 /** Sleeps for `ms`, or until fault injection stops. */
-export async function pause(ms: number, stop: AbortSignal): Promise<void> {
+export async function sleepUnlessStopped(ms: number, stop: AbortSignal): Promise<void> {
   if (stop.aborted) return;
   await new Promise<void>((resolve) => {
     const done = (): void => {

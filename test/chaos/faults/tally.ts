@@ -1,10 +1,10 @@
-const mistakes = [TypeError, RangeError, ReferenceError, SyntaxError];
+const programmingErrorTypes = [TypeError, RangeError, ReferenceError, SyntaxError];
 
 /** Counts the injected faults by kind and records their schedule. */
-export class Tally {
+export class FaultLog {
   readonly #counts = new Map<string, number>();
   readonly #schedule: string[] = [];
-  readonly #mistakes: string[] = [];
+  readonly #injectorBugs: string[] = [];
   readonly #startedAt = performance.now();
   readonly #echo: (line: string) => void;
 
@@ -25,7 +25,7 @@ export class Tally {
   }
 
   /** Adds a line to the schedule. */
-  note(what: string): void {
+  record(what: string): void {
     const line = `${((performance.now() - this.#startedAt) / 1_000).toFixed(3)} ${what}`;
     this.#schedule.push(line);
     this.#echo(line);
@@ -35,15 +35,15 @@ export class Tally {
    * Records a failed fault injection. Rejections by the cluster or by an exiting process are expected, but a bug in the
    * fault injector must not look like a clean run.
    */
-  failed(what: string, error: unknown): void {
-    this.note(`${what}: ${error instanceof Error ? error.message.split("\n")[0] : String(error)}`);
-    const isMistake = mistakes.some((kind) => error instanceof kind);
-    if (isMistake) this.#mistakes.push(`${what}: ${String(error)}`);
+  recordFailure(what: string, error: unknown): void {
+    this.record(`${what}: ${error instanceof Error ? error.message.split("\n")[0] : String(error)}`);
+    const isBug = programmingErrorTypes.some((kind) => error instanceof kind);
+    if (isBug) this.#injectorBugs.push(`${what}: ${String(error)}`);
   }
 
   /** Descriptions of bugs in the fault injectors. */
-  get mistakes(): readonly string[] {
-    return this.#mistakes;
+  get injectorBugs(): readonly string[] {
+    return this.#injectorBugs;
   }
 
   schedule(): readonly string[] {

@@ -3,12 +3,12 @@ import type { Slot } from "../fleet/slot.ts";
 import type { Random } from "../random.ts";
 
 /** One membership change. The joining nodes must be ready before `request` is called. */
-export interface Plan {
+export interface ChangePlan {
   readonly kind: string;
   readonly newcomers: readonly Slot[];
   /** Members whose store is wiped first. */
   readonly wiped: readonly Slot[];
-  readonly ask: (client: Client) => Promise<unknown>;
+  readonly request: (client: Client) => Promise<unknown>;
 }
 
 /** The nodes that a change can use. */
@@ -21,12 +21,16 @@ export interface Candidates {
 }
 
 /** Picks a random change that keeps three members: two voters and a witness, or briefly three voters. */
-export function drawWitnessPlan({ members, witness, fresh }: Candidates, random: Random, options: ChangeOptions): Plan {
-  const replace = (kind: string, old: Slot, role?: "voter" | "witness"): Plan => ({
+export function randomWitnessPlan(
+  { members, witness, fresh }: Candidates,
+  random: Random,
+  options: ChangeOptions,
+): ChangePlan {
+  const replace = (kind: string, old: Slot, role?: "voter" | "witness"): ChangePlan => ({
     kind,
     newcomers: [fresh],
     wiped: [],
-    ask: (client) => client.replaceMember(old.name, fresh.name, fresh.url, { ...options, role }),
+    request: (client) => client.replaceMember(old.name, fresh.name, fresh.url, { ...options, role }),
   });
   const member = random.pick(members);
   if (witness === undefined) return replace("convert to a witness", member, "witness");
@@ -34,6 +38,6 @@ export function drawWitnessPlan({ members, witness, fresh }: Candidates, random:
   if (choice < 0.2) return replace("convert to three voters", witness, "voter");
   const role = member === witness ? "the witness" : "a voter";
   if (choice < 0.7) return replace(`replace ${role}`, member);
-  const ask = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
-  return { kind: `replace ${role} after wipe`, newcomers: [], wiped: [member], ask };
+  const request = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
+  return { kind: `replace ${role} after wipe`, newcomers: [], wiped: [member], request };
 }

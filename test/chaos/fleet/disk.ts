@@ -19,7 +19,7 @@ export interface Disk {
   wipe(): Promise<void>;
   close(): Promise<void>;
   /** Releases the disk synchronously, for use during process exit. */
-  abandon(): void;
+  releaseSync(): void;
 }
 
 /** Enough for the tables and logs of a node under the load of a run. */
@@ -30,7 +30,7 @@ const UNMOUNT = "umount";
 const BLOCK = Buffer.alloc(1024 * 1024, "full");
 
 /** Mounts a dedicated in-memory file system below `path`; undefined if this user may not mount. */
-export async function smallDisk(path: string): Promise<Disk | undefined> {
+export async function mountSmallDisk(path: string): Promise<Disk | undefined> {
   await mkdir(path, { recursive: true });
   try {
     await run("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK_BYTES}`, "quorate-chaos", path]);
@@ -58,12 +58,12 @@ export async function smallDisk(path: string): Promise<Disk | undefined> {
     async close() {
       await run(UNMOUNT, ["--lazy", path]);
     },
-    abandon: () => void spawnSync(UNMOUNT, ["--lazy", path]),
+    releaseSync: () => void spawnSync(UNMOUNT, ["--lazy", path]),
   };
 }
 
 /** A regular directory that simulates a full disk with the process's file size limit. */
-export async function limitedDisk(path: string): Promise<Disk> {
+export async function createSizeLimitedDisk(path: string): Promise<Disk> {
   await mkdir(path, { recursive: true });
   const directory = join(path, "data");
   return {
@@ -79,6 +79,6 @@ export async function limitedDisk(path: string): Promise<Disk> {
     free: () => Promise.resolve(),
     wipe: () => rm(directory, { recursive: true, force: true }),
     close: () => Promise.resolve(),
-    abandon: () => undefined,
+    releaseSync: () => undefined,
   };
 }

@@ -2,12 +2,12 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { rmSync } from "node:fs";
 import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Exit, freePort, machineFiles, within } from "@quorate/demo";
+import { type Exit, freePort, machineFiles, withTimeout } from "@quorate/demo";
 import { Network } from "../network/network.ts";
 import type { Random } from "../random.ts";
-import { type Disk, limitedDisk, smallDisk } from "./disk.ts";
-import { Slot, type StrangeEnd } from "./slot.ts";
-import { type View, viewOf } from "./view.ts";
+import { type Disk, createSizeLimitedDisk, mountSmallDisk } from "./disk.ts";
+import { Slot, type UnexpectedExit } from "./slot.ts";
+import { type View, fetchView } from "./view.ts";
 
 export interface FleetOptions {
   readonly slots: number;
@@ -32,12 +32,12 @@ export class Fleet {
   readonly network: Network;
   readonly slots: readonly Slot[];
   /** Processes that exited unexpectedly. */
-  readonly strangeEnds: StrangeEnd[];
+  readonly strangeEnds: UnexpectedExit[];
   readonly #note: (what: string) => void;
   readonly #atExit: () => void;
   readonly #priority: number;
   #closed = false;
-  #keeping = false;
+  #isRestarting = false;
 
   private constructor(
     parts: Pick<Fleet, "directory" | "network" | "slots" | "strangeEnds">,
@@ -50,7 +50,7 @@ export class Fleet {
     this.strangeEnds = parts.strangeEnds;
     this.#note = note;
     this.#priority = priority;
-    this.#atExit = () => this.#abandon();
+    this.#atExit = () => this.#cleanUpSync();
     process.on("exit", this.#atExit);
   }
 
@@ -61,16 +61,16 @@ export class Fleet {
     const parties = (): ReadonlyMap<number, string> =>
       new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
     const network = new Network(random.fork(), parties, clients);
-    const strangeEnds: StrangeEnd[] = [];
+    const strangeEnds: UnexpectedExit[] = [];
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
-    const onEnd = (slot: Slot, exit: Exit): void => ended(slot, exit, strangeEnds, note);
+    const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, strangeEnds, note);
     const priority = getPriority();
-    const by = goFirst(priority);
+    const by = raisePriority(priority);
     for (let index = 0; index < count; index++) {
       const name = `n${index + 1}`;
       const port = await freePort();
-      const disk = await diskFor(join(directory, name), index % 2 === 1);
-      const url = await network.front(name, port);
+      const disk = await createDisk(join(directory, name), index % 2 === 1);
+      const url = await network.openProxy(name, port);
       slots.push(new Slot({ name, port, url, disk, flags, by, onEnd }));
     }
     return new Fleet({ directory, network, slots, strangeEnds }, note, priority);
@@ -83,15 +83,19 @@ export class Fleet {
   }
 
   /** The slots whose process is running and not paused. */
-  alive(): readonly Slot[] {
+  runningSlots(): readonly Slot[] {
     return this.slots.filter(({ condition }) => condition === "running");
   }
 
   /** Starts a standby node on its existing data, and resolves when it is ready. The slot is held meanwhile. */
-  async enlist(slot: Slot, word: readonly string[] = ["--standby"], withinMs: number = START_MS): Promise<void> {
+  async enlist(
+    slot: Slot,
+    bootstrapFlags: readonly string[] = ["--standby"],
+    withinMs: number = START_MS,
+  ): Promise<void> {
     [slot.enlisted, slot.held] = [true, true];
     try {
-      await within(`${slot.name} to be ready`, withinMs, slot.start(word).ready);
+      await withTimeout(`${slot.name} to be ready`, withinMs, slot.start(bootstrapFlags).ready);
     } finally {
       slot.held = false;
     }
@@ -107,17 +111,17 @@ export class Fleet {
   }
 
   /** Restarts enlisted nodes that have exited, once their restart time is due. */
-  async keep(): Promise<void> {
-    if (this.#keeping) return;
-    this.#keeping = true;
+  async restartExitedNodes(): Promise<void> {
+    if (this.#isRestarting) return;
+    this.#isRestarting = true;
     try {
-      await this.#startDue();
+      await this.#startDueNodes();
     } finally {
-      this.#keeping = false;
+      this.#isRestarting = false;
     }
   }
 
-  async #startDue(): Promise<void> {
+  async #startDueNodes(): Promise<void> {
     for (const slot of this.slots) {
       if (this.#closed || !slot.enlisted || slot.held || slot.condition !== "off") continue;
       if (performance.now() < slot.restartAt) continue;
@@ -132,9 +136,11 @@ export class Fleet {
 
   /** The cluster view of each node that responds. */
   async views(): Promise<ReadonlyMap<string, View>> {
-    const asked = this.alive().map(async ({ name, direct }) => [name, await viewOf(direct)] as const);
-    const answers = await Promise.all(asked);
-    return new Map(answers.flatMap(([name, view]) => (view === undefined ? [] : [[name, view] as const])));
+    const requests = this.runningSlots().map(
+      async ({ name, directUrl }) => [name, await fetchView(directUrl)] as const,
+    );
+    const responses = await Promise.all(requests);
+    return new Map(responses.flatMap(([name, view]) => (view === undefined ? [] : [[name, view] as const])));
   }
 
   /** Stops all processes and deletes all data. */
@@ -149,10 +155,10 @@ export class Fleet {
     setPriority(this.#priority);
   }
 
-  #abandon(): void {
+  #cleanUpSync(): void {
     for (const { pid, disk } of this.slots) {
       if (pid !== undefined) process.kill(pid, "SIGKILL");
-      disk.abandon();
+      disk.releaseSync();
     }
     rmSync(this.directory, { recursive: true, force: true });
   }
@@ -162,7 +168,7 @@ export class Fleet {
  * Raises this process's scheduling priority, if permitted. It proxies all node traffic, and a real network does not
  * stall for seconds under CPU load. Returns the command prefix that starts nodes at normal priority.
  */
-function goFirst(priority: number): readonly string[] {
+function raisePriority(priority: number): readonly string[] {
   try {
     setPriority(priority - PRECEDENCE);
     return ["nice", "-n", String(PRECEDENCE)];
@@ -171,13 +177,13 @@ function goFirst(priority: number): readonly string[] {
   }
 }
 
-async function diskFor(path: string, small: boolean): Promise<Disk> {
+async function createDisk(path: string, small: boolean): Promise<Disk> {
   await mkdir(path);
-  return (small ? await smallDisk(path) : undefined) ?? (await limitedDisk(path));
+  return (small ? await mountSmallDisk(path) : undefined) ?? (await createSizeLimitedDisk(path));
 }
 
 /** Classifies a process exit: killed by the test, disk full, removed from the cluster, or unexpected. */
-function ended(slot: Slot, exit: Exit, strangeEnds: StrangeEnd[], note: (what: string) => void): void {
+function classifyExit(slot: Slot, exit: Exit, strangeEnds: UnexpectedExit[], note: (what: string) => void): void {
   if (slot.wasKilled || !slot.enlisted) return;
   const end = exit.signal ?? `exit code ${exit.code}`;
   note(`${slot.name} ended with ${end}`);

@@ -3,10 +3,10 @@ import { spawnNode } from "@quorate/demo";
 import type { Disk } from "./disk.ts";
 
 /** The last known state of a node's process. */
-export type Condition = "off" | "running" | "paused";
+export type ProcessState = "off" | "running" | "paused";
 
 /** An unexpected process exit. */
-export interface StrangeEnd {
+export interface UnexpectedExit {
   readonly node: string;
   readonly end: string;
   readonly logs: readonly string[];
@@ -59,13 +59,13 @@ export class Slot {
     this.#onEnd = onEnd;
   }
 
-  get condition(): Condition {
+  get condition(): ProcessState {
     if (this.#process === undefined || !this.#process.running()) return "off";
     return this.#paused ? "paused" : "running";
   }
 
   /** Whether the process is running, not paused, and ready to serve. */
-  get serves(): boolean {
+  get isServing(): boolean {
     return this.#ready && this.condition === "running";
   }
 
@@ -74,7 +74,7 @@ export class Slot {
   }
 
   /** The node's direct URL, which bypasses network faults. */
-  get direct(): string {
+  get directUrl(): string {
     return `http://127.0.0.1:${this.port}`;
   }
 
@@ -89,18 +89,18 @@ export class Slot {
   }
 
   /** Starts a process. `bootstrapFlags` apply only if the data directory is empty. */
-  start(word: readonly string[]): NodeProcess {
+  start(bootstrapFlags: readonly string[]): NodeProcess {
     if (this.condition !== "off") throw new Error(`${this.name} runs already`);
-    const flags = ["--listen-url", this.direct, "--advertise-url", this.url, ...this.#flags, ...word];
+    const flags = ["--listen-url", this.directUrl, "--advertise-url", this.url, ...this.#flags, ...bootstrapFlags];
     const started = spawnNode({ name: this.name, directory: this.disk.directory, flags, by: this.#by });
     this.#process = started;
     this.#paused = false;
     this.#killed = false;
     this.#ready = false;
-    const isReady = (): void => {
+    const markReady = (): void => {
       if (this.#process === started) this.#ready = true;
     };
-    started.ready.then(isReady, () => undefined);
+    started.ready.then(markReady, () => undefined);
     void started.exited.then((exit) => {
       if (this.#process === started) this.#onEnd(this, exit);
     });

@@ -1,5 +1,5 @@
 import { services } from "@quorate/protos";
-import { within } from "@quorate/demo";
+import { withTimeout } from "@quorate/demo";
 import { rawNode } from "../../cluster/support/raw.ts";
 
 /** A member as a node knows it. */
@@ -20,17 +20,17 @@ export interface View {
   readonly registers: number;
 }
 
-const ASK_MS = 1_500;
+const REQUEST_TIMEOUT_MS = 1_500;
 
 /** Fetches one node's view; undefined if the request times out. */
-export async function viewOf(url: string): Promise<View | undefined> {
+export async function fetchView(url: string): Promise<View | undefined> {
   const node = rawNode(url);
   try {
-    const answers = Promise.all([
+    const responses = Promise.all([
       node.call(services.Maintenance.Status, {}),
       node.call(services.Cluster.MemberList, {}),
     ]);
-    const [status, list] = await within(`the view of ${url}`, ASK_MS, answers);
+    const [status, list] = await withTimeout(`the view of ${url}`, REQUEST_TIMEOUT_MS, responses);
     if (status.kind !== "answered") return undefined;
     const { stage, storeId, registers } = status.response;
     const known = list.kind === "answered" ? list.response : undefined;

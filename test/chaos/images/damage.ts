@@ -14,7 +14,7 @@ export const damageKinds: readonly Damage["kind"][] = ["flip", "truncate", "zero
 const ZEROED_MOST = 4_096;
 
 /** Picks a corruption of the given kind at a random position in a file. */
-export async function drawDamage(kind: Damage["kind"], path: string, random: Random): Promise<Damage> {
+export async function randomDamage(kind: Damage["kind"], path: string, random: Random): Promise<Damage> {
   const { size } = await stat(path);
   const at = random.below(Math.max(1, size));
   switch (kind) {

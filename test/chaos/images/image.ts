@@ -24,14 +24,14 @@ const WRITERS = 32;
  * Crashes a cluster several times under load, so that its directories contain every kind of file, and leaves it
  * stopped.
  */
-export async function makeImages(random: Random): Promise<Images> {
+export async function createCrashImages(random: Random): Promise<Images> {
   const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
   const ports = new Map<string, number>();
   for (const name of NODES) ports.set(name, await freePort());
   const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
   const acknowledged = new Map<string, string>();
   for (let session = 1; session <= SESSIONS; session++) {
-    const nodes = session === 1 ? await found(cluster, listen) : await startAll(cluster, listen);
+    const nodes = session === 1 ? await bootstrapCluster(cluster, listen) : await startAll(cluster, listen);
     const client = connect({ endpoints: cluster.endpoints() });
     const turns = Array.from({ length: 2 * KEYS }, (_, turn) => ({ key: `key/${turn % KEYS}`, turn }));
     // Writes to a key are sequential, so its last value is the one acknowledged last.
@@ -55,14 +55,14 @@ export async function makeImages(random: Random): Promise<Images> {
 }
 
 /** Copies a directory and resolves with the path of the copy. */
-export async function copyOf(images: Images, name: string, label: string): Promise<string> {
+export async function copyDataDirectory(images: Images, name: string, label: string): Promise<string> {
   const copy = join(images.cluster.directory, label);
   await cp(images.directories.get(name) ?? "", copy, { recursive: true });
   return copy;
 }
 
 /** The kind of a file, derived from its name without numbers and generations. */
-export function kindOf(file: string): string {
+export function fileKind(file: string): string {
   return file.replace(/\d{6,}/, "N");
 }
 
@@ -76,11 +76,11 @@ export async function newestLog(directory: string): Promise<string> {
 
 type Listen = (name: string) => readonly string[];
 
-async function found(cluster: Cluster, listen: Listen): Promise<readonly ReadyNode[]> {
+async function bootstrapCluster(cluster: Cluster, listen: Listen): Promise<readonly ReadyNode[]> {
   const nodes: ReadyNode[] = [];
   for (const name of NODES) {
-    const word = nodes.length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];
-    nodes.push(await cluster.start(name, [...listen(name), ...word]));
+    const bootstrapFlags = nodes.length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];
+    nodes.push(await cluster.start(name, [...listen(name), ...bootstrapFlags]));
   }
   return nodes;
 }

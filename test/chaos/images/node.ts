@@ -1,12 +1,12 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { services } from "@quorate/protos";
-import { type NodeProcess, type ReadyInfo, within } from "@quorate/demo";
+import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
 import { eventually, inParallel } from "../../cluster/support/bed.ts";
 import { rawNode } from "../../cluster/support/raw.ts";
 import type { Random } from "../random.ts";
-import { applyDamage, damageKinds, drawDamage } from "./damage.ts";
-import { copyOf, type Images, kindOf } from "./image.ts";
+import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
+import { copyDataDirectory, type Images, fileKind } from "./image.ts";
 import type { Results } from "./results.ts";
 
 const END_MS = 20_000;
@@ -14,7 +14,7 @@ const ANSWER_MS = 20_000;
 const READERS = 32;
 
 /** The behaviour of a node started on a damaged directory. */
-type Conduct =
+type NodeBehaviour =
   /** The node rejected its store with a reason. */
   | { readonly kind: "refused"; readonly reason: string | undefined }
   /** The node served reads. `wrong` lists the incorrect responses. */
@@ -33,60 +33,61 @@ export async function damageNodes(
   const problems: string[] = [];
   const names = await readdir(images.directories.get("n1") ?? "");
   // Files without data are covered by the store-level cases, which are faster.
-  const kinds = [...Map.groupBy(names, kindOf).keys()].filter((kind) => !["LOCK", "LOG", "LOG.old"].includes(kind));
+  const kinds = [...Map.groupBy(names, fileKind).keys()].filter((kind) => !["LOCK", "LOG", "LOG.old"].includes(kind));
   const all = random.shuffled(kinds.flatMap((file) => damageKinds.map((damage) => ({ file, damage }))));
   for (const [index, { file: kind, damage: way }] of all.slice(0, cases).entries()) {
-    const directory = await copyOf(images, "n1", `case-${index}-n1`);
-    const files = (await readdir(directory)).filter((name) => kindOf(name) === kind);
+    const directory = await copyDataDirectory(images, "n1", `case-${index}-n1`);
+    const files = (await readdir(directory)).filter((name) => fileKind(name) === kind);
     const file = random.pick(files);
-    const damage = await drawDamage(way, join(directory, file), random);
+    const damage = await randomDamage(way, join(directory, file), random);
     await applyDamage(damage, join(directory, file));
-    const conduct = await conductOf(images, directory, `case-${index}-n2`);
-    const words = conduct.kind === "refused" ? `refused as ${conduct.reason ?? "WRONG: no reason"}` : "answered right";
-    const isRight = conduct.kind === "refused" ? conduct.reason !== undefined : conduct.wrong.length === 0;
-    results.note(`${kind}, ${way}`, isRight ? words : "WRONG");
-    if (!isRight) problems.push(`${file}, ${JSON.stringify(damage)}: ${JSON.stringify(conduct)}`);
+    const behaviour = await runOnDamagedDirectory(images, directory, `case-${index}-n2`);
+    const outcome =
+      behaviour.kind === "refused" ? `refused as ${behaviour.reason ?? "WRONG: no reason"}` : "answered right";
+    const isRight = behaviour.kind === "refused" ? behaviour.reason !== undefined : behaviour.wrong.length === 0;
+    results.record(`${kind}, ${way}`, isRight ? outcome : "WRONG");
+    if (!isRight) problems.push(`${file}, ${JSON.stringify(damage)}: ${JSON.stringify(behaviour)}`);
     await rm(directory, { recursive: true });
   }
   return problems;
 }
 
 /** Runs a node on a directory next to a healthy n2, and reads every key through it. */
-async function conductOf(images: Images, directory: string, label: string): Promise<Conduct> {
-  const beside = await copyOf(images, "n2", label);
-  const [peer, node] = [images.start("n2", beside), images.start("n1", directory)];
+async function runOnDamagedDirectory(images: Images, directory: string, label: string): Promise<NodeBehaviour> {
+  const peerDirectory = await copyDataDirectory(images, "n2", label);
+  const [peer, node] = [images.start("n2", peerDirectory), images.start("n1", directory)];
   try {
-    await within("the sound node to be ready", END_MS, peer.ready);
-    return await Promise.race([refusal(node), answers(images, node)]);
+    await withTimeout("the sound node to be ready", END_MS, peer.ready);
+    return await Promise.race([waitForStoreRejection(node), readAllKeys(images, node)]);
   } finally {
     await Promise.all([node.kill(), peer.kill()]);
-    await rm(beside, { recursive: true });
+    await rm(peerDirectory, { recursive: true });
   }
 }
 
-async function answers(images: Images, node: NodeProcess): Promise<Conduct> {
+async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehaviour> {
   // If the node exits before it is ready or during the reads, its exit determines the result.
   const never = new Promise<never>(() => undefined);
   const info: ReadyInfo = await node.ready.catch(() => never);
   const wrong: string[] = [];
-  const asked = rawNode(info.grpcUrl);
+  const client = rawNode(info.grpcUrl);
   try {
     const until = performance.now() + ANSWER_MS;
     await inParallel(images.acknowledged, READERS, async ([key, value]) => {
       for (;;) {
-        const answer = await asked.call(services.KV.Get, { key });
-        if (answer.kind === "answered") {
-          const found = answer.response.value?.toString();
+        const response = await client.call(services.KV.Get, { key });
+        if (response.kind === "answered") {
+          const found = response.response.value?.toString();
           if (found !== value) wrong.push(`${key} is ${found?.slice(0, 20)}, not ${value.slice(0, 20)}`);
           return;
         }
         if (!node.running()) return;
-        if (performance.now() > until) return void wrong.push(`${key} was not answered: ${JSON.stringify(answer)}`);
+        if (performance.now() > until) return void wrong.push(`${key} was not answered: ${JSON.stringify(response)}`);
         await new Promise((resolve) => setTimeout(resolve, 20));
       }
     });
   } finally {
-    asked.close();
+    client.close();
   }
   return node.running() || wrong.length > 0 ? { kind: "answered", wrong } : await never;
 }
@@ -95,7 +96,7 @@ async function answers(images: Images, node: NodeProcess): Promise<Conduct> {
  * Waits until the node rejects its store: it either exits, or sets the store aside and waits for a majority to replace
  * it. The reason is the store's error code or a peer's evidence.
  */
-async function refusal(node: NodeProcess): Promise<Conduct> {
+async function waitForStoreRejection(node: NodeProcess): Promise<NodeBehaviour> {
   const refused = () => !node.running() || node.logs().some((line) => line.includes("the store is damaged"));
   await eventually("the damaged node to answer or to refuse", END_MS + ANSWER_MS, () => refused() || undefined);
   const [reason] = /\b(CORRUPT|INCOMPLETE|FOREIGN|UNSUPPORTED|saw batch)\b/.exec(node.logs().join("\n")) ?? [];

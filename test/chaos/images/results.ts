@@ -2,7 +2,7 @@
 export class Results {
   readonly #counts = new Map<string, Map<string, number>>();
 
-  note(what: string, result: string): void {
+  record(what: string, result: string): void {
     const counts = this.#counts.get(what) ?? new Map<string, number>();
     this.#counts.set(what, counts);
     counts.set(result, (counts.get(result) ?? 0) + 1);
@@ -13,7 +13,7 @@ export class Results {
   }
 
   /** Formats one line per kind of damage. */
-  table(): string {
+  formatTable(): string {
     return [...this.#counts]
       .toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)))
       .map(

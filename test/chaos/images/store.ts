@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Register } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import type { Random } from "../random.ts";
-import { applyDamage, type Damage, damageKinds, drawDamage } from "./damage.ts";
-import { copyOf, type Images, kindOf, newestLog } from "./image.ts";
+import { applyDamage, type Damage, damageKinds, randomDamage } from "./damage.ts";
+import { copyDataDirectory, type Images, fileKind, newestLog } from "./image.ts";
 import type { Results } from "./results.ts";
 
 /** The complete contents of a store. */
@@ -28,22 +28,22 @@ export async function damageStores(
   random: Random,
   results: Results,
 ): Promise<readonly string[]> {
-  const sound = await contentOf(await copyOf(images, name, `${name}-sound`));
-  if (sound.kind === "refused") throw new Error(`the undamaged store is refused: ${sound.code}`);
+  const intact = await readStoreContent(await copyDataDirectory(images, name, `${name}-sound`));
+  if (intact.kind === "refused") throw new Error(`the undamaged store is refused: ${intact.code}`);
   const directory = images.directories.get(name) ?? "";
   const problems: string[] = [];
-  for (const files of Map.groupBy(await readdir(directory), kindOf).values()) {
+  for (const files of Map.groupBy(await readdir(directory), fileKind).values()) {
     for (const kind of damageKinds) {
       for (let turn = 0; turn < (kind === "delete" ? files.length : each); turn++) {
         const file = files[turn % files.length] ?? "";
-        const copy = await copyOf(images, name, `${name}-damaged`);
-        const damage = await drawDamage(kind, join(copy, file), random);
+        const copy = await copyDataDirectory(images, name, `${name}-damaged`);
+        const damage = await randomDamage(kind, join(copy, file), random);
         const isTail = file === (await newestLog(copy));
         await applyDamage(damage, join(copy, file));
-        const found = await contentOf(copy);
-        const verdict = judge(found, sound.content, isTail);
-        results.note(`${kindOf(file)}, ${kind}`, verdict.words);
-        if (!verdict.isRight) problems.push(`${file}, ${inWords(damage)}: ${verdict.words}`);
+        const found = await readStoreContent(copy);
+        const verdict = checkContent(found, intact.content, isTail);
+        results.record(`${fileKind(file)}, ${kind}`, verdict.outcome);
+        if (!verdict.isRight) problems.push(`${file}, ${formatDamage(damage)}: ${verdict.outcome}`);
         await rm(copy, { recursive: true });
       }
     }
@@ -51,11 +51,11 @@ export async function damageStores(
   return problems;
 }
 
-type Found =
+type OpenResult =
   | { readonly kind: "content"; readonly content: Content }
   | { readonly kind: "refused"; readonly code: string; readonly message: string };
 
-async function contentOf(directory: string): Promise<Found> {
+async function readStoreContent(directory: string): Promise<OpenResult> {
   const store = openLevelStore({ directory });
   try {
     const { sequence } = await store.open();
@@ -76,17 +76,22 @@ async function contentOf(directory: string): Promise<Found> {
 }
 
 /** The codes that tell an operator to replace the member. */
-const clear: ReadonlySet<string> = new Set(["CORRUPT", "INCOMPLETE"]);
+const replaceMemberCodes: ReadonlySet<string> = new Set(["CORRUPT", "INCOMPLETE"]);
 
-function judge(found: Found, sound: Content, isTail: boolean): { readonly isRight: boolean; readonly words: string } {
-  if (found.kind === "refused") return { isRight: clear.has(found.code), words: `refused as ${found.code}` };
+function checkContent(
+  found: OpenResult,
+  intact: Content,
+  isTail: boolean,
+): { readonly isRight: boolean; readonly outcome: string } {
+  if (found.kind === "refused")
+    return { isRight: replaceMemberCodes.has(found.code), outcome: `refused as ${found.code}` };
   const { sequence, registers } = found.content;
-  if (sequence === sound.sequence) {
-    const isSame = isDeepStrictEqual(registers, sound.registers);
-    return { isRight: isSame, words: isSame ? "right" : "WRONG" };
+  if (sequence === intact.sequence) {
+    const isSame = isDeepStrictEqual(registers, intact.registers);
+    return { isRight: isSame, outcome: isSame ? "right" : "WRONG" };
   }
-  const older = [...registers].every(([key, register]) => isOlder(register, sound.registers.get(key)));
-  return { isRight: isTail && sequence < sound.sequence && older, words: older ? "behind, and says so" : "WRONG" };
+  const older = [...registers].every(([key, register]) => isOlder(register, intact.registers.get(key)));
+  return { isRight: isTail && sequence < intact.sequence && older, outcome: older ? "behind, and says so" : "WRONG" };
 }
 
 /** Whether `register` could be an earlier state of `later`. */
@@ -97,6 +102,6 @@ function isOlder(register: Register, later: Register | undefined): boolean {
   return before.epoch < after.epoch || (before.epoch === after.epoch && before.counter <= after.counter);
 }
 
-function inWords(damage: Damage): string {
+function formatDamage(damage: Damage): string {
   return JSON.stringify(damage);
 }

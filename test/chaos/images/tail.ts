@@ -1,13 +1,13 @@
 import { rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { services } from "@quorate/protos";
-import { type NodeProcess, type ReadyInfo, within } from "@quorate/demo";
+import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
 import { eventually } from "../../cluster/support/bed.ts";
 import { type RawNode, rawNode } from "../../cluster/support/raw.ts";
-import { copyOf, type Images, newestLog } from "./image.ts";
+import { copyDataDirectory, type Images, newestLog } from "./image.ts";
 
 /** The outcome for a node whose newest log was truncated. */
-export interface Cut {
+export interface TruncationResult {
   /** Whether the node abandoned its store because a peer had seen batches that it no longer has. */
   readonly caught: boolean;
   /** Reads that returned a value older than an acknowledged write. */
@@ -19,7 +19,7 @@ export interface Cut {
 const KEYS = 40;
 const READY_MS = 20_000;
 const END_MS = 20_000;
-const READ_AT_ONCE = 4;
+const READ_CONCURRENCY = 4;
 /** More batches than the `few` case loses. */
 const BATCHES_AGAIN = 10;
 
@@ -37,9 +37,14 @@ const BATCHES_AGAIN = 10;
  * In every case, n2 has seen all but the last batch, because a sequence number travels with the next frame. Responses
  * given while n2 is silent cannot be guaranteed and are not checked.
  */
-export async function cutTail(images: Images, round: number, lost: "many" | "few" | "late"): Promise<Cut> {
+export async function truncateLogTail(
+  images: Images,
+  round: number,
+  lost: "many" | "few" | "late",
+): Promise<TruncationResult> {
   const directories = new Map<string, string>();
-  for (const name of ["n1", "n2", "n3"]) directories.set(name, await copyOf(images, name, `cut-${round}-${name}`));
+  for (const name of ["n1", "n2", "n3"])
+    directories.set(name, await copyDataDirectory(images, name, `cut-${round}-${name}`));
   const started: NodeProcess[] = [];
   const start = (name: string): NodeProcess => {
     const node = images.start(name, directories.get(name) ?? "");
@@ -47,17 +52,17 @@ export async function cutTail(images: Images, round: number, lost: "many" | "few
     return node;
   };
   const [n1, n2, n3] = [start("n1"), start("n2"), start("n3")];
-  const asked: RawNode[] = [];
-  const ask = ({ grpcUrl }: ReadyInfo): RawNode => {
+  const clients: RawNode[] = [];
+  const connectTo = ({ grpcUrl }: ReadyInfo): RawNode => {
     const node = rawNode(grpcUrl);
-    asked.push(node);
+    clients.push(node);
     return node;
   };
   const keys = Array.from({ length: KEYS }, (_, index) => `cut/${round}/${index}`);
   try {
     const ready = Promise.all([n1.ready, n2.ready, n3.ready]);
-    const [info1, , info3] = await within("all to be ready", READY_MS, ready);
-    const [first, third] = [ask(info1), ask(info3)];
+    const [info1, , info3] = await withTimeout("all to be ready", READY_MS, ready);
+    const [first, third] = [connectTo(info1), connectTo(info3)];
     await put(first, keys, "old");
     await put(third, ["cut/all"], "settles");
     // Pausing is not enough: frames buffered in its sockets would reveal the loss when it resumes.
@@ -70,20 +75,20 @@ export async function cutTail(images: Images, round: number, lost: "many" | "few
     await put(first, [`cut/${round}/told`], "new");
     await n1.kill();
     await truncate(log, size);
-    if (lost !== "many") await within("n3 to be ready again", READY_MS, start("n3").ready);
+    if (lost !== "many") await withTimeout("n3 to be ready again", READY_MS, start("n3").ready);
     if (lost === "late") n2.pause();
     const again = start("n1");
     if (lost === "late") {
-      await within("the cut node to be ready", READY_MS, again.ready);
+      await withTimeout("the cut node to be ready", READY_MS, again.ready);
       for (let batch = 0; batch < BATCHES_AGAIN; batch++) await put(third, [`cut/${round}/again/${batch}`], "again");
       n2.resume();
     }
     const isCaught = () => again.logs().some((line) => line.includes("saw batch"));
     const caught = eventually("the cut node to be caught", END_MS, () => isCaught() || undefined).catch(() => false);
-    const stale = lost === "late" ? [] : await readUntil(third, keys, caught);
+    const stale = lost === "late" ? [] : await collectStaleReads(third, keys, caught);
     return { caught: await caught, stale, why: "it went on" };
   } finally {
-    for (const node of asked) node.close();
+    for (const node of clients) node.close();
     await Promise.all(started.map((node) => node.kill()));
     for (const directory of directories.values()) await rm(directory, { recursive: true });
   }
@@ -93,8 +98,8 @@ async function put(node: RawNode, keys: readonly string[], value: string): Promi
   await Promise.all(
     keys.map((key) =>
       eventually(`a write of ${key}`, READY_MS, async () => {
-        const answer = await node.call(services.KV.Put, { key, value: Buffer.from(value) });
-        if (answer.kind !== "answered") throw new Error(JSON.stringify(answer));
+        const response = await node.call(services.KV.Put, { key, value: Buffer.from(value) });
+        if (response.kind !== "answered") throw new Error(JSON.stringify(response));
         return true;
       }),
     ),
@@ -102,19 +107,23 @@ async function put(node: RawNode, keys: readonly string[], value: string): Promi
 }
 
 /** Reads the keys repeatedly until `end` settles, and resolves with the stale responses. */
-async function readUntil(node: RawNode, keys: readonly string[], end: Promise<unknown>): Promise<readonly string[]> {
+async function collectStaleReads(
+  node: RawNode,
+  keys: readonly string[],
+  end: Promise<unknown>,
+): Promise<readonly string[]> {
   const stale: string[] = [];
   let ended = false;
-  const stopped = within("the end of the reads", END_MS, end).finally(() => {
+  const stopped = withTimeout("the end of the reads", END_MS, end).finally(() => {
     ended = true;
   });
   stopped.catch(() => undefined);
-  const readers = Array.from({ length: READ_AT_ONCE }, async (_, reader) => {
-    for (let turn = reader; !ended; turn += READ_AT_ONCE) {
+  const readers = Array.from({ length: READ_CONCURRENCY }, async (_, reader) => {
+    for (let turn = reader; !ended; turn += READ_CONCURRENCY) {
       const key = keys[turn % keys.length] ?? "";
-      const answer = await node.call(services.KV.Get, { key });
-      if (answer.kind !== "answered") continue;
-      const value = answer.response.value?.toString();
+      const response = await node.call(services.KV.Get, { key });
+      if (response.kind !== "answered") continue;
+      const value = response.response.value?.toString();
       if (value !== "new") stale.push(`${key} is ${value}`);
     }
   });

@@ -13,12 +13,12 @@ export interface BankOptions {
 export const bankPrefix = "bank/";
 
 const accounts = Array.from({ length: 10 }, (_, index) => `${bankPrefix}${index}`);
-const amountAtFirst = 1_000;
-const total = accounts.length * amountAtFirst;
+const initialBalance = 1_000;
+const total = accounts.length * initialBalance;
 
 /** Describes the violation if the amounts that a reader saw do not add up to the total. */
-export function bankProblem(amounts: readonly number[], reader: string): string | undefined {
-  const found = amounts.reduce((sum, amount) => sum + amount, 0);
+export function checkBankTotal(amounts: readonly number[], reader: string): string | undefined {
+  const found = amounts.reduce((runningTotal, amount) => runningTotal + amount, 0);
   return found === total ? undefined : `the bank has ${found} instead of ${total}, as ${reader} saw: ${amounts.join()}`;
 }
 
@@ -39,10 +39,10 @@ export class Bank {
 
   constructor(options: BankOptions) {
     this.#options = options;
-    const open = this.#open();
+    const openAccounts = this.#openAccounts();
     for (let worker = 0; worker < options.workers; worker++) {
       const random = options.random.fork();
-      this.#working.push(open.then(() => this.#work(random)));
+      this.#working.push(openAccounts.then(() => this.#work(random)));
     }
   }
 
@@ -56,21 +56,21 @@ export class Bank {
   async audit(endpoint: string): Promise<void> {
     const client = connect({ ...this.#options.credentials, endpoints: [endpoint], timeoutMs: 30_000 });
     try {
-      await this.#sum(client, endpoint);
+      await this.#checkTotal(client, endpoint);
     } finally {
       client.close();
     }
   }
 
   /** Creates all accounts atomically, so that no reader sees only some. Repeating this does not change the total. */
-  async #open(): Promise<void> {
+  async #openAccounts(): Promise<void> {
     const client = connect({ ...this.#options.credentials, endpoints: this.#options.endpoints(), timeoutMs: 30_000 });
     try {
-      const open = () =>
+      const openAccounts = () =>
         client.transaction(async (tx) => {
-          for (const account of accounts) await tx.put(account, String(amountAtFirst));
+          for (const account of accounts) await tx.put(account, String(initialBalance));
         });
-      while (!(await this.#counted("open", open)));
+      while (!(await this.#runAndCount("open", openAccounts)));
     } finally {
       client.close();
     }
@@ -82,8 +82,8 @@ export class Bank {
       const until = performance.now() + clientMs;
       try {
         while (!this.#isStopped && performance.now() < until) {
-          if (random.chance(0.3)) await this.#counted("sum", () => this.#sum(client, "a client"));
-          else await this.#counted("transfer", () => transfer(client, random));
+          if (random.chance(0.3)) await this.#runAndCount("sum", () => this.#checkTotal(client, "a client"));
+          else await this.#runAndCount("transfer", () => transfer(client, random));
           await new Promise((resolve) => setTimeout(resolve, random.below(2 * pauseMs)));
         }
       } finally {
@@ -92,14 +92,14 @@ export class Bank {
     }
   }
 
-  async #sum(client: Client, by: string): Promise<void> {
-    const amounts = await client.transaction((tx) => Promise.all(accounts.map((account) => amountOf(tx, account))));
-    const problem = bankProblem(amounts, by);
+  async #checkTotal(client: Client, by: string): Promise<void> {
+    const amounts = await client.transaction((tx) => Promise.all(accounts.map((account) => readBalance(tx, account))));
+    const problem = checkBankTotal(amounts, by);
     if (problem !== undefined) this.problems.push(problem);
   }
 
   /** Runs an operation and counts its outcome. Resolves with whether it was applied. */
-  async #counted(operation: string, act: () => Promise<void>): Promise<boolean> {
+  async #runAndCount(operation: string, act: () => Promise<void>): Promise<boolean> {
     const end = await act().then(
       () => "applied",
       (error: unknown) => {
@@ -107,15 +107,15 @@ export class Bank {
         throw error;
       },
     );
-    const counted = `${operation} ${end}`;
-    this.outcomes.set(counted, (this.outcomes.get(counted) ?? 0) + 1);
+    const outcomeKey = `${operation} ${end}`;
+    this.outcomes.set(outcomeKey, (this.outcomes.get(outcomeKey) ?? 0) + 1);
     return end === "applied";
   }
 }
 
 type Transaction = Parameters<Parameters<Client["transaction"]>[0]>[0];
 
-async function amountOf(tx: Transaction, account: string): Promise<number> {
+async function readBalance(tx: Transaction, account: string): Promise<number> {
   const entry = await tx.get(account);
   return Number(entry === undefined ? Number.NaN : Buffer.from(entry.value).toString());
 }
@@ -124,7 +124,7 @@ async function transfer(client: Client, random: Random): Promise<void> {
   const [from = "", to = ""] = random.shuffled(accounts);
   const amount = random.between(1, 50);
   await client.transaction(async (tx) => {
-    const [left, right] = await Promise.all([amountOf(tx, from), amountOf(tx, to)]);
+    const [left, right] = await Promise.all([readBalance(tx, from), readBalance(tx, to)]);
     await tx.put(from, String(left - amount));
     await tx.put(to, String(right + amount));
   });

@@ -4,8 +4,8 @@ import { counterHistories, type KeyHistories, keyHistories } from "./history.ts"
 import type { KeyInput, KeyOutput } from "./models.ts";
 
 /** Records a complete operation that overlaps no other. */
-function done(histories: KeyHistories, input: KeyInput, output: KeyOutput): void {
-  histories.call("c", "k", input)({ outcome: "applied", output });
+function recordApplied(histories: KeyHistories, input: KeyInput, output: KeyOutput): void {
+  histories.recordCall("c", "k", input)({ outcome: "applied", output });
 }
 
 const put = (value: string): KeyInput => ({ kind: "put", value });
@@ -16,48 +16,49 @@ const remove: KeyInput = { kind: "delete", expected: undefined };
 describe("linearizability check of a key's history", () => {
   it("accepts a valid sequence of puts, compare-and-sets, deletes and re-creations", () => {
     const histories = keyHistories();
-    done(histories, get, found(null));
-    done(histories, put("a"), { kind: "put", created: true });
-    done(histories, { kind: "compare-and-set", expected: "a", value: "b" }, { kind: "set" });
-    done(histories, { kind: "compare-and-set", expected: "a", value: "c" }, { kind: "mismatch" });
-    done(histories, { kind: "compare-and-set", expected: null, value: "c" }, { kind: "mismatch" });
-    done(histories, get, found("b"));
-    done(histories, { kind: "delete", expected: "a" }, { kind: "mismatch" });
-    done(histories, { kind: "delete", expected: "b" }, { kind: "deleted", count: 1 });
-    done(histories, remove, { kind: "deleted", count: 0 });
-    done(histories, { kind: "compare-and-set", expected: null, value: "d" }, { kind: "set" });
-    done(histories, put("e"), { kind: "put", created: false });
+    recordApplied(histories, get, found(null));
+    recordApplied(histories, put("a"), { kind: "put", created: true });
+    recordApplied(histories, { kind: "compare-and-set", expected: "a", value: "b" }, { kind: "set" });
+    recordApplied(histories, { kind: "compare-and-set", expected: "a", value: "c" }, { kind: "mismatch" });
+    recordApplied(histories, { kind: "compare-and-set", expected: null, value: "c" }, { kind: "mismatch" });
+    recordApplied(histories, get, found("b"));
+    recordApplied(histories, { kind: "delete", expected: "a" }, { kind: "mismatch" });
+    recordApplied(histories, { kind: "delete", expected: "b" }, { kind: "deleted", count: 1 });
+    recordApplied(histories, remove, { kind: "deleted", count: 0 });
+    recordApplied(histories, { kind: "compare-and-set", expected: null, value: "d" }, { kind: "set" });
+    recordApplied(histories, put("e"), { kind: "put", created: false });
     expect(histories.check("k")).toBeUndefined();
   });
 
   const broken: readonly (readonly [what: string, play: (histories: KeyHistories) => void])[] = [
-    ["a stale read", (histories) => done(histories, get, found("a"))],
-    ["a lost write", (histories) => done(histories, get, found(null))],
+    ["a stale read", (histories) => recordApplied(histories, get, found("a"))],
+    ["a lost write", (histories) => recordApplied(histories, get, found(null))],
     [
       "a put that reports an existing key as created",
-      (histories) => done(histories, put("c"), { kind: "put", created: true }),
+      (histories) => recordApplied(histories, put("c"), { kind: "put", created: true }),
     ],
     [
       "a delete that reports an existing key as absent",
-      (histories) => done(histories, remove, { kind: "deleted", count: 0 }),
+      (histories) => recordApplied(histories, remove, { kind: "deleted", count: 0 }),
     ],
     [
       "a compare-and-set that fails although the value matches",
-      (histories) => done(histories, { kind: "compare-and-set", expected: "b", value: "c" }, { kind: "mismatch" }),
+      (histories) =>
+        recordApplied(histories, { kind: "compare-and-set", expected: "b", value: "c" }, { kind: "mismatch" }),
     ],
     [
       "a compare-and-set that succeeds although the value differs",
-      (histories) => done(histories, { kind: "compare-and-set", expected: "a", value: "c" }, { kind: "set" }),
+      (histories) => recordApplied(histories, { kind: "compare-and-set", expected: "a", value: "c" }, { kind: "set" }),
     ],
     [
       "a conditional delete that succeeds although the value differs",
-      (histories) => done(histories, { kind: "delete", expected: "a" }, { kind: "deleted", count: 1 }),
+      (histories) => recordApplied(histories, { kind: "delete", expected: "a" }, { kind: "deleted", count: 1 }),
     ],
   ];
   it.each(broken)("reports a violation for %s", (_, play) => {
     const histories = keyHistories();
-    done(histories, put("a"), { kind: "put", created: true });
-    done(histories, put("b"), { kind: "put", created: false });
+    recordApplied(histories, put("a"), { kind: "put", created: true });
+    recordApplied(histories, put("b"), { kind: "put", created: false });
     play(histories);
     expect(histories.check("k")?.verdict.kind).toBe("violation");
   });
@@ -69,11 +70,11 @@ describe("linearizability check of a key's history", () => {
       [["b", "c", "b"], "violation"],
     ] as const) {
       const histories = keyHistories();
-      done(histories, put("a"), { kind: "put", created: true });
-      histories.call("d", "k", put("b"))({ outcome: "unknown", reason: "DEADLINE" });
+      recordApplied(histories, put("a"), { kind: "put", created: true });
+      histories.recordCall("d", "k", put("b"))({ outcome: "unknown", reason: "DEADLINE" });
       for (const value of reads) {
-        if (value === "c") done(histories, put("c"), { kind: "put", created: false });
-        else done(histories, get, found(value));
+        if (value === "c") recordApplied(histories, put("c"), { kind: "put", created: false });
+        else recordApplied(histories, get, found(value));
       }
       expect(histories.check("k")?.verdict.kind).toBe(expected);
     }
@@ -81,8 +82,8 @@ describe("linearizability check of a key's history", () => {
 
   it("counts a not-applied operation but leaves it out of the history", () => {
     const histories = keyHistories();
-    histories.call("c", "k", put("a"))({ outcome: "not-applied", reason: "NO_QUORUM" });
-    done(histories, get, found(null));
+    histories.recordCall("c", "k", put("a"))({ outcome: "not-applied", reason: "NO_QUORUM" });
+    recordApplied(histories, get, found(null));
     expect(histories.check("k")).toBeUndefined();
     expect([...histories.outcomes]).toEqual([
       ["put not-applied NO_QUORUM", 1],
@@ -92,7 +93,7 @@ describe("linearizability check of a key's history", () => {
 
   it("throws while an operation is pending", () => {
     const histories = keyHistories();
-    histories.call("c", "k", put("a"));
+    histories.recordCall("c", "k", put("a"));
     expect(() => histories.check("k")).toThrow("1 operations on k are pending");
   });
 });
@@ -100,12 +101,12 @@ describe("linearizability check of a key's history", () => {
 describe("revision and counter checks", () => {
   it("detect a revision shared by two values, and a value with two revisions", () => {
     const revisions = new Revisions();
-    revisions.note("k", "a", "r1");
-    revisions.note("k", "a", "r1");
-    revisions.note("other", "b", "r1");
+    revisions.record("k", "a", "r1");
+    revisions.record("k", "a", "r1");
+    revisions.record("other", "b", "r1");
     expect(revisions.problems).toEqual([]);
-    revisions.note("k", "b", "r1");
-    revisions.note("k", "a", "r2");
+    revisions.record("k", "b", "r1");
+    revisions.record("k", "a", "r2");
     expect(revisions.problems).toHaveLength(2);
   });
 
@@ -114,9 +115,9 @@ describe("revision and counter checks", () => {
     const machine = { execute: () => Promise.resolve({ output: { value: 1 } }) };
     await client.increment({ machine: () => machine } as never, "k");
     const state = { value: 1, doubled: 0, doubledFirst: [] };
-    expect(client.problems("k", { ...state, applied: { c: [[1, 1]] } })).toEqual([]);
-    expect(client.problems("k", { ...state, applied: {} })).toEqual(["k lost the increments 1 of c"]);
-    expect(client.problems("k", { ...state, applied: { c: [[1, 3]] } })).toEqual([
+    expect(client.findDiscrepancies("k", { ...state, applied: { c: [[1, 1]] } })).toEqual([]);
+    expect(client.findDiscrepancies("k", { ...state, applied: {} })).toEqual(["k lost the increments 1 of c"]);
+    expect(client.findDiscrepancies("k", { ...state, applied: { c: [[1, 3]] } })).toEqual([
       "k holds 2,3 of c, which were not applied",
     ]);
   });

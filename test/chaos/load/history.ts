@@ -5,7 +5,7 @@ import { type CounterInput, counterModel, type KeyInput, keyModel, type KeyOutpu
 export type Outcomes = ReadonlyMap<string, number>;
 
 /** The history of one object and what is known about it. */
-interface Book<Input, Output> {
+interface ObjectHistory<Input, Output> {
   readonly operations: Operation<Input, Output>[];
   pending: number;
   unknown: number;
@@ -18,12 +18,12 @@ export interface Finding {
 }
 
 /** How an operation ended. */
-export type End<Output> =
+export type OperationResult<Output> =
   | { readonly outcome: "applied"; readonly output: Output }
   | { readonly outcome: "not-applied" | "unknown"; readonly reason: string };
 
 /** Records the end of an operation that was called. */
-export type Returned<Output> = (end: End<Output>) => void;
+export type RecordResult<Output> = (end: OperationResult<Output>) => void;
 
 /** The checker's state limit, far above what the histories of a run need. */
 const STATES_MAX = 5_000_000;
@@ -31,7 +31,7 @@ const STATES_MAX = 5_000_000;
 /** The histories of all keys or all counters. Times are those of `performance.now()`. */
 export class Histories<State, Input extends { readonly kind: string }, Output> {
   readonly #model: Model<State, Input, Output>;
-  readonly #books = new Map<string, Book<Input, Output>>();
+  readonly #objectHistories = new Map<string, ObjectHistory<Input, Output>>();
   readonly #outcomes = new Map<string, number>();
   #total = 0;
 
@@ -49,69 +49,71 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
   }
 
   get size(): number {
-    return this.#books.size;
+    return this.#objectHistories.size;
   }
 
   keys(): readonly string[] {
-    return [...this.#books.keys()];
+    return [...this.#objectHistories.keys()];
   }
 
   /** Records the call of an operation, and returns a function that records its end. */
-  call(client: string, key: string, input: Input): Returned<Output> {
-    const book = this.#book(key);
-    const call = performance.now();
-    book.pending++;
+  recordCall(client: string, key: string, input: Input): RecordResult<Output> {
+    const objectHistory = this.#objectHistory(key);
+    const calledAt = performance.now();
+    objectHistory.pending++;
     return (end) => {
-      book.pending--;
+      objectHistory.pending--;
       const reason = end.outcome === "applied" ? "" : ` ${end.reason}`;
       const counted = `${input.kind} ${end.outcome}${reason}`;
       this.#outcomes.set(counted, (this.#outcomes.get(counted) ?? 0) + 1);
       if (end.outcome === "not-applied") return;
       this.#total++;
-      const common = { client, key, input, call } as const;
+      const common = { client, key, input, call: calledAt } as const;
       if (end.outcome === "applied") {
-        book.operations.push({ ...common, output: end.output, return: performance.now(), outcome: "applied" });
+        objectHistory.operations.push({ ...common, output: end.output, return: performance.now(), outcome: "applied" });
         return;
       }
-      book.unknown++;
-      book.operations.push({ ...common, return: undefined, outcome: "unknown" });
+      objectHistory.unknown++;
+      objectHistory.operations.push({ ...common, return: undefined, outcome: "unknown" });
     };
   }
 
   /** How many operations of a key took effect or may have. */
   operations(key: string): number {
-    return this.#books.get(key)?.operations.length ?? 0;
+    return this.#objectHistories.get(key)?.operations.length ?? 0;
   }
 
   unknown(key: string): number {
-    return this.#books.get(key)?.unknown ?? 0;
+    return this.#objectHistories.get(key)?.unknown ?? 0;
   }
 
   pending(key: string): number {
-    return this.#books.get(key)?.pending ?? 0;
+    return this.#objectHistories.get(key)?.pending ?? 0;
   }
 
   /** Checks the full history of a key; undefined if it is linearizable. The key must have no pending operations. */
   check(key: string): Finding | undefined {
     if (this.pending(key) > 0) throw new Error(`${this.pending(key)} operations on ${key} are pending`);
-    const verdict = checkHistory(this.#model, this.#books.get(key)?.operations ?? [], { statesMax: STATES_MAX });
+    const verdict = checkHistory(this.#model, this.#objectHistories.get(key)?.operations ?? [], {
+      statesMax: STATES_MAX,
+    });
     return verdict.kind === "linearizable" ? undefined : { key, verdict: verdict as Finding["verdict"] };
   }
 
   history(key: string): readonly Operation<Input, Output>[] {
-    return this.#books.get(key)?.operations ?? [];
+    return this.#objectHistories.get(key)?.operations ?? [];
   }
 
   forget(key: string): void {
     this.#total -= this.operations(key);
-    this.#books.delete(key);
+    this.#objectHistories.delete(key);
   }
 
-  #book(key: string): Book<Input, Output> {
-    const known = this.#books.get(key);
+  #objectHistory(key: string): ObjectHistory<Input, Output> {
+    const known = this.#objectHistories.get(key);
     if (known !== undefined) return known;
-    const made: Book<Input, Output> = { operations: [], pending: 0, unknown: 0 };
-    this.#books.set(key, made);
+    const made: ObjectHistory<Input, Output> = { operations: [], pending: 0, unknown: 0 };
+    this.#objectHistories.set(key, made);
     return made;
   }
 }

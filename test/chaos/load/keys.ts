@@ -1,7 +1,7 @@
 import type { Random } from "../random.ts";
 
 /** What is known of one object's history so far. */
-export interface Count {
+export interface HistorySize {
   operations(key: string): number;
   unknown(key: string): number;
 }
@@ -15,17 +15,17 @@ const UNKNOWN_MAX = 6;
 const OPERATIONS_MAX = 1_500;
 
 /** A fixed-size pool of objects that clients pick at random. An object is replaced when its history is long enough. */
-export class Objects {
+export class ObjectPool {
   readonly #prefix: string;
-  readonly #count: Count;
+  readonly #count: HistorySize;
   readonly #current: string[];
   readonly #retired: string[] = [];
   #made = 0;
 
-  constructor(prefix: string, width: number, count: Count) {
+  constructor(prefix: string, width: number, count: HistorySize) {
     this.#prefix = prefix;
     this.#count = count;
-    this.#current = Array.from({ length: width }, () => this.#make());
+    this.#current = Array.from({ length: width }, () => this.#nextName());
   }
 
   pick(random: Random): string {
@@ -33,7 +33,7 @@ export class Objects {
     const key = this.#current[at] ?? "";
     if (this.#count.unknown(key) < UNKNOWN_MAX && this.#count.operations(key) < OPERATIONS_MAX) return key;
     this.#retired.push(key);
-    const made = this.#make();
+    const made = this.#nextName();
     this.#current[at] = made;
     return made;
   }
@@ -43,7 +43,7 @@ export class Objects {
     return this.#retired.splice(0);
   }
 
-  #make(): string {
+  #nextName(): string {
     return `${this.#prefix}/${this.#made++}`;
   }
 }

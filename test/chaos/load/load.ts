@@ -3,13 +3,13 @@ import type { Random } from "../random.ts";
 import {
   counterHistories,
   type CounterHistories,
-  type End,
+  type OperationResult,
   type Finding,
   keyHistories,
   type KeyHistories,
 } from "./history.ts";
-import { Objects } from "./keys.ts";
-import { CounterClient, KeyClient, Revisions, valueNamed } from "./operations.ts";
+import { ObjectPool } from "./keys.ts";
+import { CounterClient, KeyClient, Revisions, paddedValue } from "./operations.ts";
 
 /** The options of a {@link Load}. */
 export interface LoadOptions {
@@ -29,7 +29,7 @@ const CLIENT_LEAST_MS = 1_000;
 const CLIENT_MOST_MS = 5_000;
 /** Operations whose histories are kept; about half a gigabyte. */
 const OPERATIONS_KEPT_MAX = 1_000_000;
-const CHECKED_AT_ONCE = 4;
+const CHECK_BATCH_SIZE = 4;
 const THINKING_MS = 4;
 const AFTER_FAILURE_MS = 60;
 
@@ -45,9 +45,9 @@ export class Load {
   readonly counters: CounterHistories = counterHistories();
   readonly revisions: Revisions = new Revisions();
   readonly counterClients: CounterClient[] = [];
-  readonly #hot: Objects = new Objects("hot", CONTENDED_KEYS, this.keys);
-  readonly #many: Objects = new Objects("many", MANY_KEYS, this.keys);
-  readonly #counted: Objects = new Objects("count", CONTENDED_COUNTERS, this.counters);
+  readonly #hot: ObjectPool = new ObjectPool("hot", CONTENDED_KEYS, this.keys);
+  readonly #many: ObjectPool = new ObjectPool("many", MANY_KEYS, this.keys);
+  readonly #counted: ObjectPool = new ObjectPool("count", CONTENDED_COUNTERS, this.counters);
   /** Histories that passed the check, oldest first. */
   readonly #checked: { readonly histories: KeyHistories | CounterHistories; readonly key: string }[] = [];
   #complete: { readonly histories: KeyHistories | CounterHistories; readonly key: string }[] = [];
@@ -76,15 +76,15 @@ export class Load {
    * Checks some of the retired histories. When too many have passed, the oldest are discarded. All others are read and
    * checked again at the end.
    */
-  checkSome(): readonly Finding[] {
-    const retired = (objects: Objects, histories: KeyHistories | CounterHistories) =>
+  checkRetired(): readonly Finding[] {
+    const retired = (objects: ObjectPool, histories: KeyHistories | CounterHistories) =>
       objects.takeRetired().map((key) => ({ histories, key }));
     this.#complete.push(
       ...retired(this.#hot, this.keys),
       ...retired(this.#many, this.keys),
       ...retired(this.#counted, this.counters),
     );
-    const due = this.#complete.filter(({ histories, key }) => histories.pending(key) === 0).slice(0, CHECKED_AT_ONCE);
+    const due = this.#complete.filter(({ histories, key }) => histories.pending(key) === 0).slice(0, CHECK_BATCH_SIZE);
     this.#complete = this.#complete.filter((one) => !due.includes(one));
     const findings = due.flatMap(({ histories, key }) => histories.check(key) ?? []);
     this.#checked.push(...due);
@@ -116,7 +116,7 @@ export class Load {
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#working);
-    this.#noteStall();
+    this.#endStall();
   }
 
   async #work(name: string, random: Random): Promise<void> {
@@ -129,8 +129,14 @@ export class Load {
       const until = performance.now() + random.between(CLIENT_LEAST_MS, CLIENT_MOST_MS);
       try {
         while (!this.#stopped && performance.now() < until) {
-          const end = await this.#act({ keys, counters, client, random, next: () => `${name}.${++written}` });
-          if (end.outcome === "applied") this.#noteStall();
+          const end = await this.#runRandomOperation({
+            keys,
+            counters,
+            client,
+            random,
+            next: () => `${name}.${++written}`,
+          });
+          if (end.outcome === "applied") this.#endStall();
           const pauseMs = end.outcome === "applied" ? THINKING_MS : AFTER_FAILURE_MS;
           await new Promise((resolve) => setTimeout(resolve, random.below(2 * pauseMs)));
         }
@@ -144,7 +150,7 @@ export class Load {
     return connect({ ...this.#options.credentials, endpoints: random.shuffled(this.#options.endpoints()) });
   }
 
-  async #act({ keys, counters, client, random, next }: Turn): Promise<End<unknown>> {
+  async #runRandomOperation({ keys, counters, client, random, next }: Turn): Promise<OperationResult<unknown>> {
     if (random.chance(0.2)) {
       const counter = this.#counted.pick(random);
       return await (random.chance(0.8) ? counters.increment(client, counter) : counters.get(client, counter));
@@ -154,16 +160,16 @@ export class Load {
     if (choice < 0.35) return await keys.get(client, key);
     if (choice < 0.5) return await keys.delete(client, key, random.chance(0.5));
     const name = next();
-    const value = valueNamed(name, random);
+    const value = paddedValue(name, random);
     if (choice < 0.65) return await keys.put(client, key, name, value);
-    const blind = keys.seen(key) === undefined ? await keys.get(client, key) : undefined;
+    const blind = keys.lastObserved(key) === undefined ? await keys.get(client, key) : undefined;
     return blind?.outcome === "applied" || blind === undefined
       ? await keys.compareAndSet(client, key, name, value)
       : blind;
   }
 
   /** Ends the current stall, on an acknowledgement or when the load stops. */
-  #noteStall(): void {
+  #endStall(): void {
     const now = performance.now();
     if (now - this.#lastAt >= STALL_MS) this.#stalls.push({ fromMs: this.#lastAt, toMs: now });
     this.#lastAt = now;

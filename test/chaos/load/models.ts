@@ -46,16 +46,17 @@ export const keyModel: Model<string | null, KeyInput, KeyOutput> = {
   stateKey: (state) => state ?? "",
   isReadOnly: (input, output) => input.kind === "get" || output?.kind === "mismatch",
   describeOperation(input, output) {
-    const answer = output === undefined ? "?" : output.kind === "found" ? (output.value ?? "none") : wordsOf(output);
+    const result =
+      output === undefined ? "?" : output.kind === "found" ? (output.value ?? "none") : formatOutput(output);
     switch (input.kind) {
       case "get":
-        return `get → ${answer}`;
+        return `get → ${result}`;
       case "put":
-        return `put ${input.value} → ${answer}`;
+        return `put ${input.value} → ${result}`;
       case "compare-and-set":
-        return `${input.expected ?? "none"} to ${input.value} → ${answer}`;
+        return `${input.expected ?? "none"} to ${input.value} → ${result}`;
       case "delete":
-        return `delete${input.expected === undefined ? "" : ` ${input.expected}`} → ${answer}`;
+        return `delete${input.expected === undefined ? "" : ` ${input.expected}`} → ${result}`;
     }
   },
   describeState: (state) => state ?? "none",
@@ -77,7 +78,7 @@ export const counterModel: Model<number, CounterInput, number> = {
   describeOperation: (input, output) => `${input.kind} → ${output ?? "?"}`,
 };
 
-function wordsOf(output: Exclude<KeyOutput, { readonly kind: "found" }>): string {
+function formatOutput(output: Exclude<KeyOutput, { readonly kind: "found" }>): string {
   switch (output.kind) {
     case "put":
       return output.created ? "created" : "replaced";

@@ -1,7 +1,7 @@
 import { type Client, QuorateError } from "@quorate/client";
 import type { CounterState } from "../counter-state.ts";
 import type { Random } from "../random.ts";
-import type { CounterHistories, End, KeyHistories } from "./history.ts";
+import type { CounterHistories, OperationResult, KeyHistories } from "./history.ts";
 import type { KeyInput, KeyOutput } from "./models.ts";
 
 /** The last state of a key that a client observed. */
@@ -19,7 +19,7 @@ export class Revisions {
   readonly #ofKey = new Map<string, Map<string, string>>();
   readonly problems: string[] = [];
 
-  note(key: string, value: string, revision: string): void {
+  record(key: string, value: string, revision: string): void {
     const known = this.#ofKey.get(key) ?? new Map<string, string>();
     this.#ofKey.set(key, known);
     for (const [name, other] of [
@@ -38,7 +38,7 @@ export class Revisions {
 }
 
 /** Returns a value that consists of a unique name and random padding. */
-export function valueNamed(name: string, random: Random): string {
+export function paddedValue(name: string, random: Random): string {
   const length = random.chance(0.02) ? random.below(60_000) : random.below(200);
   return `${name} ${"x".repeat(length)}`;
 }
@@ -54,7 +54,7 @@ export class KeyClient {
   readonly #name: string;
   readonly #histories: KeyHistories;
   readonly #revisions: Revisions;
-  readonly #seen = new Map<string, Seen>();
+  readonly #lastObserved = new Map<string, Seen>();
 
   constructor(name: string, histories: KeyHistories, revisions: Revisions) {
     this.#name = name;
@@ -63,59 +63,59 @@ export class KeyClient {
   }
 
   /** The last observed state of a key. */
-  seen(key: string): Seen | undefined {
-    return this.#seen.get(key);
+  lastObserved(key: string): Seen | undefined {
+    return this.#lastObserved.get(key);
   }
 
-  async get(client: Client, key: string, timeoutMs: number = OPERATION_MS): Promise<End<KeyOutput>> {
+  async get(client: Client, key: string, timeoutMs: number = OPERATION_MS): Promise<OperationResult<KeyOutput>> {
     return await this.#run(key, { kind: "get" }, async () => {
       const entry = await client.get(key, { timeoutMs });
-      if (entry === undefined) return this.#saw(key, null, undefined);
-      return this.#saw(key, nameOf(entry.value), entry.revision);
+      if (entry === undefined) return this.#recordObserved(key, null, undefined);
+      return this.#recordObserved(key, nameOf(entry.value), entry.revision);
     });
   }
 
-  async put(client: Client, key: string, name: string, value: string): Promise<End<KeyOutput>> {
+  async put(client: Client, key: string, name: string, value: string): Promise<OperationResult<KeyOutput>> {
     return await this.#run(key, { kind: "put", value: name }, async () => {
       const { revision, created } = await client.put(key, value, { timeoutMs: OPERATION_MS });
-      this.#saw(key, name, revision);
+      this.#recordObserved(key, name, revision);
       return { kind: "put", created };
     });
   }
 
   /** Compares against the state that this client last observed, if any. */
-  async compareAndSet(client: Client, key: string, name: string, value: string): Promise<End<KeyOutput>> {
-    const { value: expected, revision } = this.#seen.get(key) ?? { value: null, revision: undefined };
+  async compareAndSet(client: Client, key: string, name: string, value: string): Promise<OperationResult<KeyOutput>> {
+    const { value: expected, revision } = this.#lastObserved.get(key) ?? { value: null, revision: undefined };
     return await this.#run(key, { kind: "compare-and-set", expected, value: name }, async () => {
       const condition = revision === undefined ? ({ absent: true } as const) : { revision };
       const written = await client.compareAndSet(key, condition, value, { timeoutMs: OPERATION_MS });
-      this.#saw(key, name, written.revision);
+      this.#recordObserved(key, name, written.revision);
       return { kind: "set" };
     });
   }
 
-  async delete(client: Client, key: string, conditional: boolean): Promise<End<KeyOutput>> {
-    const seen = conditional ? this.#seen.get(key) : undefined;
-    return await this.#run(key, { kind: "delete", expected: seen?.value ?? undefined }, async () => {
-      const { deleted } = await client.delete(key, { timeoutMs: OPERATION_MS, ifRevision: seen?.revision });
-      this.#saw(key, null, undefined);
+  async delete(client: Client, key: string, conditional: boolean): Promise<OperationResult<KeyOutput>> {
+    const lastObserved = conditional ? this.#lastObserved.get(key) : undefined;
+    return await this.#run(key, { kind: "delete", expected: lastObserved?.value ?? undefined }, async () => {
+      const { deleted } = await client.delete(key, { timeoutMs: OPERATION_MS, ifRevision: lastObserved?.revision });
+      this.#recordObserved(key, null, undefined);
       return { kind: "deleted", count: deleted };
     });
   }
 
-  #saw(key: string, value: string | null, revision: string | undefined): KeyOutput {
-    if (value !== null && revision !== undefined) this.#revisions.note(key, value, revision);
-    if (this.#seen.size >= SEEN_MAX) this.#seen.clear();
-    this.#seen.set(key, { value, revision });
+  #recordObserved(key: string, value: string | null, revision: string | undefined): KeyOutput {
+    if (value !== null && revision !== undefined) this.#revisions.record(key, value, revision);
+    if (this.#lastObserved.size >= SEEN_MAX) this.#lastObserved.clear();
+    this.#lastObserved.set(key, { value, revision });
     return { kind: "found", value };
   }
 
-  async #run(key: string, input: KeyInput, act: () => Promise<KeyOutput>): Promise<End<KeyOutput>> {
-    const returned = this.#histories.call(this.#name, key, input);
-    const end = await endOf(act);
+  async #run(key: string, input: KeyInput, act: () => Promise<KeyOutput>): Promise<OperationResult<KeyOutput>> {
+    const returned = this.#histories.recordCall(this.#name, key, input);
+    const end = await classifyResult(act);
     returned(end);
     // Give the next comparison a chance to succeed.
-    if (end.outcome === "applied" && end.output.kind === "mismatch") this.#seen.delete(key);
+    if (end.outcome === "applied" && end.output.kind === "mismatch") this.#lastObserved.delete(key);
     return end;
   }
 }
@@ -134,12 +134,12 @@ export class CounterClient {
     this.#histories = histories;
   }
 
-  async increment(client: Client, key: string): Promise<End<number>> {
+  async increment(client: Client, key: string): Promise<OperationResult<number>> {
     const sent = this.#sent.get(key) ?? { applied: [], unknown: [], next: 1 };
     this.#sent.set(key, sent);
     const sequence = sent.next++;
-    const returned = this.#histories.call(this.#name, key, { kind: "increment" });
-    const end = await endOf(async () => {
+    const returned = this.#histories.recordCall(this.#name, key, { kind: "increment" });
+    const end = await classifyResult(async () => {
       const input = { client: this.#name, sequence };
       const { output } = await client.machine("counter", key).execute("increment", input, { timeoutMs: OPERATION_MS });
       return (output as { readonly value: number }).value;
@@ -149,9 +149,9 @@ export class CounterClient {
     return end;
   }
 
-  async get(client: Client, key: string, timeoutMs: number = OPERATION_MS): Promise<End<number>> {
-    const returned = this.#histories.call(this.#name, key, { kind: "look" });
-    const end = await endOf(async () => {
+  async get(client: Client, key: string, timeoutMs: number = OPERATION_MS): Promise<OperationResult<number>> {
+    const returned = this.#histories.recordCall(this.#name, key, { kind: "look" });
+    const end = await classifyResult(async () => {
       const { state } = await client.machine("counter", key).get({ timeoutMs });
       return (state as unknown as CounterState).value;
     });
@@ -160,23 +160,27 @@ export class CounterClient {
   }
 
   /** The discrepancies between this client's increments and those recorded in a counter's state. */
-  problems(key: string, { applied }: CounterState): readonly string[] {
+  findDiscrepancies(key: string, { applied }: CounterState): readonly string[] {
     const { applied: acknowledged, unknown } = this.#sent.get(key) ?? { applied: [], unknown: [] };
     const held = new Set(
       (applied[this.#name] ?? []).flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, at) => from + at)),
     );
     const lost = acknowledged.filter((sequence) => !held.delete(sequence));
     const known = new Set(unknown);
-    const invented = [...held].filter((sequence) => !known.has(sequence));
+    const unexpected = [...held].filter((sequence) => !known.has(sequence));
     return [
       ...(lost.length === 0 ? [] : [`${key} lost the increments ${lost.join()} of ${this.#name}`]),
-      ...(invented.length === 0 ? [] : [`${key} holds ${invented.join()} of ${this.#name}, which were not applied`]),
+      ...(unexpected.length === 0
+        ? []
+        : [`${key} holds ${unexpected.join()} of ${this.#name}, which were not applied`]),
     ];
   }
 }
 
 /** Runs an operation and classifies its outcome. Rejects on any error that is not a client library error. */
-async function endOf<Output>(act: () => Promise<Output>): Promise<End<Output | MismatchOf<Output>>> {
+async function classifyResult<Output>(
+  act: () => Promise<Output>,
+): Promise<OperationResult<Output | MismatchOf<Output>>> {
   try {
     return { outcome: "applied", output: await act() };
   } catch (error) {

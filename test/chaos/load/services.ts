@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, QuorateError, connect } from "@quorate/client";
 import { eventually, inParallel } from "../../cluster/support/bed.ts";
-import { pause } from "../faults/processes.ts";
+import { sleepUnlessStopped } from "../faults/processes.ts";
 import type { Random } from "../random.ts";
-import { bankPrefix, bankProblem } from "./bank.ts";
+import { bankPrefix, checkBankTotal } from "./bank.ts";
 import { collect } from "./collect.ts";
 
 /** The `--machines` file that the alarms need. */
@@ -95,7 +95,7 @@ export class ServiceLoad {
   async #putWithTtl(client: Client): Promise<void> {
     const [key, sentAt] = [`ttl/${this.#expiring++}`, performance.now()];
     await client.put(key, "value", { ttlMs });
-    await pause(ttlMs / 2, this.#stop.signal);
+    await sleepUnlessStopped(ttlMs / 2, this.#stop.signal);
     if ((await client.get(key)) === undefined && performance.now() - sentAt < ttlMs) {
       this.problems.push(`${key} expired early`);
     }
@@ -111,7 +111,7 @@ export class ServiceLoad {
     const accounts = client.follow({ prefix: bankPrefix });
     const values = (): Uint8Array[] => [...accounts.values()].map(({ value }) => value);
     accounts.on("change", () => this.#checkBank("a watch", values()));
-    await pause(clientMs, this.#stop.signal);
+    await sleepUnlessStopped(clientMs, this.#stop.signal);
     accounts.close();
     await accounts.ready;
   }
@@ -135,7 +135,7 @@ export class ServiceLoad {
   /** The accounts are created in one transaction, so a reader sees none or all of them. */
   #checkBank(reader: string, values: readonly Uint8Array[]): void {
     const amounts = values.map((value) => Number(Buffer.from(value).toString()));
-    const problem = amounts.length === 0 ? undefined : bankProblem(amounts, reader);
+    const problem = amounts.length === 0 ? undefined : checkBankTotal(amounts, reader);
     if (problem !== undefined) this.problems.push(problem);
   }
 
@@ -149,7 +149,7 @@ export class ServiceLoad {
         for (const until = performance.now() + clientMs; !signal.aborted && performance.now() < until; ) {
           const counted = `${operation} ${await outcomeOf(act(client))}`;
           this.outcomes.set(counted, (this.outcomes.get(counted) ?? 0) + 1);
-          await pause(random.below(2 * pauseMs), signal);
+          await sleepUnlessStopped(random.below(2 * pauseMs), signal);
         }
       } finally {
         client.close();

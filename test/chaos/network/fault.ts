@@ -21,13 +21,15 @@ export type Fault =
   | { readonly kind: "refuse" };
 
 /** No impairment. */
-export const whole: Impairment = { kind: "none" };
+export const noImpairment: Impairment = { kind: "none" };
 
 /** Describes a fault for the run's schedule. */
-export function faultInWords(fault: Fault): string {
+export function formatFault(fault: Fault): string {
   switch (fault.kind) {
     case "impair":
-      return [wordsOf(fault.there, "there"), wordsOf(fault.back, "back")].filter((words) => words !== "").join(", ");
+      return [formatImpairment(fault.there, "there"), formatImpairment(fault.back, "back")]
+        .filter((words) => words !== "")
+        .join(", ");
     case "half-open":
       return "half-open";
     case "reset":
@@ -37,17 +39,17 @@ export function faultInWords(fault: Fault): string {
   }
 }
 
-function wordsOf(impairment: Impairment, way: string): string {
+function formatImpairment(impairment: Impairment, direction: string): string {
   switch (impairment.kind) {
     case "none":
       return "";
     case "delay":
-      return `${Math.round(impairment.delayMs)}+${Math.round(impairment.jitterMs)} ms late ${way}`;
+      return `${Math.round(impairment.delayMs)}+${Math.round(impairment.jitterMs)} ms late ${direction}`;
     case "throttle":
-      return `${Math.round(impairment.bytesPerSecond / 1_000)} kB/s ${way}`;
+      return `${Math.round(impairment.bytesPerSecond / 1_000)} kB/s ${direction}`;
     case "hold":
-      return `held ${way}`;
+      return `held ${direction}`;
     case "drop":
-      return `dropped ${way}`;
+      return `dropped ${direction}`;
   }
 }

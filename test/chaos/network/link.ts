@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import type { Random } from "../random.ts";
-import { type Fault, type Impairment, whole } from "./fault.ts";
+import { type Fault, type Impairment, noImpairment } from "./fault.ts";
 import { Pipe } from "./pipe.ts";
 
 /** All connections from one party to one node, and their current fault. */
@@ -25,7 +25,7 @@ export class Link {
   set(fault: Fault): void {
     this.heal();
     this.#fault = fault;
-    for (const connection of this.#connections) connection.suffer(fault);
+    for (const connection of this.#connections) connection.applyFault(fault);
   }
 
   /** Ends the fault, and resets connections that lost bytes or were never established. */
@@ -35,10 +35,10 @@ export class Link {
   }
 
   /** Takes over a connection that was just accepted. */
-  carry(near: Socket, port: number): void {
-    const connection = new Connection(near, port, this.#random, () => this.#connections.delete(connection));
+  accept(inbound: Socket, port: number): void {
+    const connection = new Connection(inbound, port, this.#random, () => this.#connections.delete(connection));
     this.#connections.add(connection);
-    if (this.#fault !== undefined) connection.suffer(this.#fault);
+    if (this.#fault !== undefined) connection.applyFault(this.#fault);
     if (this.#fault?.kind !== "half-open" && this.#fault?.kind !== "refuse") connection.open();
   }
 
@@ -49,38 +49,38 @@ export class Link {
 
 /** One proxied connection: the socket from the connecting side, and the socket to the node. */
 class Connection {
-  readonly #near: Socket;
+  readonly #inbound: Socket;
   readonly #port: number;
   readonly #random: Random;
   readonly #onEnd: () => void;
-  #far: Socket | undefined;
+  #outbound: Socket | undefined;
   #there: Pipe | undefined;
   #back: Pipe | undefined;
   #fault: Fault | undefined;
 
-  constructor(near: Socket, port: number, random: Random, onEnd: () => void) {
-    this.#near = near;
+  constructor(inbound: Socket, port: number, random: Random, onEnd: () => void) {
+    this.#inbound = inbound;
     this.#port = port;
     this.#random = random;
     this.#onEnd = onEnd;
-    near.on("error", () => undefined);
-    near.on("close", () => this.#closed(this.#far));
+    inbound.on("error", () => undefined);
+    inbound.on("close", () => this.#propagateClose(this.#outbound));
   }
 
   /** Connects to the node. */
   open(): void {
-    const far = connect({ port: this.#port, host: "127.0.0.1", allowHalfOpen: true, noDelay: true });
-    this.#far = far;
-    far.on("error", () => this.#near.resetAndDestroy());
-    far.on("close", () => this.#closed(this.#near));
-    this.#there = new Pipe(this.#near, far, this.#random);
-    this.#back = new Pipe(far, this.#near, this.#random);
-    if (this.#fault !== undefined) this.suffer(this.#fault);
+    const outbound = connect({ port: this.#port, host: "127.0.0.1", allowHalfOpen: true, noDelay: true });
+    this.#outbound = outbound;
+    outbound.on("error", () => this.#inbound.resetAndDestroy());
+    outbound.on("close", () => this.#propagateClose(this.#inbound));
+    this.#there = new Pipe(this.#inbound, outbound, this.#random);
+    this.#back = new Pipe(outbound, this.#inbound, this.#random);
+    if (this.#fault !== undefined) this.applyFault(this.#fault);
     // The socket has been paused since it was accepted, so no data arrived before the listeners were attached.
-    this.#near.resume();
+    this.#inbound.resume();
   }
 
-  suffer(fault: Fault): void {
+  applyFault(fault: Fault): void {
     this.#fault = fault;
     switch (fault.kind) {
       case "impair":
@@ -99,20 +99,20 @@ class Connection {
 
   heal(): void {
     this.#fault = undefined;
-    const isAlive = this.#far !== undefined && !this.#near.destroyed && !this.#far.destroyed;
+    const isAlive = this.#outbound !== undefined && !this.#inbound.destroyed && !this.#outbound.destroyed;
     if (!isAlive || this.#there?.lossy || this.#back?.lossy) {
       this.reset();
       return;
     }
-    this.#impair(whole, whole);
-    this.#there?.keep();
+    this.#impair(noImpairment, noImpairment);
+    this.#there?.cancelReset();
   }
 
   /** Resets the connection so that both sides see an error, whatever their state. */
   reset(): void {
-    this.#near.resetAndDestroy();
-    this.#far?.resetAndDestroy();
-    this.#closed(undefined);
+    this.#inbound.resetAndDestroy();
+    this.#outbound?.resetAndDestroy();
+    this.#propagateClose(undefined);
   }
 
   #impair(there: Impairment, back: Impairment): void {
@@ -121,8 +121,8 @@ class Connection {
   }
 
   /** Propagates a close to the other side. If the fault drops the close too, the other side stays half-open. */
-  #closed(other: Socket | undefined): void {
-    const isLost = this.#fault?.kind === "half-open" || (this.#fault?.kind === "impair" && isCut(this.#fault));
+  #propagateClose(other: Socket | undefined): void {
+    const isLost = this.#fault?.kind === "half-open" || (this.#fault?.kind === "impair" && blocksTraffic(this.#fault));
     if (isLost && other !== undefined && !other.destroyed) return;
     this.#there?.close();
     this.#back?.close();
@@ -131,6 +131,6 @@ class Connection {
   }
 }
 
-function isCut({ there, back }: { readonly there: Impairment; readonly back: Impairment }): boolean {
+function blocksTraffic({ there, back }: { readonly there: Impairment; readonly back: Impairment }): boolean {
   return [there, back].some(({ kind }) => kind === "drop" || kind === "hold");
 }

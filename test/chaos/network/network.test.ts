@@ -1,28 +1,28 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../../cluster/support/bed.ts";
-import { seeded } from "../random.ts";
-import { type Fault, type Impairment, whole } from "./fault.ts";
+import { createSeededRandom } from "../random.ts";
+import { type Fault, type Impairment, noImpairment } from "./fault.ts";
 import type { Link } from "./link.ts";
 import { Network } from "./network.ts";
-import { inodeOf, Owners } from "./owner.ts";
+import { findSocketInode, OwnerResolver } from "./owner.ts";
 
-const SOON_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 /** Long enough for bytes to arrive over loopback if they were forwarded. */
 const SILENCE_MS = 100;
 const drop: Impairment = { kind: "drop" };
 const hold: Impairment = { kind: "hold" };
 
 /** One end of a connection and the data that it received. */
-class End {
+class Endpoint {
   readonly socket: Socket;
-  readonly #came: Buffer[] = [];
+  readonly #received: Buffer[] = [];
   error: string | undefined;
   ended = false;
 
   constructor(socket: Socket) {
     this.socket = socket;
-    socket.on("data", (bytes) => this.#came.push(bytes));
+    socket.on("data", (bytes) => this.#received.push(bytes));
     socket.on("end", () => {
       this.ended = true;
     });
@@ -32,33 +32,33 @@ class End {
   }
 
   text(): string {
-    return Buffer.concat(this.#came).toString();
+    return Buffer.concat(this.#received).toString();
   }
 
-  async hears(text: string): Promise<void> {
-    await eventually(`hearing ${JSON.stringify(text)}`, SOON_MS, () => {
+  async waitForText(text: string): Promise<void> {
+    await eventually(`hearing ${JSON.stringify(text)}`, TIMEOUT_MS, () => {
       if (this.text() !== text) throw new Error(`heard ${JSON.stringify(this.text())}`);
       return true;
     });
   }
 
-  async isReset(): Promise<void> {
-    await eventually("a reset", SOON_MS, () => this.error);
+  async expectReset(): Promise<void> {
+    await eventually("a reset", TIMEOUT_MS, () => this.error);
     expect(this.error).toBe("ECONNRESET");
   }
 }
 
 let network: Network;
 let server: Server;
-let accepted: End[];
+let accepted: Endpoint[];
 let url: URL;
 
 beforeEach(async () => {
   accepted = [];
-  server = createServer({ allowHalfOpen: true }, (socket) => accepted.push(new End(socket)));
+  server = createServer({ allowHalfOpen: true }, (socket) => accepted.push(new Endpoint(socket)));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  network = new Network(seeded(1), () => new Map([[process.pid, "a"]]));
-  url = new URL(await network.front("b", (server.address() as { readonly port: number }).port));
+  network = new Network(createSeededRandom(1), () => new Map([[process.pid, "a"]]));
+  url = new URL(await network.openProxy("b", (server.address() as { readonly port: number }).port));
 });
 
 afterEach(async () => {
@@ -75,169 +75,169 @@ function impair(there: Impairment, back: Impairment): Fault {
   return { kind: "impair", there, back };
 }
 
-function dial(): End {
-  return new End(connect({ port: Number(url.port), host: "127.0.0.1", allowHalfOpen: true }));
+function dial(): Endpoint {
+  return new Endpoint(connect({ port: Number(url.port), host: "127.0.0.1", allowHalfOpen: true }));
 }
 
 /** A connection that has carried data in both directions. */
-async function connected(): Promise<{ readonly near: End; readonly far: End }> {
+async function openConnection(): Promise<{ readonly near: Endpoint; readonly far: Endpoint }> {
   const before = accepted.length;
   const near = dial();
   near.socket.write("a");
-  const far = await eventually("the connection", SOON_MS, () => accepted[before]);
-  await far.hears("a");
+  const far = await eventually("the connection", TIMEOUT_MS, () => accepted[before]);
+  await far.waitForText("a");
   far.socket.write("b");
-  await near.hears("b");
+  await near.waitForText("b");
   return { near, far };
 }
 
-async function silence(): Promise<void> {
+async function waitForSilence(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, SILENCE_MS));
 }
 
 describe("chaos network link", () => {
   it("forwards data and half-closes in both directions, and assigns the connection to its owner's link", async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     expect(link().connections).toBe(1);
     expect(network.link("somebody else", "b").connections).toBe(0);
     near.socket.end("bye");
-    await far.hears("abye");
-    await eventually("the end", SOON_MS, () => far.ended || undefined);
+    await far.waitForText("abye");
+    await eventually("the end", TIMEOUT_MS, () => far.ended || undefined);
     far.socket.end("so long");
-    await near.hears("bso long");
-    await eventually("the other end", SOON_MS, () => near.ended || undefined);
-    await eventually("the link to be free", SOON_MS, () => link().connections === 0 || undefined);
+    await near.waitForText("bso long");
+    await eventually("the other end", TIMEOUT_MS, () => near.ended || undefined);
+    await eventually("the link to be free", TIMEOUT_MS, () => link().connections === 0 || undefined);
   });
 
   it("forwards megabytes unchanged to a slow reader", async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     far.socket.pause();
     const sent = Buffer.alloc(8 * 1024 * 1024, "0123456789abcdef");
     near.socket.write(sent);
-    await silence();
+    await waitForSilence();
     far.socket.resume();
-    await eventually("all bytes", SOON_MS, () => far.text().length === sent.length + 1 || undefined);
+    await eventually("all bytes", TIMEOUT_MS, () => far.text().length === sent.length + 1 || undefined);
     expect(far.text().slice(1) === sent.toString()).toBe(true);
   });
 
   it("delays data without reordering it", async () => {
-    const { near, far } = await connected();
-    link().set(impair({ kind: "delay", delayMs: 150, jitterMs: 50 }, whole));
+    const { near, far } = await openConnection();
+    link().set(impair({ kind: "delay", delayMs: 150, jitterMs: 50 }, noImpairment));
     const sentAt = performance.now();
     for (const word of ["1", "2", "3", "4"]) {
       near.socket.write(word);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await far.hears("a1234");
+    await far.waitForText("a1234");
     expect(performance.now() - sentAt).toBeGreaterThan(140);
     far.socket.write("!");
-    await near.hears("b!");
+    await near.waitForText("b!");
   });
 
   it("throttles to the configured bytes per second", async () => {
-    const { near, far } = await connected();
-    link().set(impair({ kind: "throttle", bytesPerSecond: 10_000 }, whole));
+    const { near, far } = await openConnection();
+    link().set(impair({ kind: "throttle", bytesPerSecond: 10_000 }, noImpairment));
     const sentAt = performance.now();
     near.socket.write(Buffer.alloc(3_000, "x"));
-    await eventually("all bytes", SOON_MS, () => far.text().length === 3_001 || undefined);
+    await eventually("all bytes", TIMEOUT_MS, () => far.text().length === 3_001 || undefined);
     expect(performance.now() - sentAt).toBeGreaterThan(280);
   });
 
   it("buffers one direction during a hold fault and delivers the data after healing", async () => {
-    const { near, far } = await connected();
-    link().set(impair(hold, whole));
+    const { near, far } = await openConnection();
+    link().set(impair(hold, noImpairment));
     near.socket.write("late");
     far.socket.write("now");
-    await near.hears("bnow");
-    await silence();
+    await near.waitForText("bnow");
+    await waitForSilence();
     expect(far.text()).toBe("a");
     link().heal();
-    await far.hears("alate");
+    await far.waitForText("alate");
     expect(near.error).toBeUndefined();
   });
 
   it("discards one direction during a drop fault and resets the connection after healing", async () => {
-    const { near, far } = await connected();
-    link().set(impair(whole, drop));
+    const { near, far } = await openConnection();
+    link().set(impair(noImpairment, drop));
     near.socket.write("there");
-    await far.hears("athere");
+    await far.waitForText("athere");
     far.socket.write("lost");
-    await silence();
+    await waitForSilence();
     expect(near.text()).toBe("b");
     link().heal();
-    await Promise.all([near.isReset(), far.isReset()]);
-    await connected();
+    await Promise.all([near.expectReset(), far.expectReset()]);
+    await openConnection();
   });
 
   it("does not propagate a reset during a drop fault, but does after healing", async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     link().set(impair(drop, drop));
     near.socket.resetAndDestroy();
-    await silence();
+    await waitForSilence();
     expect([far.ended, far.error]).toEqual([false, undefined]);
     link().heal();
-    await far.isReset();
+    await far.expectReset();
   });
 
   it("accepts connections but forwards nothing while half-open, and resets them after healing", async () => {
-    const { near: before, far } = await connected();
+    const { near: before, far } = await openConnection();
     link().set({ kind: "half-open" });
     const near = dial();
-    await eventually("the connection", SOON_MS, () => near.socket.readyState === "open" || undefined);
+    await eventually("the connection", TIMEOUT_MS, () => near.socket.readyState === "open" || undefined);
     near.socket.write("hello?");
     before.socket.write("you?");
-    await silence();
+    await waitForSilence();
     expect(accepted).toHaveLength(1);
     expect(far.text()).toBe("a");
     expect([near.error, before.error]).toEqual([undefined, undefined]);
     link().heal();
-    await Promise.all([near.isReset(), before.isReset()]);
-    await connected();
+    await Promise.all([near.expectReset(), before.expectReset()]);
+    await openConnection();
   });
 
   it("resets existing and new connections after the configured number of bytes", async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     link().set({ kind: "reset", afterBytes: 3 });
     near.socket.write("12345");
-    await Promise.all([near.isReset(), far.isReset()]);
+    await Promise.all([near.expectReset(), far.expectReset()]);
     expect(far.text()).toBe("a123");
     const second = dial();
     second.socket.write("1234567");
-    await second.isReset();
+    await second.expectReset();
     expect(accepted.at(-1)?.text()).toBe("123");
     link().heal();
-    await connected();
+    await openConnection();
   });
 
   it("resets existing and new connections during a refuse fault", async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     link().set({ kind: "refuse" });
-    await Promise.all([near.isReset(), far.isReset()]);
-    await dial().isReset();
+    await Promise.all([near.expectReset(), far.expectReset()]);
+    await dial().expectReset();
     expect(accepted).toHaveLength(1);
     link().heal();
-    await connected();
+    await openConnection();
   });
 
   it("is not affected by a fault on another link", async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     network.link("somebody else", "b").set({ kind: "refuse" });
     near.socket.write("still here");
-    await far.hears("astill here");
+    await far.waitForText("astill here");
   });
 });
 
 describe("connection owner lookup", () => {
   it("reads /proc once for all waiting connections", async () => {
-    let looks = 0;
-    const owners = new Owners(() => {
-      looks++;
+    let lookups = 0;
+    const owners = new OwnerResolver(() => {
+      lookups++;
       return [process.pid];
     });
-    const dialled = [await connected(), await connected(), await connected()];
-    const found = dialled.map(({ near }) => owners.of(near.socket.localPort ?? 0, Number(url.port)));
+    const dialled = [await openConnection(), await openConnection(), await openConnection()];
+    const found = dialled.map(({ near }) => owners.findOwner(near.socket.localPort ?? 0, Number(url.port)));
     expect(new Set(await Promise.all(found))).toEqual(new Set([process.pid]));
-    expect(looks).toBe(1);
+    expect(lookups).toBe(1);
   });
 
   it("finds a socket's inode by its local and remote port", () => {
@@ -246,8 +246,8 @@ describe("connection owner lookup", () => {
     const table = ["  sl  local_address rem_address", row(0, "1F90", "C350", 11), row(1, "C350", "1F90", 12)].join(
       "\n",
     );
-    expect(inodeOf(table, 50_000, 8_080)).toBe("12");
-    expect(inodeOf(table, 8_080, 50_000)).toBe("11");
-    expect(inodeOf(table, 8_080, 50_001)).toBeUndefined();
+    expect(findSocketInode(table, 50_000, 8_080)).toBe("12");
+    expect(findSocketInode(table, 8_080, 50_000)).toBe("11");
+    expect(findSocketInode(table, 8_080, 50_001)).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from "node:net";
 import type { Random } from "../random.ts";
 import { Link } from "./link.ts";
-import { Owners } from "./owner.ts";
+import { OwnerResolver } from "./owner.ts";
 
 /** Maps process ids to party names. Called when new connections arrive. */
 export type Parties = () => ReadonlyMap<number, string>;
@@ -15,7 +15,7 @@ export class Network {
   readonly #random: Random;
   readonly #parties: Parties;
   readonly #others: string;
-  readonly #owners: Owners;
+  readonly #owners: OwnerResolver;
   readonly #servers = new Map<string, Server>();
   readonly #links = new Map<string, Link>();
 
@@ -24,13 +24,13 @@ export class Network {
     this.#random = random;
     this.#parties = parties;
     this.#others = others;
-    this.#owners = new Owners(() => parties().keys());
+    this.#owners = new OwnerResolver(() => parties().keys());
   }
 
   /** Opens a proxy for a node that listens on this loopback port, and resolves with the proxy's URL. */
-  async front(node: string, port: number): Promise<string> {
+  async openProxy(node: string, port: number): Promise<string> {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => {
-      void this.#carry(socket, node, port);
+      void this.#routeConnection(socket, node, port);
     });
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
@@ -63,13 +63,16 @@ export class Network {
     await Promise.all(closed);
   }
 
-  async #carry(socket: Socket, node: string, port: number): Promise<void> {
+  async #routeConnection(socket: Socket, node: string, port: number): Promise<void> {
     socket.on("error", () => undefined);
     const { remotePort = 0, localPort = 0 } = socket;
-    const owner = await this.#owners.of(remotePort, localPort);
+    const owner = await this.#owners.findOwner(remotePort, localPort);
     if (socket.destroyed) return;
     // The connection was only a probe, and it has already succeeded.
     if (owner === "gone") return void socket.destroy();
-    this.link((owner === undefined ? undefined : this.#parties().get(owner)) ?? this.#others, node).carry(socket, port);
+    this.link((owner === undefined ? undefined : this.#parties().get(owner)) ?? this.#others, node).accept(
+      socket,
+      port,
+    );
   }
 }

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import type { Random } from "../random.ts";
-import { type Impairment, whole } from "./fault.ts";
+import { type Impairment, noImpairment } from "./fault.ts";
 
-interface Parcel {
+interface Chunk {
   /** Undefined marks the end of the stream. */
   readonly bytes: Buffer | undefined;
   readonly dueAt: number;
@@ -16,8 +16,8 @@ export class Pipe {
   readonly #from: Socket;
   readonly #to: Socket;
   readonly #random: Random;
-  readonly #waiting: Parcel[] = [];
-  #impairment: Impairment = whole;
+  readonly #waiting: Chunk[] = [];
+  #impairment: Impairment = noImpairment;
   #waitingBytes = 0;
   #lastDueAt = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -28,7 +28,7 @@ export class Pipe {
     this.#from = from;
     this.#to = to;
     this.#random = random;
-    from.on("data", (bytes) => this.#take(bytes));
+    from.on("data", (bytes) => this.#onData(bytes));
     from.on("end", () => this.#push(undefined));
     to.on("drain", () => this.#pump());
   }
@@ -49,7 +49,7 @@ export class Pipe {
   }
 
   /** Cancels a pending reset. */
-  keep(): void {
+  cancelReset(): void {
     this.#resetAfter = undefined;
   }
 
@@ -58,7 +58,7 @@ export class Pipe {
     this.#waiting.length = 0;
   }
 
-  #take(bytes: Buffer): void {
+  #onData(bytes: Buffer): void {
     if (this.#resetAfter === undefined || bytes.length < this.#resetAfter.bytes) {
       if (this.#resetAfter !== undefined) this.#resetAfter.bytes -= bytes.length;
       this.#push(bytes);
@@ -76,7 +76,7 @@ export class Pipe {
       this.#lossy = true;
       return;
     }
-    const dueAt = Math.max(this.#lastDueAt, performance.now() + this.#latenessMs(bytes?.length ?? 0));
+    const dueAt = Math.max(this.#lastDueAt, performance.now() + this.#delayMs(bytes?.length ?? 0));
     this.#lastDueAt = dueAt;
     this.#waiting.push({ bytes, dueAt });
     this.#waitingBytes += bytes?.length ?? 0;
@@ -84,7 +84,7 @@ export class Pipe {
     this.#pump();
   }
 
-  #latenessMs(length: number): number {
+  #delayMs(length: number): number {
     switch (this.#impairment.kind) {
       case "delay":
         return this.#impairment.delayMs + this.#random.unit() * this.#impairment.jitterMs;

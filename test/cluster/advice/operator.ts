@@ -37,14 +37,14 @@ export class Operator {
     for (let steps = 0; steps < 10; steps++) {
       let previous: string | undefined;
       const step = await eventually("advice or recovery", withinMs, async () => {
-        const problems = await this.#problems();
-        const next = this.#exitStep() ?? this.#step(problems);
-        if (next === undefined && problems.length === 0 && this.#isWhole()) return "healthy";
+        const findings = await this.#runDoctor();
+        const next = this.#stepFromExitMessage() ?? this.#step(findings);
+        if (next === undefined && findings.length === 0 && this.#areAllNodesUp()) return "healthy";
         // Nodes that are starting or failing over cause transient findings, so wait until the advice is stable.
         const isSettled = next?.advice === previous;
         previous = next?.advice;
         if (next !== undefined && isSettled) return next;
-        throw new Error(`doctor found ${JSON.stringify(problems, undefined, 2)}`);
+        throw new Error(`doctor found ${JSON.stringify(findings, undefined, 2)}`);
       });
       if (step === "healthy") return;
       this.followed.push(step.advice);
@@ -53,9 +53,9 @@ export class Operator {
     throw new Error("the advice goes in circles");
   }
 
-  async #problems(): Promise<readonly Finding[]> {
+  async #runDoctor(): Promise<readonly Finding[]> {
     // Running doctor in a loop would take CPU time from the nodes that are starting.
-    await this.#site.untilListening();
+    await this.#site.waitUntilListening();
     const { stdout } = await this.#site.cli(["doctor", "-w", "json", "--timeout", "2s"]);
     const { findings } = JSON.parse(stdout) as { readonly findings: readonly Finding[] };
     return findings.filter(({ urgency, check, found }) => {
@@ -65,38 +65,38 @@ export class Operator {
     });
   }
 
-  #isWhole(): boolean {
+  #areAllNodesUp(): boolean {
     return [...this.#site.hosts.values()].every(({ process, fault }) => process?.running() && fault !== "full");
   }
 
   /** Follows the recovery commands that a node printed when it exited. */
-  #exitStep(): Step | undefined {
+  #stepFromExitMessage(): Step | undefined {
     for (const host of this.#site.hosts.values()) {
       if (host.process?.running() !== false) continue;
       const commands = host.process.logs().flatMap((line) => /^ {2}quorate (.*)/.exec(line)?.[1] ?? []);
-      const [start, replace] = commands;
-      if (start === undefined || replace === undefined) continue;
+      const [start, replaceCommand] = commands;
+      if (start === undefined || replaceCommand === undefined) continue;
       const follow = async (): Promise<void> => {
         // The harness passes the name and the directory itself.
         await this.#site.start(
           host,
           start.replace(`--name ${host.name} --data-dir ${host.directory} `, "").split(" ").slice(1),
         );
-        this.#replacements.set(host.name, replace);
+        this.#replacements.set(host.name, replaceCommand);
       };
       return { advice: start, follow };
     }
     return undefined;
   }
 
-  #step(problems: readonly Finding[]): Step | undefined {
-    const steps = [this.#freeSpace, this.#rebuild, this.#replace, this.#unregister].flatMap((read) =>
-      problems.flatMap((finding) => read(finding.todo ?? "", finding.about) ?? []),
+  #step(findings: readonly Finding[]): Step | undefined {
+    const steps = [this.#freeSpaceStep, this.#rebuildStep, this.#replaceStep, this.#unregisterStep].flatMap((read) =>
+      findings.flatMap((finding) => read(finding.todo ?? "", finding.about) ?? []),
     );
     return steps[0];
   }
 
-  readonly #freeSpace = (advice: string, about: string): Step | undefined => {
+  readonly #freeSpaceStep = (advice: string, about: string): Step | undefined => {
     const name = /^(?:delete keys or )?free up disk space$/.test(advice) ? about : undefined;
     const isWaiting = ({ process }: Host): boolean =>
       process?.logs().at(-1)?.includes("the node will start when space is freed") === true;
@@ -106,7 +106,7 @@ export class Operator {
     return host && { advice: `${host.name}: free up disk space`, follow: () => this.#site.freeSpace(host) };
   };
 
-  readonly #replace = (advice: string): Step | undefined => {
+  readonly #replaceStep = (advice: string): Step | undefined => {
     const [, flags = "", command, name = ""] =
       /start a node with `(.*?)`.* run `quorate (member replace (\S+) .*)`/.exec(advice) ?? [];
     if (command === undefined || advice.includes("free up disk space")) return undefined;
@@ -129,7 +129,7 @@ export class Operator {
     return { advice, follow };
   };
 
-  readonly #unregister = (advice: string): Step | undefined => {
+  readonly #unregisterStep = (advice: string): Step | undefined => {
     const [, command, name = ""] = /unregister it with `quorate (member remove (\S+))`/.exec(advice) ?? [];
     if (command === undefined || this.#site.host(name).fault !== "dead") return undefined;
     const follow = async (): Promise<void> => {
@@ -140,7 +140,7 @@ export class Operator {
   };
 
   /** Restores a rescued or an earlier backup into a new cluster. */
-  readonly #rebuild = (advice: string): Step | undefined => {
+  readonly #rebuildStep = (advice: string): Step | undefined => {
     const site = this.#site;
     const [, down] = /restart ([\w, ]+); if the data there is permanently lost/.exec(advice) ?? [];
     if (down === undefined || !down.split(", ").every((name) => hasLostData(site.host(name)))) return undefined;

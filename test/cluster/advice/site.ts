@@ -4,9 +4,9 @@ import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { createConnection } from "node:net";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, type NodeProcess, freePort, within } from "@quorate/demo";
+import { type Cluster, type NodeProcess, freePort, withTimeout } from "@quorate/demo";
 import { eventually } from "../support/bed.ts";
-import { type CommandEnd, quorate } from "../support/cli.ts";
+import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** What can happen to a host. `dead` is permanent. A `reimaged` host restarts its node on an empty directory. */
 export const faults = ["dead", "full", "rolled back", "reimaged"] as const;
@@ -75,7 +75,7 @@ export class Site {
   }
 
   async start(host: Host, flags: readonly string[]): Promise<void> {
-    await within(`${host.name} to be ready`, withinMs, this.spawn(host, flags).ready);
+    await withTimeout(`${host.name} to be ready`, withinMs, this.spawn(host, flags).ready);
   }
 
   /** The flags in the host's service configuration. */
@@ -93,7 +93,7 @@ export class Site {
     const target = members.map(({ name, url }) => {
       return { name, peerUrl: url, role: name.startsWith("w") ? ("witness" as const) : ("voter" as const) };
     });
-    await this.using(this.urls.slice(0, 1), (client) =>
+    await this.withClient(this.urls.slice(0, 1), (client) =>
       eventually("the cluster to form", withinMs, () => client.reconfigure(target)),
     );
     const standbys = hosts.filter((host) => !members.includes(host));
@@ -119,7 +119,7 @@ export class Site {
   }
 
   /** Applies all faults at the same moment, and restarts the nodes of the hosts that are still there. */
-  async inflict(broken: Readonly<Record<string, Fault>>): Promise<void> {
+  async injectFaults(broken: Readonly<Record<string, Fault>>): Promise<void> {
     const hosts = Object.entries(broken).map(([name, fault]) => Object.assign(this.host(name), { fault }));
     await Promise.all(hosts.filter(({ fault }) => fault !== "full").map((host) => this.kill(host)));
     for (const host of hosts) {
@@ -132,7 +132,7 @@ export class Site {
   }
 
   /** Resolves when every running node accepts connections. */
-  async untilListening(): Promise<void> {
+  async waitUntilListening(): Promise<void> {
     for (const host of this.hosts.values()) {
       await eventually(`${host.name} to listen`, withinMs, async () => {
         if (host.process?.running() !== true) return true;
@@ -148,11 +148,11 @@ export class Site {
   }
 
   /** Runs the CLI, by default against all hosts. */
-  cli(words: readonly string[]): Promise<CommandEnd> {
-    return quorate(words, { env: { QUORATE_ENDPOINTS: this.urls.join() } });
+  cli(args: readonly string[]): Promise<CommandResult> {
+    return quorate(args, { env: { QUORATE_ENDPOINTS: this.urls.join() } });
   }
 
-  async using<Result>(endpoints: readonly string[], use: (client: Client) => Promise<Result>): Promise<Result> {
+  async withClient<Result>(endpoints: readonly string[], use: (client: Client) => Promise<Result>): Promise<Result> {
     const client = connect({ endpoints, timeoutMs: withinMs });
     return await use(client).finally(() => client.close());
   }

@@ -1,6 +1,6 @@
 import type { Client } from "@quorate/client";
 import { expect, it } from "vitest";
-import { readSeed, seeded } from "../../chaos/random.ts";
+import { readSeed, createSeededRandom } from "../../chaos/random.ts";
 import { eventually, withEmptyCluster } from "../support/bed.ts";
 import { Operator } from "./operator.ts";
 import { type Fault, Site, canMount, faults, withinMs } from "./site.ts";
@@ -59,23 +59,23 @@ const layouts: readonly Layout[] = [
 
 const sampledPairs = 4;
 
-function stateOf(layout: Layout, broken: State["broken"]): State {
+function createState(layout: Layout, broken: State["broken"]): State {
   const described = Object.entries(broken).map((entry) => entry.join(" "));
   return { title: `${layout.title}: ${described.join(", ")}`, layout, broken };
 }
 
 const singles = layouts.flatMap((layout) =>
-  layout.singles.flatMap((name) => faults.map((fault) => stateOf(layout, { [name]: fault }))),
+  layout.singles.flatMap((name) => faults.map((fault) => createState(layout, { [name]: fault }))),
 );
 const pairs = layouts.flatMap((layout) =>
   layout.pairs.flatMap(([one, other]) => {
     const areAlike = layout.suspended === undefined && one[0] === other[0];
     return faults.flatMap((first, index) =>
-      faults.slice(areAlike ? index : 0).map((second) => stateOf(layout, { [one]: first, [other]: second })),
+      faults.slice(areAlike ? index : 0).map((second) => createState(layout, { [one]: first, [other]: second })),
     );
   }),
 );
-const sample = seeded(readSeed(process.env["SEED"])).shuffled(pairs).slice(0, sampledPairs);
+const sample = createSeededRandom(readSeed(process.env["SEED"])).shuffled(pairs).slice(0, sampledPairs);
 
 const mayMount = canMount();
 const states = [...singles, ...(process.env["ADVICE_PAIRS"] === "all" ? pairs : sample)];
@@ -87,8 +87,8 @@ it.concurrent.for(states.map((state) => [state.title, state] as const))("%s", as
 
 it.concurrent("recovers the data of the only remaining voter with the commands that a failed backup prints", async () => {
   await withSite(async (site) => {
-    await prepare(site, stateOf(degraded, {}));
-    await site.inflict({ n2: "dead", w1: "dead" });
+    await prepare(site, createState(degraded, {}));
+    await site.injectFaults({ n2: "dead", w1: "dead" });
     const { code, stderr } = await site.cli(["backup", "save", site.file("never.backup"), "--timeout", "2s"]);
     expect([code, stderr]).toEqual([7, expect.stringMatching(/`quorate export FILE`.*`quorate rescue DIR /)]);
     expect((await site.cli(["export", "--prefix", "late/"])).stdout.trim().split("\n")).toHaveLength(keysEach);
@@ -113,7 +113,7 @@ function withSite(body: (site: Site) => Promise<void>): Promise<void> {
 async function breakAndRepair(site: Site, state: State): Promise<void> {
   const { layout, broken } = state;
   await prepare(site, state);
-  await site.inflict(broken);
+  await site.injectFaults(broken);
   // Restart the suspended voter if it is intact, because only its being down keeps it from returning.
   if (layout.suspended !== undefined && !(layout.suspended in broken)) {
     const host = site.host(layout.suspended);
@@ -123,7 +123,7 @@ async function breakAndRepair(site: Site, state: State): Promise<void> {
   await operator.repair().catch((error: unknown) => {
     throw new Error(`${String(error)}\nafter following:\n${operator.followed.join("\n")}`, { cause: error });
   });
-  const hasCurrentCopy = votersOf(layout).some((name) => survives(name, state));
+  const hasCurrentCopy = votersOf(layout).some((name) => keepsData(name, state));
   await expectHealthy(site, hasCurrentCopy ? ["early", "late"] : ["early"]);
 }
 
@@ -134,7 +134,7 @@ function votersOf({ members, suspended }: Layout): readonly string[] {
   return members.filter((name) => name.startsWith("n") && name !== suspended);
 }
 
-function survives(name: string, { broken }: State): boolean {
+function keepsData(name: string, { broken }: State): boolean {
   return (broken[name] ?? "full") === "full";
 }
 
@@ -145,18 +145,18 @@ async function prepare(site: Site, state: State): Promise<void> {
     await site.provision(name, { isSmall: broken[name] === "full" });
   }
   await site.form(["--form"]);
-  await site.using(site.urls.slice(0, 1), async (client) => {
+  await site.withClient(site.urls.slice(0, 1), async (client) => {
     await write(client, "early");
-    if (!votersOf(layout).some((name) => survives(name, state))) {
+    if (!votersOf(layout).some((name) => keepsData(name, state))) {
       expect(await site.cli(["backup", "save", site.file(backupName)])).toMatchObject({ code: 0 });
     }
-    await untilSettled(site, client, layout.members);
+    await waitUntilSettled(site, client, layout.members);
     for (const [name, fault] of Object.entries(broken)) {
       if (fault === "rolled back") await site.snapshot(site.host(name));
     }
     if (layout.suspended !== undefined) await site.kill(site.host(layout.suspended));
     await write(client, "late");
-    await untilSettled(
+    await waitUntilSettled(
       site,
       client,
       layout.members.filter((name) => name !== layout.suspended),
@@ -166,7 +166,12 @@ async function prepare(site: Site, state: State): Promise<void> {
 }
 
 /** Waits until the members agree on the configuration, and every voter stores the same number of registers. */
-async function untilSettled(site: Site, client: Client, names: readonly string[], suspended?: string): Promise<void> {
+async function waitUntilSettled(
+  site: Site,
+  client: Client,
+  names: readonly string[],
+  suspended?: string,
+): Promise<void> {
   await eventually("the members to settle", withinMs, async () => {
     const all = await Promise.all(names.map((name) => client.status(site.host(name).url)));
     const voters = all.filter(({ role }) => role === "voter");
@@ -187,7 +192,7 @@ async function write(client: Client, group: string): Promise<void> {
 }
 
 async function expectHealthy(site: Site, groups: readonly string[]): Promise<void> {
-  await site.using(site.urls, async (client) => {
+  await site.withClient(site.urls, async (client) => {
     const keys = groups.flatMap(keysOf);
     const values = await Promise.all(
       keys.map(async (key) => Buffer.from((await client.get(key))?.value ?? []).toString()),

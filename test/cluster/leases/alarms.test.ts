@@ -10,7 +10,7 @@ const names = ["n1", "n2", "n3"];
 const otherTime = pathToFileURL(join(import.meta.dirname, "other-time.mjs")).href;
 
 /** Waits until the instance's alarm has fired, and resolves with its state. */
-function rung(
+function waitForAlarm(
   client: Client,
   id: string,
   withinMs: number,
@@ -32,7 +32,7 @@ it.each([
       const client = connect({ endpoints: [cluster.node(name).info.grpcUrl] });
       const lock = await client.lock(name, { ttlMs: 1_000 });
       await client.machine(reminder, name).execute("set", { afterMs: 1_500 });
-      const { setAt, rangAt } = await rung(client, name, 5_000);
+      const { setAt, rangAt } = await waitForAlarm(client, name, 5_000);
       expect(rangAt - setAt).toBeGreaterThanOrEqual(1_500);
       expect(rangAt - setAt).toBeLessThan(3_500);
       expect(Math.abs(Date.now() - rangAt)).toBeLessThan(60_000);
@@ -64,7 +64,9 @@ it("alarms that became due while all nodes were down fire once, in order of thei
     await new Promise((resolve) => setTimeout(resolve, 8_000));
     await Promise.all(names.map((name, index) => cluster.start(name, ["--listen-url", urls[index] ?? ""])));
     const client = connect({ endpoints: cluster.endpoints() });
-    const times = await Promise.all(Object.keys(after).map(async (id) => (await rung(client, id, 15_000)).rangAt));
+    const times = await Promise.all(
+      Object.keys(after).map(async (id) => (await waitForAlarm(client, id, 15_000)).rangAt),
+    );
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     const states = await Promise.all(ids.map((id) => client.machine(reminder, id).get()));
     expect(states.map(({ state }) => state.rings)).toEqual([1, 1, 1, 1]);

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Fence } from "@quorate/client";
-import type { Answered, Asked, Values } from "./locker.ts";
+import type { GuardResponse, GuardRequest, Values } from "./locker.ts";
 
 interface Guarded {
   readonly fence: Fence;
@@ -13,7 +13,7 @@ interface Guarded {
 }
 
 /** The totals over all lock-protected numbers. */
-export interface Account {
+export interface Totals {
   /** All completed writes, including those of stale lock holders. */
   readonly written: number;
   /** The writes that the fencing check rejected, because it had seen a higher token. */
@@ -27,16 +27,16 @@ export class GuardedNumbers {
   readonly #all = new Map<string, Guarded>();
   readonly #processes: ChildProcess[] = [];
   /** For each process, the number of lock holders that have read but not yet written. */
-  readonly #atWork = new Map<ChildProcess, number>();
+  readonly #midUpdate = new Map<ChildProcess, number>();
 
   /** Starts a process with this many clients. */
   start(endpoints: readonly string[], clients: number, names: number, ttlMs: number): ChildProcess {
-    const words = [endpoints.join(), clients, names, ttlMs].map(String);
-    const child = fork(join(import.meta.dirname, "locker.ts"), words);
-    this.#atWork.set(child, 0);
-    child.on("message", (asked: Asked) => {
-      this.#atWork.set(child, (this.#atWork.get(child) ?? 0) + (asked.kind === "read" ? 1 : -1));
-      if (child.connected) child.send(this.#answer(asked));
+    const args = [endpoints.join(), clients, names, ttlMs].map(String);
+    const child = fork(join(import.meta.dirname, "locker.ts"), args);
+    this.#midUpdate.set(child, 0);
+    child.on("message", (request: GuardRequest) => {
+      this.#midUpdate.set(child, (this.#midUpdate.get(child) ?? 0) + (request.kind === "read" ? 1 : -1));
+      if (child.connected) child.send(this.#handleRequest(request));
     });
     this.#processes.push(child);
     return child;
@@ -48,14 +48,14 @@ export class GuardedNumbers {
       child.kill("SIGSTOP");
       // Wait for the messages that it sent before it stopped.
       await sleep(50);
-      if ((this.#atWork.get(child) ?? 0) > 0) return;
+      if ((this.#midUpdate.get(child) ?? 0) > 0) return;
       child.kill("SIGCONT");
       await sleep(50);
     }
   }
 
   /** Stops each process after its lock holders have finished. */
-  async stop(): Promise<Account> {
+  async stop(): Promise<Totals> {
     await Promise.all(
       this.#processes.map(async (child) => {
         if (child.exitCode !== null) return;
@@ -64,11 +64,11 @@ export class GuardedNumbers {
         await exited;
       }),
     );
-    return this.account();
+    return this.totals();
   }
 
   /** The totals so far. */
-  account(): Account {
+  totals(): Totals {
     const all = [...this.#all.values()];
     const sum = (of: (guarded: Guarded) => number): number => all.reduce((total, each) => total + of(each), 0);
     return {
@@ -85,7 +85,7 @@ export class GuardedNumbers {
     for (const child of this.#processes) child.kill("SIGKILL");
   }
 
-  #answer({ id, kind, name, fence, values }: Asked): Answered {
+  #handleRequest({ id, kind, name, fence, values }: GuardRequest): GuardResponse {
     const guarded = this.#all.get(name) ?? {
       fence: new Fence(),
       values: { checked: 0, unchecked: 0 },

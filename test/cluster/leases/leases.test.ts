@@ -14,7 +14,7 @@ const ttlMs = 1_000;
 const { LOCKS_FOR_MS: forMs = "6000", LOCKS_CLIENTS: clients = "24", LOCKS_NAMES: locks = "16" } = process.env;
 
 /** Once in this many turns, a node is lost permanently. */
-const turnsOfADisk = 10;
+const turnsPerReplacement = 10;
 
 /** Replaces a killed member with a new, empty node. */
 async function replace(cluster: Cluster, dead: string, name: string, url: string): Promise<void> {
@@ -38,28 +38,28 @@ it(
         const [steady, frozen] = [start(), start()];
         const endsAt = performance.now() + Number(forMs);
         // Without a stale holder's write, the fencing token was never needed and the test shows nothing.
-        for (let turn = 0; performance.now() < endsAt || numbers.account().late === 0; turn++) {
+        for (let turn = 0; performance.now() < endsAt || numbers.totals().late === 0; turn++) {
           await sleep(500);
           await numbers.freeze(frozen);
-          const place = turn % members.length;
-          const name = members[place] ?? "n1";
-          const isLost = turn % turnsOfADisk === turnsOfADisk - 2;
+          const index = turn % members.length;
+          const name = members[index] ?? "n1";
+          const isLost = turn % turnsPerReplacement === turnsPerReplacement - 2;
           const node = cluster.node(name);
           if (turn % 2 === 0) process.kill(node.pid as number, "SIGKILL");
           else process.kill(node.pid as number, "SIGSTOP");
           // Wait longer than the lease TTL, so that other clients acquire the locks.
           await sleep(2.5 * ttlMs);
           frozen.kill("SIGCONT");
-          if (isLost) await replace(cluster, name, (members[place] = `n${turn}`), node.info.grpcUrl);
+          if (isLost) await replace(cluster, name, (members[index] = `n${turn}`), node.info.grpcUrl);
           else if (turn % 2 === 0) await cluster.start(name, ["--listen-url", node.info.grpcUrl]);
           else process.kill(node.pid as number, "SIGCONT");
         }
         expect(steady.exitCode).toBeNull();
-        const account = await numbers.stop();
-        console.log(`locks: ${JSON.stringify(account)}`);
-        expect(account.written).toBeGreaterThan(100);
-        expect(account.lost.checked).toBe(0);
-        expect(account.late).toBeGreaterThan(0);
+        const totals = await numbers.stop();
+        console.log(`locks: ${JSON.stringify(totals)}`);
+        expect(totals.written).toBeGreaterThan(100);
+        expect(totals.lost.checked).toBe(0);
+        expect(totals.late).toBeGreaterThan(0);
       } finally {
         numbers.kill();
       }
@@ -75,7 +75,7 @@ it("elects a new leader within the TTL plus one second after the leader is kille
     try {
       let last = 0;
       for (const killed of [[], ["n1"], ["n3"]]) {
-        const words = [
+        const args = [
           quorateScript(),
           "elect",
           "boss",
@@ -85,7 +85,7 @@ it("elects a new leader within the TTL plus one second after the leader is kille
           "--endpoints",
           cluster.endpoints("n1").join(),
         ];
-        const leader = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
+        const leader = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
         await once(leader.stdout, "data");
         await client.put("session", "old", { ttlMs: 2_000 });
         const next = client.election("boss").campaign("new", { ttlMs: 2_000 });

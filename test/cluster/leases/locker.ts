@@ -5,7 +5,7 @@ import { type Lock, connect } from "@quorate/client";
 // between the two continues later.
 
 /** A request to the process that owns the protected values. */
-export interface Asked {
+export interface GuardRequest {
   readonly id: number;
   readonly kind: "read" | "write";
   readonly name: string;
@@ -19,7 +19,7 @@ export interface Values {
   readonly unchecked: number;
 }
 
-export interface Answered {
+export interface GuardResponse {
   readonly id: number;
   readonly values: Values;
 }
@@ -29,7 +29,7 @@ const waiting = new Map<number, (values: Values) => void>();
 let lastId = 0;
 let isStopped = false;
 
-process.on("message", (message: Answered | "stop") => {
+process.on("message", (message: GuardResponse | "stop") => {
   if (message === "stop") isStopped = true;
   else {
     waiting.get(message.id)?.(message.values);
@@ -37,11 +37,11 @@ process.on("message", (message: Answered | "stop") => {
   }
 });
 
-function ask(question: Omit<Asked, "id">): Promise<Values> {
+function sendRequest(request: Omit<GuardRequest, "id">): Promise<Values> {
   const id = ++lastId;
   return new Promise((resolve) => {
     waiting.set(id, resolve);
-    process.send?.({ id, ...question } satisfies Asked);
+    process.send?.({ id, ...request } satisfies GuardRequest);
   });
 }
 
@@ -57,10 +57,10 @@ async function work(index: number): Promise<void> {
       continue;
     }
     const { fence } = lock;
-    const seen = await ask({ kind: "read", name, fence, values: { checked: 0, unchecked: 0 } });
+    const seen = await sendRequest({ kind: "read", name, fence, values: { checked: 0, unchecked: 0 } });
     await new Promise((resolve) => setTimeout(resolve, 150 * Math.random()));
     const values = { checked: seen.checked + 1, unchecked: seen.unchecked + 1 };
-    await ask({ kind: "write", name, fence, values });
+    await sendRequest({ kind: "write", name, fence, values });
     await lock.release().catch(() => undefined);
   }
   client.close();

@@ -52,15 +52,15 @@ it("members of release 0.2.0 and of the current release replay each other's idem
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
   await withEmptyCluster({ flags }, async (cluster) => {
     await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? undefined : script })));
-    const [old, today] = [clientOf(cluster, "n1"), clientOf(cluster, "n3")];
-    for (const client of [today, old]) {
+    const [old, current] = [clientOf(cluster, "n1"), clientOf(cluster, "n3")];
+    for (const client of [current, old]) {
       await expect(execute(client, "take", "take")).rejects.toMatchObject({ reason: "REJECTED_BY_TRANSITION" });
     }
     const outputs = [];
     for (const [client, key] of [
       [old, "a"],
-      [today, "a"],
-      [today, "b"],
+      [current, "a"],
+      [current, "b"],
       [old, "b"],
     ] as const) {
       outputs.push((await execute(client, "add", key)).output);

@@ -16,28 +16,29 @@ const OTHERS = ["arrays", "promises", "exit", "kill", "timer", "mistake", "schem
 describe("isolation of state machine code (R30)", () => {
   it("keeps other requests working when transitions that loop, exhaust memory or block run on all nodes concurrently", async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
-      const others = startOthers(cluster);
-      const answers = await Promise.all(
+      const stopBackgroundLoad = startBackgroundLoad(cluster);
+      const responses = await Promise.all(
         // Send the requests over both HTTP and a client's stream.
         [execute, executeByClient, execute].flatMap((edge, index) => {
           const name = NODES[index] ?? "";
-          return ENDLESS.map((wrong) => edge(cluster, name, `${name}-${wrong}`, wrong));
+          return ENDLESS.map((transitionName) => edge(cluster, name, `${name}-${transitionName}`, transitionName));
         }),
       );
-      expect(answers).toMatchObject(NODES.flatMap(() => ENDLESS.map(failed)));
+      expect(responses).toMatchObject(NODES.flatMap(() => ENDLESS.map(transitionFailure)));
       // A request queued behind an endless transition waits until that transition times out.
-      expect(await others()).toEqual([]);
-      for (const name of NODES) expect(blamedBy(cluster, name).toSorted()).toEqual(ENDLESS.toSorted());
+      expect(await stopBackgroundLoad()).toEqual([]);
+      for (const name of NODES) expect(loggedTransitions(cluster, name).toSorted()).toEqual(ENDLESS.toSorted());
       expect(await execute(cluster, "n1", "n2-loop", "add")).toMatchObject({ output: 1, version: 1 });
     });
   });
 
   it("fails a misbehaving transition with its name, and logs it only once", async () => {
     await withCluster({ names: ["n1"], flags: FLAGS }, async (cluster) => {
-      for (const wrong of OTHERS) {
-        for (const id of ["a", "a"]) expect(await execute(cluster, "n1", id, wrong)).toMatchObject(failed(wrong));
+      for (const transitionName of OTHERS) {
+        for (const id of ["a", "a"])
+          expect(await execute(cluster, "n1", id, transitionName)).toMatchObject(transitionFailure(transitionName));
       }
-      expect(blamedBy(cluster, "n1")).toEqual(OTHERS);
+      expect(loggedTransitions(cluster, "n1")).toEqual(OTHERS);
       expect(await execute(cluster, "n1", "a", "add")).toMatchObject({ output: 1, version: 1 });
     });
   });
@@ -45,7 +46,7 @@ describe("isolation of state machine code (R30)", () => {
   it("lets a node stop during an endless transition, and ends the runner processes of a killed node", async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const [stopped, killed] = [cluster.node("n1"), cluster.node("n2")];
-      const helpers = [stopped, killed].flatMap(({ pid }) => childrenOf(pid));
+      const helpers = [stopped, killed].flatMap(({ pid }) => childPids(pid));
       expect(helpers).toHaveLength(4);
       const endless = Promise.allSettled(["n1", "n2"].map((name) => execute(cluster, name, name, "loop")));
       const [{ code }] = await Promise.all([stopped.stop(), killed.kill()]);
@@ -67,14 +68,14 @@ describe("isolation of state machine code (R30)", () => {
         refusal,
       });
       client.close();
-      const answer = await execute(cluster, "n1", "a", "refuse");
-      expect(answer).toMatchObject({ status: 422, detail: "no seat is left", refusal });
-      expect(blamedBy(cluster, "n1")).toEqual([]);
+      const response = await execute(cluster, "n1", "a", "refuse");
+      expect(response).toMatchObject({ status: 422, detail: "no seat is left", refusal });
+      expect(loggedTransitions(cluster, "n1")).toEqual([]);
     });
   });
 });
 
-function failed(transition: string): object {
+function transitionFailure(transition: string): object {
   const detail = expect.stringContaining(`runaway.${transition} failed: `) as unknown;
   return { reason: "TRANSITION_FAILED", outcome: "not-applied", detail };
 }
@@ -90,16 +91,16 @@ async function execute(cluster: Cluster, name: string, id: string, transition: s
 async function executeByClient(cluster: Cluster, name: string, id: string, transition: string): Promise<unknown> {
   const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: 60_000 });
   const input = transition.startsWith("schema") ? 1 : undefined;
-  const answer = await client
+  const response = await client
     .machine("runaway", id)
     .execute(transition, input)
     .catch((error: QuorateError) => ({ reason: error.reason, outcome: error.outcome, detail: error.message }));
   client.close();
-  return answer;
+  return response;
 }
 
 /** Returns the transition named in each error or warning in a node's log. */
-function blamedBy(cluster: Cluster, name: string): readonly string[] {
+function loggedTransitions(cluster: Cluster, name: string): readonly string[] {
   const records = cluster
     .node(name)
     .logs()
@@ -111,7 +112,7 @@ function blamedBy(cluster: Cluster, name: string): readonly string[] {
  * Starts a background load on plain keys and another instance through every node. The returned function stops it and
  * resolves with its failures.
  */
-function startOthers(cluster: Cluster): () => Promise<readonly string[]> {
+function startBackgroundLoad(cluster: Cluster): () => Promise<readonly string[]> {
   let isOver = false;
   const failures: string[] = [];
   const users = NODES.map(async (name) => {
@@ -135,7 +136,7 @@ function startOthers(cluster: Cluster): () => Promise<readonly string[]> {
   };
 }
 
-function childrenOf(pid: number | undefined): number[] {
+function childPids(pid: number | undefined): number[] {
   const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim();
   return children === "" ? [] : children.split(" ").map(Number);
 }

@@ -9,45 +9,45 @@ function define() {
   const transitions = {
     add: { apply: (count: number) => ({ state: count + 1, output: count + 1 }) },
     refuse: { apply: (count: number) => reject("FULL", { count }, "no seat is left") },
-    loop: wrong(() => {
+    loop: misbehavingTransition(() => {
       for (;;);
     }),
-    arrays: wrong(() => {
+    arrays: misbehavingTransition(() => {
       const all: number[][] = [];
       for (;;) all.push(Array.from({ length: 10_000 }, (_, index) => index));
     }),
-    buffers: wrong(() => {
+    buffers: misbehavingTransition(() => {
       const all: Buffer[] = [];
       for (;;) all.push(Buffer.alloc(1024 * 1024, 1));
     }),
-    promises: wrong(() => {
+    promises: misbehavingTransition(() => {
       void (async () => {
         for (;;) await Promise.resolve();
       })();
     }),
-    exit: wrong(() => process.exit(0)),
-    kill: wrong(() => process.kill(process.pid, "SIGKILL")),
-    timer: wrong(() => {
+    exit: misbehavingTransition(() => process.exit(0)),
+    kill: misbehavingTransition(() => process.kill(process.pid, "SIGKILL")),
+    timer: misbehavingTransition(() => {
       setTimeout(() => {
         throw new Error("too late");
       }, 1);
     }),
-    mistake: wrong(() => (undefined as unknown as { length: number }).length),
+    mistake: misbehavingTransition(() => (undefined as unknown as { length: number }).length),
     schemaLoops: {
-      input: schema(() => {
+      input: misbehavingSchema(() => {
         for (;;);
       }),
       apply: (count: number) => ({ state: count }),
     },
     schemaBlocks: {
-      input: schema(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)),
+      input: misbehavingSchema(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)),
       apply: (count: number) => ({ state: count }),
     },
   };
   return defineMachine({ name: "runaway", initial: 0, transitions });
 }
 
-function wrong(act: () => unknown) {
+function misbehavingTransition(act: () => unknown) {
   return {
     apply: (count: number) => {
       act();
@@ -56,7 +56,7 @@ function wrong(act: () => unknown) {
   };
 }
 
-function schema(act: () => unknown) {
+function misbehavingSchema(act: () => unknown) {
   const validate = (value: unknown) => {
     act();
     return { value };

@@ -32,7 +32,7 @@ class Shop {
   }
 
   /** Version 1 supports only dollars. Version 2 has no default currency, so that an unmigrated input is detected. */
-  work(order: AnyMachine) {
+  startWorker(order: AnyMachine) {
     const charge = (input: { cents: number; currency?: string }, { id, effectId }: EffectContext) => {
       const price = `${input.cents} ${order.version === 2 ? input.currency : "USD"}`;
       this.charges.set(id, (this.charges.get(id) ?? new Map<string, string>()).set(effectId, price));
@@ -55,7 +55,7 @@ class Shop {
   }
 
   /** Waits until more orders have been paid and mailed. */
-  async progress(): Promise<void> {
+  async waitForProgress(): Promise<void> {
     const goal = this.mailed.size + 10;
     await eventually("ten more orders", 60_000, () => this.#errors.length > 0 || this.mailed.size >= goal || undefined);
     expect(this.#errors).toEqual([]);
@@ -65,7 +65,7 @@ class Shop {
     this.#isOpen = false;
   }
 
-  async finished(): Promise<void> {
+  async waitUntilFinished(): Promise<void> {
     await eventually("the last purchases", 60_000, () => this.#running === 0 || undefined);
     expect(this.#errors).toEqual([]);
     await eventually("the last mail", 60_000, () => this.mailed.size === this.placed.size || undefined);
@@ -100,12 +100,12 @@ it("the shop loses no order while a member is added and a new version is rolled 
     };
     try {
       await client.machine(first.article, "tea").execute("supply", { count: stock, priceCents: 450 });
-      const oldWorker = shop.work(first.order);
+      const oldWorker = shop.startWorker(first.order);
       shop.buy();
-      await shop.progress();
+      await shop.waitForProgress();
       await cluster.start("n4", [...oldCode, "--join", cluster.node("n1").info.grpcUrl]);
       expect((await client.members()).members).toHaveLength(4);
-      await shop.progress();
+      await shop.waitForProgress();
 
       await upgrade("n1");
       const upgraded = connect({ endpoints: [cluster.node("n1").info.grpcUrl], discovery: false, timeoutMs: 60_000 });
@@ -116,15 +116,15 @@ it("the shop loses no order while a member is added and a new version is rolled 
         .finally(() => upgraded.close());
       shop.sellsCoffee = true;
       // Both versions of the worker run until the last node is upgraded.
-      shop.work(second.order);
+      shop.startWorker(second.order);
       for (const name of ["n2", "n3", "n4"]) {
-        await shop.progress();
+        await shop.waitForProgress();
         await upgrade(name);
       }
       await oldWorker.close({ graceMs: 5_000 });
-      await shop.progress();
+      await shop.waitForProgress();
       shop.stop();
-      await shop.finished();
+      await shop.waitUntilFinished();
       await expectNothingLost(client, shop);
     } finally {
       shop.stop();

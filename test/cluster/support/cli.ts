@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { quorateScript } from "@quorate/demo";
 
 /** The exit code and output of a command. */
-export interface CommandEnd {
+export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -18,17 +18,17 @@ export interface CommandOptions {
 const COMMAND_MS = 30_000;
 
 /** Runs `quorate` to completion. */
-export function quorate(args: readonly string[], options: CommandOptions = {}): Promise<CommandEnd> {
-  return command(process.execPath, [quorateScript(), ...args], options);
+export function quorate(args: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
+  return runCommand(process.execPath, [quorateScript(), ...args], options);
 }
 
 /** Runs a command to completion. After 30 s it is killed, and its exit code is null. */
-export function command(
+export function runCommand(
   program: string,
   args: readonly string[],
   { input = "", cwd, env }: CommandOptions = {},
-): Promise<CommandEnd> {
-  const { promise, resolve, reject } = Promise.withResolvers<CommandEnd>();
+): Promise<CommandResult> {
+  const { promise, resolve, reject } = Promise.withResolvers<CommandResult>();
   const own = Object.entries(process.env).filter(([name]) => !name.startsWith("QUORATE_") && name !== "NODE_OPTIONS");
   const child = spawn(program, args, { cwd, env: { ...Object.fromEntries(own), ...env }, timeout: COMMAND_MS });
   const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];

@@ -25,12 +25,12 @@ interface Party {
   /** Replaced after a restart, so that the gRPC channel's reconnect delay is not measured. */
   node: RawNode;
   readonly url: string;
-  readonly start: (word: readonly string[]) => NodeProcess;
+  readonly start: (bootstrapFlags: readonly string[]) => NodeProcess;
 }
 
 const port = 22_000;
 const readEveryMs = 20;
-const answerMs = 20_000;
+const responseTimeoutMs = 20_000;
 const keys = 100;
 const folder = mkdtempSync(join(tmpdir(), "quorate-cut-off-"));
 
@@ -39,19 +39,19 @@ function run(...commands: readonly string[]): void {
 }
 
 /** A node with one address for peers and another for this process, which faults do not affect. */
-function party(name: string, peerHost: string, ownHost: string, by: readonly string[]): Party {
-  const start = (word: readonly string[]): NodeProcess => {
+function createParty(name: string, peerHost: string, ownHost: string, by: readonly string[]): Party {
+  const start = (bootstrapFlags: readonly string[]): NodeProcess => {
     const urls = ["--listen-url", `http://0.0.0.0:${port}`, "--listen-http-url", `http://0.0.0.0:${port + 1}`];
-    const flags = [...urls, "--advertise-url", `http://${peerHost}:${port}`, "--insecure", ...word];
+    const flags = [...urls, "--advertise-url", `http://${peerHost}:${port}`, "--insecure", ...bootstrapFlags];
     return spawnNode({ name, directory: join(folder, name), flags, by });
   };
   const url = `http://${ownHost}:${port}`;
   return { start, url, node: rawNode(url) };
 }
 
-async function untilAnswered({ node }: Party): Promise<number> {
+async function measureTimeToResponse({ node }: Party): Promise<number> {
   const startedAt = performance.now();
-  await eventually("an answer", answerMs, async () => {
+  await eventually("an answer", responseTimeoutMs, async () => {
     const { kind } = await node.call(services.KV.Get, { key: "k" });
     return kind === "answered" || undefined;
   });
@@ -62,11 +62,11 @@ async function untilAnswered({ node }: Party): Promise<number> {
  * Creates a second network namespace with two links to it, one for peers and one for this process. Returns the command
  * prefix that enters it.
  */
-async function twoNetworks(): Promise<readonly string[]> {
+async function createSecondNamespace(): Promise<readonly string[]> {
   const { pid } = spawn("unshare", ["-n", "sleep", "infinity"], { stdio: "ignore" });
   others.add(pid ?? 0);
   const own = execFileSync("readlink", ["/proc/self/ns/net"]).toString();
-  await eventually("the other network", answerMs, () => {
+  await eventually("the other network", responseTimeoutMs, () => {
     return execFileSync("readlink", [`/proc/${pid}/ns/net`]).toString() !== own || undefined;
   });
   const enter = ["nsenter", "-t", String(pid), "-n"];
@@ -95,17 +95,17 @@ const drops: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Injects a fault and resolves when it has ended. */
-async function suffer(fault: string, seconds: number, other: Party, running: NodeProcess): Promise<NodeProcess> {
-  const passed = () => new Promise((resolve) => setTimeout(resolve, seconds * 1_000));
+async function injectFault(fault: string, seconds: number, other: Party, running: NodeProcess): Promise<NodeProcess> {
+  const sleep = () => new Promise((resolve) => setTimeout(resolve, seconds * 1_000));
   if (fault === "stop") {
     running.pause();
-    await passed();
+    await sleep();
     running.resume();
     return running;
   }
   if (fault === "kill") {
     await running.kill();
-    await passed();
+    await sleep();
     const again = other.start([]);
     await again.ready;
     other.node.close();
@@ -113,13 +113,13 @@ async function suffer(fault: string, seconds: number, other: Party, running: Nod
     return again;
   }
   run(...(drops[fault] ?? []));
-  await passed();
+  await sleep();
   run("nft flush chain inet cut in", "nft flush chain inet cut out");
   return running;
 }
 
 /** Reads continuously until the returned function is called. */
-function keepReading(parties: readonly Party[]): () => Promise<unknown> {
+function startReaders(parties: readonly Party[]): () => Promise<unknown> {
   let isOver = false;
   const readers = parties.map(async (party) => {
     for (let turn = 0; !isOver; turn++) {
@@ -136,8 +136,8 @@ function keepReading(parties: readonly Party[]): () => Promise<unknown> {
 const others = new Set<number>();
 
 async function main(cases: readonly string[]): Promise<void> {
-  const enter = await twoNetworks();
-  const [one, two] = [party("n1", "10.0.0.1", "10.0.1.1", []), party("n2", "10.0.0.2", "10.0.1.2", enter)];
+  const enter = await createSecondNamespace();
+  const [one, two] = [createParty("n1", "10.0.0.1", "10.0.1.1", []), createParty("n2", "10.0.0.2", "10.0.1.2", enter)];
   const first = one.start(["--form"]);
   let second: NodeProcess | undefined;
   try {
@@ -151,10 +151,10 @@ async function main(cases: readonly string[]): Promise<void> {
       const [fault = "", seconds = "", tries = ""] = given.split(",");
       const [stayed, cutOff]: [number[], number[]] = [[], []];
       for (let turn = 0; turn < Number(tries); turn++) {
-        await Promise.all([untilAnswered(one), untilAnswered(two)]);
-        const stop = keepReading([one, two]);
-        second = await suffer(fault, Number(seconds), two, second);
-        const [here, there] = await Promise.all([untilAnswered(one), untilAnswered(two)]);
+        await Promise.all([measureTimeToResponse(one), measureTimeToResponse(two)]);
+        const stop = startReaders([one, two]);
+        second = await injectFault(fault, Number(seconds), two, second);
+        const [here, there] = await Promise.all([measureTimeToResponse(one), measureTimeToResponse(two)]);
         stayed.push(here);
         cutOff.push(there);
         await stop();

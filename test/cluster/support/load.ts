@@ -4,7 +4,7 @@ import { inParallel } from "./bed.ts";
 import type { RawNode } from "./raw.ts";
 
 /** The outcome of one write. */
-export type Written =
+export type WriteResult =
   | { readonly kind: "acknowledged" }
   | { readonly kind: "not-applied"; readonly why: string }
   | { readonly kind: "unknown"; readonly why: string }
@@ -12,7 +12,7 @@ export type Written =
   | { readonly kind: "gone"; readonly why: string };
 
 /** Writes one value under one key. */
-export type Write = (key: string, value: string) => Promise<Written>;
+export type Write = (key: string, value: string) => Promise<WriteResult>;
 
 /** The statistics of one writer. */
 export interface WriterReport {
@@ -54,16 +54,16 @@ export class Ledger {
     this.#acknowledged.set(key, value);
   }
 
-  doubt(key: string, value: string): void {
+  markUnknown(key: string, value: string): void {
     this.#unknown.set(key, value);
   }
 
-  isDoubted(key: string): boolean {
+  hasUnknownOutcome(key: string): boolean {
     return this.#unknown.has(key);
   }
 
   /** Describes why a value that was read back is wrong; undefined if it is correct. */
-  problem(key: string, found: string | undefined): string | undefined {
+  describeMismatch(key: string, found: string | undefined): string | undefined {
     const [wanted, possible] = [this.#acknowledged.get(key), this.#unknown.get(key)];
     if (found === wanted || (found !== undefined && found === possible)) return undefined;
     return `${key} holds ${found}, acknowledged was ${wanted}${possible === undefined ? "" : `, unknown ${possible}`}`;
@@ -73,10 +73,10 @@ export class Ledger {
 const AFTER_FAILURE_MS = 10;
 
 /** Picks the key of a write by its number, from 0. */
-export type Choice = (turn: number) => string;
+export type KeyChooser = (turn: number) => string;
 
 /** Cycles through these keys. */
-export function inTurn(keys: readonly string[]): Choice {
+export function roundRobin(keys: readonly string[]): KeyChooser {
   return (turn) => {
     const key = keys.at(turn % keys.length);
     if (key === undefined) throw new Error("there are no keys to write");
@@ -85,14 +85,14 @@ export function inTurn(keys: readonly string[]): Choice {
 }
 
 /** Writes sequentially until stopped or until no node is left to write to. */
-export function startWriter(writer: string, keyOf: Choice, ledger: Ledger, write: Write): Writer {
+export function startWriter(writer: string, keyOf: KeyChooser, ledger: Ledger, write: Write): Writer {
   let [stopped, acknowledged, longestPauseMs] = [false, 0, 0];
   const [notApplied, unknown]: [string[], string[]] = [[], []];
   let lastAt = performance.now();
   const run = async (): Promise<void> => {
     for (let turn = 0; !stopped; turn++) {
       const key = keyOf(turn);
-      if (ledger.isDoubted(key)) continue;
+      if (ledger.hasUnknownOutcome(key)) continue;
       const value = `${writer} ${turn}`;
       const written = await write(key, value);
       const now = performance.now();
@@ -104,7 +104,7 @@ export function startWriter(writer: string, keyOf: Choice, ledger: Ledger, write
         lastAt = now;
         continue;
       }
-      if (written.kind === "unknown") ledger.doubt(key, value);
+      if (written.kind === "unknown") ledger.markUnknown(key, value);
       (written.kind === "unknown" ? unknown : notApplied).push(written.why);
       await new Promise((resolve) => setTimeout(resolve, AFTER_FAILURE_MS));
     }
@@ -157,21 +157,21 @@ export function rawWrite(node: RawNode, revisions: Map<string, string> = new Map
   return async (key, value) => {
     const bytes = Buffer.from(value);
     const revision = revisions.get(key);
-    const answer =
+    const result =
       turn++ % 2 === 0 || revision === undefined
         ? await node.call(services.KV.Put, { key, value: bytes })
         : await node.call(services.KV.CompareAndSet, { key, value: bytes, revision });
-    if (answer.kind === "answered") {
+    if (result.kind === "answered") {
       served = true;
-      revisions.set(key, answer.response.revision);
+      revisions.set(key, result.response.revision);
       return { kind: "acknowledged" };
     }
-    if (answer.kind === "refused") {
-      const why = `${answer.code} ${answer.reason} ${answer.outcome}`;
-      return answer.outcome === "not-applied" ? { kind: "not-applied", why } : { kind: "unknown", why };
+    if (result.kind === "refused") {
+      const why = `${result.code} ${result.reason} ${result.outcome}`;
+      return result.outcome === "not-applied" ? { kind: "not-applied", why } : { kind: "unknown", why };
     }
-    const why = `${answer.kind} ${answer.code} ${answer.details}`;
-    if (answer.kind === "unsent") return { kind: served ? "gone" : "not-applied", why };
+    const why = `${result.kind} ${result.code} ${result.details}`;
+    if (result.kind === "unsent") return { kind: served ? "gone" : "not-applied", why };
     return { kind: "unknown", why };
   };
 }
@@ -190,9 +190,9 @@ export function clientRead(client: Client): Read {
 /** Reads through one node over plain gRPC. Rejects if the node does not respond. */
 export function rawRead(node: RawNode): Read {
   return async (key) => {
-    const answer = await node.call(services.KV.Get, { key });
-    if (answer.kind !== "answered") throw new Error(`reading ${key}: ${JSON.stringify(answer)}`);
-    return answer.response.value?.toString();
+    const result = await node.call(services.KV.Get, { key });
+    if (result.kind !== "answered") throw new Error(`reading ${key}: ${JSON.stringify(result)}`);
+    return result.response.value?.toString();
   };
 }
 
@@ -200,7 +200,7 @@ export function rawRead(node: RawNode): Read {
 export async function readBack(read: Read, ledger: Ledger, keys: Iterable<string>): Promise<readonly string[]> {
   const problems: string[] = [];
   await inParallel(keys, READERS, async (key) => {
-    const problem = ledger.problem(key, await read(key));
+    const problem = ledger.describeMismatch(key, await read(key));
     if (problem !== undefined) problems.push(problem);
   });
   return problems;

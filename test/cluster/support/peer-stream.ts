@@ -9,7 +9,7 @@ export interface StreamEnd {
 }
 
 const OPEN_MS = 500;
-const ANSWER_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 /** The handshake of a 0.1.0 node. */
 const firstRelease: Hello = {
@@ -66,26 +66,29 @@ export function exchangeBytes(
 }
 
 /** A node's handshake and responses. */
-interface Answered {
+interface PeerResponses {
   readonly hello: Hello;
   readonly messages: readonly PeerMessageReceived[];
 }
 
 /** Opens a stream as a 0.1.0 node does, sends one frame of requests, and waits for all of their responses. */
-export function askAsFirstRelease(url: string, frame: Buffer, questions: number): Promise<Answered> {
+export function requestAsFirstRelease(url: string, frame: Buffer, requestCount: number): Promise<PeerResponses> {
   const { call, close } = openStream(url, firstRelease);
   let timer: NodeJS.Timeout | undefined;
-  return new Promise<Answered>((resolve, reject) => {
+  return new Promise<PeerResponses>((resolve, reject) => {
     const messages: PeerMessageReceived[] = [];
-    timer = setTimeout(() => reject(new Error(`${messages.length} answers within ${ANSWER_MS} ms`)), ANSWER_MS);
+    timer = setTimeout(
+      () => reject(new Error(`${messages.length} answers within ${RESPONSE_TIMEOUT_MS} ms`)),
+      RESPONSE_TIMEOUT_MS,
+    );
     let hello: Hello | undefined;
     call.on("error", reject);
     call.on("metadata", (metadata: Metadata) => {
       hello = helloType.deserialize(metadata.get("quorate-hello-bin")[0] as Buffer);
     });
-    call.on("data", (answer: Buffer) => {
-      messages.push(...services.Peer.Exchange.requestDeserialize(answer).messages);
-      if (hello !== undefined && messages.length >= questions) resolve({ hello, messages });
+    call.on("data", (responseFrame: Buffer) => {
+      messages.push(...services.Peer.Exchange.requestDeserialize(responseFrame).messages);
+      if (hello !== undefined && messages.length >= requestCount) resolve({ hello, messages });
     });
     call.write(frame);
   }).finally(() => {

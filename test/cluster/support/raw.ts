@@ -2,7 +2,7 @@ import { Client, credentials, Metadata, type ServiceError, status } from "@grpc/
 import { services } from "@quorate/protos";
 
 /** How a plain gRPC call ended. */
-export type RawAnswer<Response> =
+export type RawResult<Response> =
   | { readonly kind: "answered"; readonly response: Response }
   /** The node rejected the call. The details come from its trailers. */
   | { readonly kind: "refused"; readonly code: string; readonly reason: string; readonly outcome: string }
@@ -20,15 +20,15 @@ export interface RawMethod<Request, Response> {
 
 /** A plain gRPC connection to one node, without this project's client logic. */
 export interface RawNode {
-  call<Request, Response>(method: RawMethod<Request, Response>, request: Request): Promise<RawAnswer<Response>>;
+  call<Request, Response>(method: RawMethod<Request, Response>, request: Request): Promise<RawResult<Response>>;
   /** Makes a call with arbitrary bytes as its request. */
-  send(path: string, bytes: Uint8Array): Promise<RawAnswer<Buffer>>;
+  send(path: string, bytes: Uint8Array): Promise<RawResult<Buffer>>;
   /** Makes a server-streaming call. `onMessage` receives each response. */
   stream<Request, Response>(
     method: RawMethod<Request, Response>,
     request: Request,
     onMessage: (message: Response) => void,
-  ): Promise<RawAnswer<undefined>>;
+  ): Promise<RawResult<undefined>>;
   close(): void;
 }
 
@@ -47,7 +47,7 @@ export function rawNode(url: string): RawNode {
   const call = <Request, Response>(
     { path, requestSerialize, responseDeserialize }: RawMethod<Request, Response>,
     request: Request,
-  ): Promise<RawAnswer<Response>> =>
+  ): Promise<RawResult<Response>> =>
     new Promise((resolve) => {
       const running = client.makeUnaryRequest(
         path,
@@ -57,7 +57,7 @@ export function rawNode(url: string): RawNode {
         new Metadata(),
         deadline(),
         (error, response) => {
-          if (error !== null) resolve(failure(error, running.getPeer() === target));
+          if (error !== null) resolve(classifyError(error, running.getPeer() === target));
           else if (response !== undefined) resolve({ kind: "answered", response });
         },
       );
@@ -76,7 +76,7 @@ export function rawNode(url: string): RawNode {
           deadline(),
         );
         running.on("data", onMessage);
-        running.on("error", (error: ServiceError) => resolve(failure(error, running.getPeer() === target)));
+        running.on("error", (error: ServiceError) => resolve(classifyError(error, running.getPeer() === target)));
         running.on("end", () => resolve({ kind: "answered", response: undefined }));
       }),
     close: () => client.close(),
@@ -93,7 +93,7 @@ export interface View {
 }
 
 /** Fetches one node's view of the cluster. Rejects if the node does not respond. */
-export async function viewOf(url: string): Promise<View> {
+export async function fetchView(url: string): Promise<View> {
   const node = rawNode(url);
   try {
     const list = await node.call(services.Cluster.MemberList, {});
@@ -111,7 +111,7 @@ export async function viewOf(url: string): Promise<View> {
   }
 }
 
-function failure(error: ServiceError, unconnected: boolean): RawAnswer<never> {
+function classifyError(error: ServiceError, unconnected: boolean): RawResult<never> {
   const code = status[error.code] ?? String(error.code);
   const [reason] = error.metadata.get("quorate-reason");
   const [outcome] = error.metadata.get("quorate-outcome");

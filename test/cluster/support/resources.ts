@@ -2,7 +2,7 @@ import type { Cluster } from "@quorate/demo";
 import { expect } from "vitest";
 
 /** The gauges of the resources that a call can hold on a node. All are 0 on a node without clients. */
-const held = [
+const resourceGauges = [
   "quorate_backup_snapshots",
   "quorate_backup_waiting",
   "quorate_requests_in_flight",
@@ -11,7 +11,11 @@ const held = [
 ];
 
 /** Reads metrics without labels from one node. Rejects if the node has exited or lacks one of them. */
-export async function gaugesOf(cluster: Cluster, name: string, gauges: readonly string[]): Promise<readonly number[]> {
+export async function readGauges(
+  cluster: Cluster,
+  name: string,
+  gauges: readonly string[],
+): Promise<readonly number[]> {
   const text = await (await fetch(`${cluster.node(name).info.httpUrl}/metrics`)).text();
   return gauges.map((gauge) => {
     const value = new RegExp(`^${gauge} (\\S+)$`, "m").exec(text)?.[1];
@@ -23,7 +27,9 @@ export async function gaugesOf(cluster: Cluster, name: string, gauges: readonly 
 /** Expects the nodes to be running and to release all per-call resources sooner than an idle timeout would. */
 export async function expectIdle(cluster: Cluster, names: readonly string[]): Promise<void> {
   expect(names.filter((name) => !cluster.node(name).running())).toEqual([]);
-  const busy = async (name: string): Promise<readonly string[]> =>
-    (await gaugesOf(cluster, name, held)).flatMap((value, at) => (value === 0 ? [] : `${name} ${held[at]} ${value}`));
-  await expect.poll(async () => (await Promise.all(names.map(busy))).flat(), { timeout: 8_000 }).toEqual([]);
+  const nonZeroGauges = async (name: string): Promise<readonly string[]> =>
+    (await readGauges(cluster, name, resourceGauges)).flatMap((value, at) =>
+      value === 0 ? [] : `${name} ${resourceGauges[at]} ${value}`,
+    );
+  await expect.poll(async () => (await Promise.all(names.map(nonZeroGauges))).flat(), { timeout: 8_000 }).toEqual([]);
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { quorateScript, within } from "@quorate/demo";
+import { quorateScript, withTimeout } from "@quorate/demo";
 
 /** A running shell command that was entered verbatim. */
 export interface TypedCommand {
@@ -22,10 +22,10 @@ export async function openShell(directory: string): Promise<{ type(line: string)
   const quoted = [process.execPath, quorateScript()].map((word) => `'${word}'`).join(" ");
   await writeFile(join(bin, "quorate"), `#!/bin/sh\nexec ${quoted} "$@"\n`);
   await chmod(join(bin, "quorate"), 0o755);
-  return { type: (line) => typed(line, `${bin}:${process.env["PATH"] ?? ""}`) };
+  return { type: (line) => startCommand(line, `${bin}:${process.env["PATH"] ?? ""}`) };
 }
 
-function typed(line: string, path: string): TypedCommand {
+function startCommand(line: string, path: string): TypedCommand {
   // `exec` replaces the shell with the command, so that signals reach the command.
   const child = spawn("bash", ["-c", `exec ${line}`], { env: { PATH: path }, stdio: ["ignore", "pipe", "pipe"] });
   const [stdout, stderr] = [collect(child, "stdout"), collect(child, "stderr")];
@@ -42,7 +42,7 @@ function typed(line: string, path: string): TypedCommand {
     ended,
     stop() {
       child.kill("SIGTERM");
-      return within(`"${line}" to stop`, STOP_MS, ended);
+      return withTimeout(`"${line}" to stop`, STOP_MS, ended);
     },
   };
 }

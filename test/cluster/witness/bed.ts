@@ -1,19 +1,19 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
-import { type Cluster, type NodeProcess, createCluster, freePort, machineFiles, within } from "@quorate/demo";
+import { type Cluster, type NodeProcess, createCluster, freePort, machineFiles, withTimeout } from "@quorate/demo";
 import { reminderFile } from "../../chaos/load/services.ts";
 import { Network } from "../../chaos/network/network.ts";
-import { type Random, readSeed, seeded } from "../../chaos/random.ts";
+import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
 import { eventually } from "../support/bed.ts";
-import { type CommandEnd, quorate } from "../support/cli.ts";
+import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
 export const withinMs: number = 60_000 + Number(process.env["WITNESS_KEYS"] ?? 0);
 
 /** A cluster of real node processes with TLS and authentication. */
-export class WitnessBed {
-  readonly random: Random = seeded(readSeed(process.env["SEED"]));
+export class SecureCluster {
+  readonly random: Random = createSeededRandom(readSeed(process.env["SEED"]));
   readonly cluster: Cluster;
   readonly network: Network;
   readonly #processes = new Map<string, NodeProcess>();
@@ -31,9 +31,9 @@ export class WitnessBed {
   }
 
   /** With `proxies`, peers reach each other through proxies, so that {@link isolate} works. Clients never use them. */
-  static async create({ proxies = false } = {}): Promise<WitnessBed> {
+  static async create({ proxies = false } = {}): Promise<SecureCluster> {
     const flags = [...machineFiles, reminderFile].flatMap((file) => ["--machines", file]);
-    return new WitnessBed(await createCluster({ flags, tls: true }), proxies);
+    return new SecureCluster(await createCluster({ flags, tls: true }), proxies);
   }
 
   /** The TLS files and, once authentication is enabled, the administrator's token. */
@@ -56,12 +56,12 @@ export class WitnessBed {
 
   /** Starts a node on its previous address and data, if it had any, and resolves when it is ready. */
   async start(name: string, ...flags: readonly string[]): Promise<void> {
-    if (!this.#addresses.has(name)) await this.move(name);
-    await within(`${name} to be ready`, withinMs, this.#spawn(name, flags).ready);
+    if (!this.#addresses.has(name)) await this.assignNewAddress(name);
+    await withTimeout(`${name} to be ready`, withinMs, this.#spawn(name, flags).ready);
   }
 
   /** Restarts a node that may not become ready, and resolves when it accepts requests. */
-  async listen(name: string): Promise<void> {
+  async startUntilListening(name: string): Promise<void> {
     this.#spawn(name, []);
     const client = this.client([name]);
     await eventually(`${name} to listen`, withinMs, () => client.health(this.url(name)));
@@ -76,10 +76,10 @@ export class WitnessBed {
   }
 
   /** Gives a stopped node a new address. */
-  async move(name: string): Promise<void> {
+  async assignNewAddress(name: string): Promise<void> {
     const port = await freePort();
     const url = `https://127.0.0.1:${port}`;
-    const peerUrl = this.#hasProxies ? (await this.network.front(name, port)).replace("http:", "https:") : url;
+    const peerUrl = this.#hasProxies ? (await this.network.openProxy(name, port)).replace("http:", "https:") : url;
     this.#addresses.set(name, { url, peerUrl });
   }
 
@@ -100,11 +100,11 @@ export class WitnessBed {
   }
 
   /** Runs the CLI against one node, and retries if it cannot connect in time, which can happen on a busy machine. */
-  cli(via: string, ...words: readonly string[]): Promise<CommandEnd> {
+  cli(via: string, ...args: readonly string[]): Promise<CommandResult> {
     const { ca, cert, key } = this.cluster.tls!;
     const tls = ["--cacert", ca, "--cert", cert, "--key", key];
     return eventually(`a connection to ${via}`, withinMs, async () => {
-      const end = await quorate([...words, "--endpoints", this.url(via), ...tls], { env: this.env });
+      const end = await quorate([...args, "--endpoints", this.url(via), ...tls], { env: this.env });
       return /no endpoint responded.*outcome: not-applied/.test(end.stderr) ? undefined : end;
     });
   }
@@ -124,7 +124,7 @@ export class WitnessBed {
   }
 
   /** Waits until each of the nodes `via` lists exactly these members and roles, with no change in progress. */
-  async untilRoles(
+  async waitForRoles(
     roles: Readonly<Record<string, string>>,
     via: readonly string[] = Object.keys(roles),
   ): Promise<void> {

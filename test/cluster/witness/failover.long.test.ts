@@ -5,7 +5,7 @@ import { type Client, QuorateError } from "@quorate/client";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { collect } from "../../chaos/load/collect.ts";
 import { eventually, inParallel } from "../support/bed.ts";
-import { WitnessBed, withinMs } from "./bed.ts";
+import { SecureCluster, withinMs } from "./bed.ts";
 import { startWorkload } from "./workload.ts";
 
 const faults = Number(process.env["WITNESS_FAULTS"] ?? 6);
@@ -18,7 +18,7 @@ const names = Object.keys(roles);
 const marker = "user-data-marker";
 
 /** Swallows the errors that a client gets during a fault. */
-function orUndefined<Result>(call: Promise<Result>): Promise<Result | undefined> {
+function ignoreClientError<Result>(call: Promise<Result>): Promise<Result | undefined> {
   return call.catch((error: unknown) => {
     if (error instanceof QuorateError) return undefined;
     throw error;
@@ -44,7 +44,7 @@ class Probe {
   }
 
   /** Resolves once more writes are acknowledged, at least one of which began after this call. */
-  async progress(): Promise<void> {
+  async waitForWrites(): Promise<void> {
     const wanted = this.writes + 2;
     await eventually("a write", withinMs, () => this.writes >= wanted || undefined);
   }
@@ -56,7 +56,7 @@ class Probe {
 
   async #write(client: Client): Promise<void> {
     for (let lastAt = performance.now(); !this.#isStopped; await sleep(10)) {
-      if ((await orUndefined(client.put(`${this.#key}/${this.writes + 1}`, ""))) === undefined) continue;
+      if ((await ignoreClientError(client.put(`${this.#key}/${this.writes + 1}`, ""))) === undefined) continue;
       this.writes++;
       if (this.writes > 1) this.pauseMs = Math.max(this.pauseMs, performance.now() - lastAt);
       lastAt = performance.now();
@@ -69,7 +69,8 @@ class Probe {
       const key = `${this.#key}/${this.writes}`;
       const get = async () => (await client.get(key)) !== undefined;
       const list = async () => (await collect(client.listKeys({ prefix: key }))).includes(key);
-      if ((await orUndefined(turn % 2 === 0 ? get() : list())) === false) this.staleReads.push(`${name} lacked ${key}`);
+      if ((await ignoreClientError(turn % 2 === 0 ? get() : list())) === false)
+        this.staleReads.push(`${name} lacked ${key}`);
     }
   }
 }
@@ -77,61 +78,61 @@ class Probe {
 it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} keys`, {
   timeout: (faults + 4) * withinMs,
 }, async () => {
-  const bed = await WitnessBed.create({ proxies: true });
-  onTestFinished(() => bed.close());
-  onTestFailed(() => console.error(bed.cluster.logs()));
-  await bed.start("n1", "--form");
-  await bed.start("n2", "--join", bed.url("n1"));
-  await bed.start("w1", "--join", bed.url("n1"), "--role", "witness");
-  await bed.enableAuthentication("n1");
-  const filler = bed.client(["n1", "n2"]);
+  const fixture = await SecureCluster.create({ proxies: true });
+  onTestFinished(() => fixture.close());
+  onTestFailed(() => console.error(fixture.cluster.logs()));
+  await fixture.start("n1", "--form");
+  await fixture.start("n2", "--join", fixture.url("n1"));
+  await fixture.start("w1", "--join", fixture.url("n1"), "--role", "witness");
+  await fixture.enableAuthentication("n1");
+  const filler = fixture.client(["n1", "n2"]);
   await inParallel(Array(keys).keys(), 512, async (index) => void (await filler.put(`${marker}/${index}`, marker)));
-  const workload = startWorkload(bed, () => names, false);
+  const workload = startWorkload(fixture, () => names, false);
   onTestFinished(() => workload.stop());
-  const readers = new Map(names.map((name) => [name, bed.client([name], { timeoutMs: 1_000 })]));
+  const readers = new Map(names.map((name) => [name, fixture.client([name], { timeoutMs: 1_000 })]));
   const pauses: { fault: string; ms: number }[] = [];
 
   for (let round = 0; round < faults; round++) {
     const victim = names.at(round % names.length)!;
     const isKill = round % 2 === 0;
     const survivor = victim === "n1" ? "n2" : "n1";
-    await bed.untilRoles(roles);
-    const probe = new Probe(`probe/${round}`, bed.client([survivor], { timeoutMs: 5_000 }), readers);
+    await fixture.waitForRoles(roles);
+    const probe = new Probe(`probe/${round}`, fixture.client([survivor], { timeoutMs: 5_000 }), readers);
     onTestFinished(() => probe.stop());
-    await probe.progress();
-    if (isKill) await bed.process(victim).kill();
-    else bed.isolate(victim);
-    if (victim !== "w1") await bed.untilRoles({ ...roles, [victim]: "suspended" }, [survivor]);
+    await probe.waitForWrites();
+    if (isKill) await fixture.process(victim).kill();
+    else fixture.isolate(victim);
+    if (victim !== "w1") await fixture.waitForRoles({ ...roles, [victim]: "suspended" }, [survivor]);
     await eventually(
       "the loss of fault tolerance",
       withinMs,
       async () => (await readers.get(survivor)!.members()).failuresTolerated === 0 || undefined,
     );
-    await probe.progress();
+    await probe.waitForWrites();
     pauses.push({ fault: `${isKill ? "kill" : "isolate"} ${victim}`, ms: Math.round(probe.pauseMs) });
     // The isolated node has a copy of this key, but cannot know that the copy is current.
     if (!isKill)
       await expect(readers.get(victim)!.get(`${marker}/0`)).rejects.toMatchObject({ outcome: "not-applied" });
-    if (isKill) await bed.start(victim);
-    else bed.heal();
-    await bed.untilRoles(roles);
-    await probe.progress();
+    if (isKill) await fixture.start(victim);
+    else fixture.heal();
+    await fixture.waitForRoles(roles);
+    await probe.waitForWrites();
     await probe.stop();
     expect(probe.staleReads).toEqual([]);
   }
 
   console.log(`write pauses with ${keys} keys: ${pauses.map(({ fault, ms }) => `${fault} ${ms} ms`).join(", ")}`);
-  await workload.untilApplied(["put", "get", "increment", "transfer"]);
+  await workload.waitUntilApplied(["put", "get", "increment", "transfer"]);
   expect(await workload.check()).toEqual([]);
   expect(pauses.filter(({ ms }) => ms > pauseMsMax)).toEqual([]);
   let found = 0;
-  for await (const _ of bed.client(["w1"]).listKeys({ prefix: marker })) found++;
+  for await (const _ of fixture.client(["w1"]).listKeys({ prefix: marker })) found++;
   expect(found).toBe(keys);
   // The only register is that of the configuration.
-  expect(await filler.status(bed.url("w1"))).toMatchObject({ role: "witness", registers: 1 });
-  await Promise.all(names.map((name) => bed.process(name).kill()));
+  expect(await filler.status(fixture.url("w1"))).toMatchObject({ role: "witness", registers: 1 });
+  await Promise.all(names.map((name) => fixture.process(name).kill()));
   for (const text of [marker, "probe/", "bank/"]) {
-    expect({ text, n1: await bed.hasOnDisk("n1", text), w1: await bed.hasOnDisk("w1", text) }).toEqual({
+    expect({ text, n1: await fixture.hasOnDisk("n1", text), w1: await fixture.hasOnDisk("w1", text) }).toEqual({
       text,
       n1: true,
       w1: false,

@@ -5,7 +5,7 @@ import { type Call, type Calls, type Driver, type Result, type Target, callFor, 
 type Output = Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
 
 /** Converts `{ ifRevision: "r", ifAbsent: true }` to `--if-revision r --if-absent`. */
-function flags(options: object): readonly string[] {
+function toFlags(options: object): readonly string[] {
   return Object.entries(options).flatMap(([name, value]: [string, string | true | undefined]) => {
     const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return value === undefined ? [] : value === true ? [flag] : [flag, value];
@@ -21,7 +21,7 @@ function command(
     omits,
     async send({ url, token, ca }) {
       const { stdout, stderr } = await runCli(
-        [...argv, ...flags({ endpoints: url, token, timeout: "60s", writeOut: "json" })],
+        [...argv, ...toFlags({ endpoints: url, token, timeout: "60s", writeOut: "json" })],
         {
           stdin: [Buffer.from(stdin)],
           connect: (options) => connect(ca === undefined ? options : { ...options, tls: { ca } }),
@@ -36,24 +36,24 @@ function command(
 }
 
 const asPrinted = (output: Output): Result => output;
-const lifetime = ({ ttlMs }: Output): Result => ({ ttlMs });
+const parseTtl = ({ ttlMs }: Output): Result => ({ ttlMs });
 
 const calls: Calls<Target> = {
   put: ({ key, value, ttlMs, ...options }) =>
-    command(["put", key, value, ...flags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], asPrinted, {
+    command(["put", key, value, ...toFlags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], asPrinted, {
       omits: ["created"],
     }),
-  delete: ({ key, ...options }) => command(["del", key, ...flags(options)], asPrinted),
+  delete: ({ key, ...options }) => command(["del", key, ...toFlags(options)], asPrinted),
   execute: ({ machine, id, transition, input, ...options }) =>
     command(
-      ["execute", machine, id, transition, ...(input === undefined ? [] : [String(input)]), ...flags(options)],
+      ["execute", machine, id, transition, ...(input === undefined ? [] : [String(input)]), ...toFlags(options)],
       asPrinted,
     ),
   deleteState: ({ machine, id, ...options }) =>
-    command(["state", machine, id, "--delete", ...flags(options)], asPrinted),
+    command(["state", machine, id, "--delete", ...toFlags(options)], asPrinted),
   txn: ({ idempotencyKey, ...txn }) =>
     command(
-      ["txn", "-", ...flags({ idempotencyKey })],
+      ["txn", "-", ...toFlags({ idempotencyKey })],
       ({ succeeded, results }) => ({ succeeded, results: results.map(stepResult) }),
       {
         stdin: JSON.stringify(txn),
@@ -61,7 +61,7 @@ const calls: Calls<Target> = {
     ),
   get: ({ key }) => command(["get", key], ({ value, revision, version = 0 }) => ({ value, revision, version })),
   list: ({ reverse, ...options }) =>
-    command(["get", ...flags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
+    command(["get", ...toFlags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
       entries: entries.map(({ key, value, version }) => ({ key, value, version })),
     })),
   readState: ({ machine, id }) => command(["state", machine, id], asPrinted),
@@ -70,8 +70,8 @@ const calls: Calls<Target> = {
       states: machines.map(({ id, state }) => ({ id, state })),
     })),
   alarms: ({ machine, id }) => command(["state", machine, id], ({ alarms = [] }) => ({ alarms })),
-  grantLease: ({ ttlMs }) => command(["lease", "grant", `${ttlMs}ms`], lifetime),
-  keepAlive: ({ lease }) => command(["lease", "keep-alive", lease, "--once"], lifetime),
+  grantLease: ({ ttlMs }) => command(["lease", "grant", `${ttlMs}ms`], parseTtl),
+  keepAlive: ({ lease }) => command(["lease", "keep-alive", lease, "--once"], parseTtl),
   revokeLease: ({ lease }) => command(["lease", "revoke", lease], ({ revoked }) => ({ revoked })),
   showLease: ({ lease }) => command(["lease", "timetolive", lease], ({ ttlMs, keys }) => ({ ttlMs, keys })),
   listLeases: ({ lease }) =>

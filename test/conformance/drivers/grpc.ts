@@ -47,7 +47,7 @@ function invoke({ client, metadata }: Connection, method: Method, request: objec
   });
 }
 
-function failureOf(error: ServiceError): Result {
+function parseFailure(error: ServiceError): Result {
   const [reason, outcome] = ["quorate-reason", "quorate-outcome"].map((key) => error.metadata?.get(key)[0]);
   if (reason === undefined) throw error;
   return { reason, outcome };
@@ -62,17 +62,17 @@ function rpc(
   return {
     endpoints: [method.path],
     omits,
-    send: (connection) => invoke(connection, method, request).then(read, failureOf),
+    send: (connection) => invoke(connection, method, request).then(read, parseFailure),
   };
 }
 
 const text = (bytes: unknown): string | undefined =>
   bytes instanceof Uint8Array ? Buffer.from(bytes).toString() : undefined;
 const json = (field: unknown): unknown => JSON.parse(String(field));
-const stamp = ({ revision, version }: Response): Result => ({ revision, version: Number(version) });
-const written = (response: Response): Result => ({ ...stamp(response), created: response["created"] });
-const deleted = (response: Response): Result => ({ deleted: Number(response["deleted"]) });
-const lifetime = (response: Response): Result => ({ ttlMs: Number(response["ttlMs"]) });
+const parseRevision = ({ revision, version }: Response): Result => ({ revision, version: Number(version) });
+const parseWriteResult = (response: Response): Result => ({ ...parseRevision(response), created: response["created"] });
+const parseDeleteResult = (response: Response): Result => ({ deleted: Number(response["deleted"]) });
+const parseTtl = (response: Response): Result => ({ ttlMs: Number(response["ttlMs"]) });
 const executeRequest = ({ input, ...rest }: Transition): object => ({
   ...rest,
   inputJson: JSON.stringify(input) ?? "",
@@ -82,7 +82,7 @@ const oneExpiry = "ttl_ms and lease are a oneof";
 const hasTwoExpiries = ({ ttlMs, lease }: Inputs["put"]): boolean => ttlMs !== undefined && lease !== undefined;
 const onlyInTransaction = "the RPC has no field for this option; a transaction expresses it";
 
-function stepOf(step: Step): object {
+function encodeStep(step: Step): object {
   if ("put" in step) {
     const hasExpiry = (step.put.ttlMs ?? step.put.lease) !== undefined;
     return { [hasExpiry ? "expiringPut" : "put"]: { ...step.put, value: Buffer.from(step.put.value) } };
@@ -93,7 +93,7 @@ function stepOf(step: Step): object {
 
 function txnRequest(txn: Txn): object {
   const compare = txn.compare.map((one) => ("absent" in one ? Object.assign({}, one, { absent: {} }) : one));
-  return { compare, success: txn.then.map(stepOf), failure: txn.else.map(stepOf) };
+  return { compare, success: txn.then.map(encodeStep), failure: txn.else.map(encodeStep) };
 }
 
 function txnResult({ succeeded, results }: Response): Result {
@@ -102,7 +102,7 @@ function txnResult({ succeeded, results }: Response): Result {
     results: results.map(({ get, put, execute, delete: key, deleteState }) => {
       if (get) return { value: text(get["value"]) };
       if (put) return { created: put["created"] };
-      return execute ? { output: json(execute["outputJson"]) } : deleted((key ?? deleteState) as Response);
+      return execute ? { output: json(execute["outputJson"]) } : parseDeleteResult((key ?? deleteState) as Response);
     }),
   };
 }
@@ -112,14 +112,15 @@ function putRequest({ value, ifAbsent, ifRevision, ...rest }: Inputs["put"]): ob
 }
 
 const calls: Calls<Connection> = {
-  put: (input) => (hasTwoExpiries(input) ? oneExpiry : rpc(KV.Write, putRequest(input), written)),
-  delete: (input) => (input.idempotencyKey === undefined ? rpc(KV.Delete, input, deleted) : onlyInTransaction),
+  put: (input) => (hasTwoExpiries(input) ? oneExpiry : rpc(KV.Write, putRequest(input), parseWriteResult)),
+  delete: (input) =>
+    input.idempotencyKey === undefined ? rpc(KV.Delete, input, parseDeleteResult) : onlyInTransaction,
   deleteState: (input) =>
-    input.idempotencyKey === undefined ? rpc(Machine.Delete, input, deleted) : onlyInTransaction,
+    input.idempotencyKey === undefined ? rpc(Machine.Delete, input, parseDeleteResult) : onlyInTransaction,
   execute: (input) =>
     (input.idempotencyKey ?? input.ifRevision) === undefined
       ? rpc(Machine.Execute, executeRequest(input), (response) => ({
-          ...stamp(response),
+          ...parseRevision(response),
           output: json(response["outputJson"]),
         }))
       : onlyInTransaction,
@@ -128,28 +129,28 @@ const calls: Calls<Connection> = {
     if (idempotencyKey === undefined) return rpc(KV.Txn, txnRequest(txn), txnResult);
     return rpc(KV.TxnOnce, { idempotencyKey, txn: txnRequest(txn) }, txnResult);
   },
-  get: (input) => rpc(KV.Get, input, (response) => ({ ...stamp(response), value: text(response["value"]) })),
+  get: (input) => rpc(KV.Get, input, (response) => ({ ...parseRevision(response), value: text(response["value"]) })),
   list: (input) =>
     rpc(KV.List, input, ({ entries }) => ({
       entries: entries.map(({ key, value, version }) => ({ key, value: text(value), version: Number(version) })),
     })),
   readState: (input) =>
-    rpc(Machine.Get, input, (response) => ({ ...stamp(response), state: json(response["stateJson"]) })),
+    rpc(Machine.Get, input, (response) => ({ ...parseRevision(response), state: json(response["stateJson"]) })),
   listStates: (input) =>
     rpc(Machine.List, input, ({ states }) => ({
       states: states.map(({ id, stateJson }) => ({ id, state: json(stateJson) })),
     })),
   alarms: (input) => rpc(Machine.Alarms, input, ({ alarms }) => ({ alarms })),
-  grantLease: (input) => rpc(Lease.Grant, input, lifetime),
-  keepAlive: ({ lease: id }) => rpc(Lease.KeepAlive, { id }, lifetime),
+  grantLease: (input) => rpc(Lease.Grant, input, parseTtl),
+  keepAlive: ({ lease: id }) => rpc(Lease.KeepAlive, { id }, parseTtl),
   revokeLease: ({ lease: id }) => rpc(Lease.Revoke, { id }, ({ revoked }) => ({ revoked })),
   showLease: ({ lease: id }) =>
-    rpc(Lease.TimeToLive, { id }, (response) => ({ ...lifetime(response), keys: response["keys"] })),
+    rpc(Lease.TimeToLive, { id }, (response) => ({ ...parseTtl(response), keys: response["keys"] })),
   listLeases: ({ lease }) => ({
     endpoints: [Lease.List.path],
     async send(connection) {
       for (let after: unknown = ""; ; ) {
-        const page = await invoke(connection, Lease.List, { after }).catch(failureOf);
+        const page = await invoke(connection, Lease.List, { after }).catch(parseFailure);
         if ("reason" in page) return page;
         const isListed = (page as Response).ids.includes(lease);
         after = page["next"];
@@ -164,7 +165,7 @@ const calls: Calls<Connection> = {
         const { value: holder } = await invoke(connection, Lock.Holder, { name });
         const { released } = await invoke(connection, Lock.Release, { name, lease });
         return { holder, released };
-      }, failureOf),
+      }, parseFailure),
   }),
   members: () =>
     rpc(Cluster.MemberList, {}, ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
@@ -199,10 +200,10 @@ export const grpcAliasDriver: Driver<Connection> = {
     const hasCondition = (request.ifAbsent ?? request.ifRevision) !== undefined;
     if (hasExpiry && !hasCondition) {
       return idempotencyKey === undefined
-        ? rpc(Lease.Put, put, written)
-        : rpc(Lease.PutOnce, { idempotencyKey, put }, written);
+        ? rpc(Lease.Put, put, parseWriteResult)
+        : rpc(Lease.PutOnce, { idempotencyKey, put }, parseWriteResult);
     }
     if (hasExpiry || idempotencyKey !== undefined) return "only KV.Write combines these options";
-    return hasCondition ? rpc(KV.CompareAndSet, put, stamp, ["created"]) : rpc(KV.Put, put, written);
+    return hasCondition ? rpc(KV.CompareAndSet, put, parseRevision, ["created"]) : rpc(KV.Put, put, parseWriteResult);
   },
 };

@@ -36,17 +36,17 @@ interface Response {
   readonly json: Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
 }
 
-function defined<Value>(fields: Readonly<Record<string, Value | undefined>>): [string, string][] {
+function definedEntries<Value>(fields: Readonly<Record<string, Value | undefined>>): [string, string][] {
   return Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
 }
 
-async function exchange({ httpUrl, token, agent }: Connection, route: string, message: Message): Promise<Response> {
+async function sendRequest({ httpUrl, token, agent }: Connection, route: string, message: Message): Promise<Response> {
   const { query = {}, body, options = {} } = message;
   const [method, pattern = ""] = route.split(" ");
   const params = [...(message.params ?? [])];
   const path = pattern.replaceAll(/:\w+|\*/g, () => encodeURIComponent(params.shift() ?? ""));
   const headers = Object.fromEntries(
-    defined({
+    definedEntries({
       authorization: token && `Bearer ${token}`,
       "if-none-match": options.ifAbsent && "*",
       "if-match": options.ifRevision && `"${options.ifRevision}"`,
@@ -54,7 +54,7 @@ async function exchange({ httpUrl, token, agent }: Connection, route: string, me
     }),
   );
   const url = new URL(path, httpUrl);
-  url.search = new URLSearchParams(defined(query)).toString();
+  url.search = new URLSearchParams(definedEntries(query)).toString();
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     const request = (url.protocol === "https:" ? https : http).request(url, { method, headers, agent }, resolve);
     request.on("error", reject).end(typeof body === "object" ? JSON.stringify(body) : body);
@@ -71,7 +71,7 @@ async function exchange({ httpUrl, token, agent }: Connection, route: string, me
   };
 }
 
-const failureOf = ({ json: { reason, outcome } }: Response): Result => ({ reason, outcome });
+const parseFailure = ({ json: { reason, outcome } }: Response): Result => ({ reason, outcome });
 
 /** `missing` is the result that the 404 KEY_NOT_FOUND of this route stands for. */
 function call(
@@ -84,9 +84,9 @@ function call(
     endpoints: [route],
     omits,
     async send(connection) {
-      const response = await exchange(connection, route, message);
+      const response = await sendRequest(connection, route, message);
       if (response.status < 300) return read(response);
-      return (response.json["reason"] === "KEY_NOT_FOUND" ? missing : undefined) ?? failureOf(response);
+      return (response.json["reason"] === "KEY_NOT_FOUND" ? missing : undefined) ?? parseFailure(response);
     },
   };
 }
@@ -144,8 +144,8 @@ const calls: Calls<Connection> = {
     endpoints: ["GET /v1/leases"],
     async send(connection) {
       for (let after: string | undefined; ; ) {
-        const page = await exchange(connection, "GET /v1/leases", { query: { after } });
-        if (page.status !== 200) return failureOf(page);
+        const page = await sendRequest(connection, "GET /v1/leases", { query: { after } });
+        if (page.status !== 200) return parseFailure(page);
         const isListed = (page.json["leases"] as readonly string[]).includes(lease);
         if (isListed || page.json["next"] === null) return { isListed };
         after = page.json["next"] as string;
@@ -156,10 +156,10 @@ const calls: Calls<Connection> = {
     endpoints: lockRoutes,
     async send(connection) {
       const [acquire, show, release] = lockRoutes;
-      const acquired = await exchange(connection, acquire, { params: [name], body: { lease, value } });
-      if (acquired.status !== 200) return failureOf(acquired);
-      const holder = (await exchange(connection, show, { params: [name] })).json["value"];
-      return { holder, ...(await exchange(connection, release, { params: [name], body: { lease } })).json };
+      const acquired = await sendRequest(connection, acquire, { params: [name], body: { lease, value } });
+      if (acquired.status !== 200) return parseFailure(acquired);
+      const holder = (await sendRequest(connection, show, { params: [name] })).json["value"];
+      return { holder, ...(await sendRequest(connection, release, { params: [name], body: { lease } })).json };
     },
   }),
   members: () =>

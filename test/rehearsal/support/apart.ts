@@ -11,7 +11,7 @@ function containerGroups(): ReadonlySet<string> {
 }
 
 /** A sandbox with its own network, mount, PID and UTS namespaces. All of its processes end together. */
-export class Apart {
+export class Sandbox {
   readonly #outer: ChildProcess;
   readonly #inner: number;
   readonly #logs: readonly string[];
@@ -25,7 +25,7 @@ export class Apart {
   }
 
   /** Starts the sandbox with a Bash script, which must keep running for as long as the sandbox is needed. */
-  static async start(script: string, args: readonly string[]): Promise<Apart> {
+  static async start(script: string, args: readonly string[]): Promise<Sandbox> {
     const before = containerGroups();
     const own = ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child", "--mount-proc"];
     const outer = spawn("unshare", [...own, "bash", script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
@@ -40,7 +40,7 @@ export class Apart {
       const children = readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8").trim();
       return children === "" ? undefined : Number(children.split(" ")[0]);
     });
-    return new Apart(outer, inner, logs, before);
+    return new Sandbox(outer, inner, logs, before);
   }
 
   /** The script's most recent output. */
@@ -49,12 +49,12 @@ export class Apart {
   }
 
   /** Runs a command in the sandbox. */
-  run(words: readonly string[], deadlineMs: number, env: Readonly<Record<string, string>> = {}): Promise<RunResult> {
+  run(args: readonly string[], deadlineMs: number, env: Readonly<Record<string, string>> = {}): Promise<RunResult> {
     const there = ["--target", String(this.#inner), "--net", "--mount", "--pid", "--uts", "--wd=/"];
-    return run("nsenter", [...there, ...words], { deadlineMs, env });
+    return run("nsenter", [...there, ...args], { deadlineMs, env });
   }
 
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     const ended = new Promise((resolve) => this.#outer.once("close", resolve));
     try {
       process.kill(this.#inner, "SIGKILL");

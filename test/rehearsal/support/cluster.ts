@@ -5,18 +5,18 @@ import { type RunResult, run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 import type { WriterReport } from "../../cluster/support/load.ts";
-import { Apart } from "./apart.ts";
-import { layOut } from "./image.ts";
-import { needConda, needDebian } from "./programs.ts";
-import { blockWith } from "./readme.ts";
+import { Sandbox } from "./apart.ts";
+import { prepareBuildContext } from "./image.ts";
+import { ensureCondaPrograms, ensureDebianPrograms } from "./programs.ts";
+import { findReadmeBlock } from "./readme.ts";
 
 const tag = "localhost/quorate:rehearsal";
 /** Holds a pod's network namespace, in place of Kubernetes' pause image. */
-const keeper = `FROM ${tag}\nENTRYPOINT ["node", "-e", "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 1e9)"]\n`;
+const pauseDockerfile = `FROM ${tag}\nENTRYPOINT ["node", "-e", "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 1e9)"]\n`;
 const readyMs = 400_000;
 
 /** The results of a write load that ran during an operation. */
-export interface Used {
+export interface LoadResult {
   readonly reports: readonly WriterReport[];
   /** The keys whose value differs from the acknowledged one. */
   readonly wrong: readonly string[];
@@ -30,11 +30,11 @@ export interface Credentials {
 
 /** A single-node Kubernetes with the image and volumes for five pods. */
 export class Kubernetes {
-  readonly #machine: Apart;
+  readonly #machine: Sandbox;
   readonly #folder: string;
   readonly #env: Readonly<Record<string, string>>;
 
-  private constructor(machine: Apart, folder: string, programs: string) {
+  private constructor(machine: Sandbox, folder: string, programs: string) {
     this.#machine = machine;
     this.#folder = folder;
     this.#env = { KUBECONFIG: join(folder, "config"), PATH: `${programs}:${process.env["PATH"]}` };
@@ -42,7 +42,7 @@ export class Kubernetes {
 
   static async start(folder: string): Promise<Kubernetes> {
     const debian = ["buildah", "containerd", "runc", "iproute2", "containernetworking-plugins"];
-    await needDebian(["buildah", "containerd", "runc", "ip"], debian);
+    await ensureDebianPrograms(["buildah", "containerd", "runc", "ip"], debian);
     const control = [
       "kube-apiserver",
       "kube-controller-manager",
@@ -53,10 +53,10 @@ export class Kubernetes {
       "coredns",
     ];
     const packages = ["kubernetes-server", "kubernetes-node", "kubernetes-client", "etcd", "coredns"];
-    const programs = await needConda(control, packages);
-    const context = await layOut(join(folder, "packed"));
+    const programs = await ensureCondaPrograms(control, packages);
+    const context = await prepareBuildContext(join(folder, "packed"));
     mkdirSync(join(folder, "keeper"));
-    writeFileSync(join(folder, "keeper/Dockerfile"), keeper);
+    writeFileSync(join(folder, "keeper/Dockerfile"), pauseDockerfile);
     const built = await run(
       "bash",
       [
@@ -70,24 +70,24 @@ export class Kubernetes {
       { deadlineMs: 400_000 },
     );
     if (built.code !== 0) throw new Error(built.output);
-    const machine = await Apart.start(join(import.meta.dirname, "kubernetes.sh"), [folder, programs]);
+    const machine = await Sandbox.start(join(import.meta.dirname, "kubernetes.sh"), [folder, programs]);
     const cluster = new Kubernetes(machine, folder, programs);
     try {
       await eventually("Kubernetes' only machine", readyMs, async () => {
-        const { stdout } = await cluster.#ask("get", "nodes");
+        const { stdout } = await cluster.#runKubectl("get", "nodes");
         return stdout.includes(" Ready ") || undefined;
       });
     } catch (error) {
-      await machine.end();
+      await machine.stop();
       throw new Error(machine.log, { cause: error });
     }
     return cluster;
   }
 
   /** Runs `kubectl` with these arguments. Rejects if it fails. */
-  async kubectl(...words: readonly string[]): Promise<string> {
-    const { code, stdout, output } = await this.#ask(...words);
-    if (code !== 0) throw new Error(`kubectl ${words.join(" ")} ended with ${code}:\n${output}`);
+  async kubectl(...args: readonly string[]): Promise<string> {
+    const { code, stdout, output } = await this.#runKubectl(...args);
+    if (code !== 0) throw new Error(`kubectl ${args.join(" ")} ended with ${code}:\n${output}`);
     return stdout;
   }
 
@@ -97,8 +97,8 @@ export class Kubernetes {
     if (code !== 0) throw new Error(`${script}\nended with ${code}:\n${output}`);
   }
 
-  #ask(...words: readonly string[]): Promise<RunResult> {
-    return this.#machine.run(["kubectl", ...words], 280_000, this.#env);
+  #runKubectl(...args: readonly string[]): Promise<RunResult> {
+    return this.#machine.run(["kubectl", ...args], 280_000, this.#env);
   }
 
   /** Deploys a new cluster from the manifests in `deploy`, with a kustomization like the one in its README. */
@@ -113,7 +113,7 @@ export class Kubernetes {
     writeFileSync(join(this.#folder, "volumes.yaml"), volumes.map((volume) => stringify(volume)).join("---\n"));
     mkdirSync(own, { recursive: true });
     await run("cp", ["-r", join(root, "deploy/kubernetes"), this.#folder], { deadlineMs: 10_000 });
-    const shown = parse(blockWith("yaml", "newName")) as { readonly images: readonly object[] };
+    const shown = parse(findReadmeBlock("yaml", "newName")) as { readonly images: readonly object[] };
     const images = shown.images.map((image) => ({ ...image, newName: "localhost/quorate", newTag: "rehearsal" }));
     writeFileSync(join(own, "kustomization.yaml"), stringify({ resources: ["../kubernetes"], components, images }));
     await this.kubectl("apply", "--filename", join(this.#folder, "volumes.yaml"));
@@ -144,7 +144,7 @@ export class Kubernetes {
   }
 
   /** Writes through the first three nodes while `meanwhile` runs, and returns the results. */
-  async used(meanwhile: () => Promise<void>, credentials?: Credentials): Promise<Used> {
+  async runUnderLoad(meanwhile: () => Promise<void>, credentials?: Credentials): Promise<LoadResult> {
     const file = join(this.#folder, `end-${performance.now()}`);
     const scheme = credentials === undefined ? "http" : "https";
     const urls = [0, 1, 2].map((ordinal) => `${scheme}://quorate-${ordinal}.quorate-peers.default.svc:4270`).join(",");
@@ -157,10 +157,10 @@ export class Kubernetes {
     }
     const { code, stdout, output } = await ended;
     if (code !== 0) throw new Error(output);
-    return JSON.parse(stdout) as Used;
+    return JSON.parse(stdout) as LoadResult;
   }
 
-  async end(): Promise<void> {
-    await this.#machine.end();
+  async stop(): Promise<void> {
+    await this.#machine.stop();
   }
 }

@@ -6,7 +6,7 @@ import { root } from "../../../tools/workspace.ts";
 const installMs = 300_000;
 
 /** Returns the directory on the PATH that contains a program, or undefined if there is none. */
-function found(name: string, path: string = process.env["PATH"] ?? ""): string | undefined {
+function findOnPath(name: string, path: string = process.env["PATH"] ?? ""): string | undefined {
   return path.split(delimiter).find((folder) => {
     try {
       accessSync(join(folder, name), constants.X_OK);
@@ -21,11 +21,11 @@ function found(name: string, path: string = process.env["PATH"] ?? ""): string |
  * Installs the packages with apt-get if any of these programs is missing. Rejects with a one-line message if that is
  * impossible.
  */
-export async function needDebian(programs: readonly string[], packages: readonly string[]): Promise<void> {
-  const missing = programs.filter((name) => found(name) === undefined);
+export async function ensureDebianPrograms(programs: readonly string[], packages: readonly string[]): Promise<void> {
+  const missing = programs.filter((name) => findOnPath(name) === undefined);
   if (missing.length === 0) return;
   const advice = `${missing.join(", ")} missing: apt-get install ${packages.join(" ")}, as root`;
-  if (found("apt-get") === undefined || process.getuid?.() !== 0) throw new Error(advice);
+  if (findOnPath("apt-get") === undefined || process.getuid?.() !== 0) throw new Error(advice);
   for (const args of [["update"], ["install", "-y", "--no-install-recommends", ...packages]]) {
     const env = { DEBIAN_FRONTEND: "noninteractive" };
     const { code, output } = await run("apt-get", args, { env, deadlineMs: installMs });
@@ -34,13 +34,13 @@ export async function needDebian(programs: readonly string[], packages: readonly
 }
 
 /** Returns the directory of these conda-forge programs, and installs them with micromamba if they are missing. */
-export async function needConda(programs: readonly string[], packages: readonly string[]): Promise<string> {
+export async function ensureCondaPrograms(programs: readonly string[], packages: readonly string[]): Promise<string> {
   const prefix = join(root, "node_modules/.cache/rehearsal");
   const folder = join(prefix, "bin");
-  const missing = programs.filter((name) => found(name, folder) === undefined);
+  const missing = programs.filter((name) => findOnPath(name, folder) === undefined);
   if (missing.length === 0) return folder;
   const advice = `${missing.join(", ")} missing: they come from conda-forge, by micromamba`;
-  if (found("micromamba") === undefined) throw new Error(`${advice}, which is not installed`);
+  if (findOnPath("micromamba") === undefined) throw new Error(`${advice}, which is not installed`);
   const args = ["create", "--yes", "--prefix", prefix, "--channel", "conda-forge", ...packages];
   const { code, output } = await run("micromamba", args, { deadlineMs: installMs });
   if (code !== 0) throw new Error(`${advice}, which failed: ${output.trim().split("\n").at(-1)}`);

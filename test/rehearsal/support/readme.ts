@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { root } from "../../../tools/workspace.ts";
 
 /** Concatenates the shell blocks in the README of `deploy` that are marked with this word. */
-export function commandsFor(mark: string): string {
+export function readmeCommands(mark: string): string {
   return blocks(`sh ${mark}`).join("");
 }
 
 /** Returns the only block of that README in this language that contains `excerpt`. */
-export function blockWith(language: string, words: string): string {
-  const found = blocks(language).filter((block) => block.includes(words));
-  if (found.length !== 1) throw new Error(`the README has ${found.length} blocks of ${language} with ${words}`);
+export function findReadmeBlock(language: string, excerpt: string): string {
+  const found = blocks(language).filter((block) => block.includes(excerpt));
+  if (found.length !== 1) throw new Error(`the README has ${found.length} blocks of ${language} with ${excerpt}`);
   return found.join("");
 }
 

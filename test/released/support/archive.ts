@@ -41,7 +41,7 @@ export async function packPackages(tarballs: readonly string[], archive: string)
       for (const file of globSync(files, { cwd: folder, exclude: ["dist/web/**"] })) {
         const target = join(work, "slim", name, file);
         mkdirSync(dirname(target), { recursive: true });
-        writeFileSync(target, slim(file, readFileSync(join(folder, file), "utf8")));
+        writeFileSync(target, minifyFile(file, readFileSync(join(folder, file), "utf8")));
       }
     }
     await pack(join(work, "slim"), archive);
@@ -58,7 +58,7 @@ export function readPackage(folder: string): Manifest {
 
 const programs = ["dist/**/*.js", "**/*.proto"];
 
-function slim(file: string, text: string): string {
+function minifyFile(file: string, text: string): string {
   if (file.endsWith(".d.ts")) return text.replace(/\/\*\*.*?\*\/|^\/\/# .*$/gms, "");
   if (file.endsWith(".js")) return transformSync(text, { minifyWhitespace: true, minifySyntax: true }).code;
   // The archive has no TypeScript sources, so remove their export condition.

@@ -23,17 +23,17 @@ export interface Stored extends Contents {
 const readers = 16;
 
 /** Reads these keys from the nodes round-robin, and the machine instance from the first node. */
-export async function contentsOf(
+export async function readContents(
   urls: readonly string[],
   keys: readonly string[],
   headers: Readonly<Record<string, string>> = {},
 ): Promise<Contents> {
   const found: Record<string, Contents["keys"][string]> = {};
   await inParallel(keys.entries(), readers, async ([index, key]) => {
-    const answer = await fetch(`${urls[index % urls.length]}/v1/kv/${encodeURIComponent(key)}`, { headers });
-    const bytes = Buffer.from(await answer.arrayBuffer());
-    if (!answer.ok && answer.status !== 404) throw new Error(`${key}: ${answer.status} ${bytes.toString()}`);
-    found[key] = answer.ok ? { value: bytes.toString("base64"), etag: answer.headers.get("etag") } : null;
+    const response = await fetch(`${urls[index % urls.length]}/v1/kv/${encodeURIComponent(key)}`, { headers });
+    const bytes = Buffer.from(await response.arrayBuffer());
+    if (!response.ok && response.status !== 404) throw new Error(`${key}: ${response.status} ${bytes.toString()}`);
+    found[key] = response.ok ? { value: bytes.toString("base64"), etag: response.headers.get("etag") } : null;
   });
   return { keys: found, tally: await (await fetch(`${urls[0]}/v1/machines/tally/visits`, { headers })).json() };
 }

@@ -12,7 +12,7 @@ const tally = defineMachine({
   transitions: { add: { apply: ({ value }) => ({ state: { value: value + 1 }, output: value + 1 }) } },
 });
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
-const refusedWith = (reason: string) => (error: unknown) =>
+const rejectedWith = (reason: string) => (error: unknown) =>
   error instanceof QuorateError && error.reason === reason && error.outcome === "not-applied";
 
 const client = connect({ endpoints: [first], timeoutMs: 20_000 });
@@ -21,11 +21,11 @@ assert.equal(await client.get("k"), undefined);
 const written = await client.put("k", "one");
 assert.deepEqual([written.created, written.version], [true, 1]);
 const changed = await client.compareAndSet("k", { revision: written.revision }, Buffer.from("two"));
-await assert.rejects(client.compareAndSet("k", { revision: written.revision }, ""), refusedWith("REVISION_MISMATCH"));
-await assert.rejects(client.compareAndSet("k", { absent: true }, ""), refusedWith("KEY_EXISTS"));
+await assert.rejects(client.compareAndSet("k", { revision: written.revision }, ""), rejectedWith("REVISION_MISMATCH"));
+await assert.rejects(client.compareAndSet("k", { absent: true }, ""), rejectedWith("KEY_EXISTS"));
 const entry = await client.get("k", { signal: AbortSignal.timeout(20_000) });
 assert.deepEqual([text(entry?.value), entry?.revision, entry?.version], ["two", changed.revision, 2]);
-await assert.rejects(client.delete("k", { ifRevision: written.revision }), refusedWith("REVISION_MISMATCH"));
+await assert.rejects(client.delete("k", { ifRevision: written.revision }), rejectedWith("REVISION_MISMATCH"));
 assert.deepEqual([await client.delete("k"), await client.delete("k")], [{ deleted: 1 }, { deleted: 0 }]);
 
 assert.equal((await client.machine(tally, "t").execute("add")).output, 1);
@@ -40,7 +40,7 @@ const { epoch } = await client.members();
 await client.addMember("n2", second, { expectedEpoch: epoch, onProgress: ({ phase }) => phases.add(phase) });
 assert.equal(await names(), "n1,n2");
 assert.ok(phases.has("DONE"), [...phases].join());
-await assert.rejects(client.removeMember("n2", { expectedEpoch: epoch }), refusedWith("EPOCH_MISMATCH"));
+await assert.rejects(client.removeMember("n2", { expectedEpoch: epoch }), rejectedWith("EPOCH_MISMATCH"));
 await client.replaceMember("n2", "n3", third);
 assert.equal(await names(), "n1,n3");
 await client.reconfigure(
@@ -51,7 +51,7 @@ await client.reconfigure(
   { dryRun: true },
 );
 assert.equal((await client.reconfigurationStatus()).inProgress, false);
-await assert.rejects(client.abortReconfiguration(), refusedWith("EPOCH_MISMATCH"));
+await assert.rejects(client.abortReconfiguration(), rejectedWith("EPOCH_MISMATCH"));
 await client.removeMember("n3");
 assert.equal(await names(), "n1");
 

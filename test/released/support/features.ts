@@ -21,7 +21,7 @@ export interface StoredFeatures {
   readonly observed: Readonly<Record<string, unknown>>;
 }
 
-interface Answer {
+interface RestResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
 }
@@ -36,13 +36,13 @@ export function authorization(directory: string, user = "root"): Readonly<Record
 }
 
 /** Makes a REST call as `root`, unless `headers` authenticate another user. A string body is sent as it is. */
-export async function call(
+export async function callRest(
   { directory, httpUrl }: Target,
   method: string,
   path: string,
   body?: object | string,
   headers: Readonly<Record<string, string>> = {},
-): Promise<Answer> {
+): Promise<RestResponse> {
   const isJson = typeof body === "object";
   const response = await fetch(`${httpUrl}/v1/${path}`, {
     method,
@@ -55,10 +55,10 @@ export async function call(
 }
 
 /** Makes a POST request that must succeed, and resolves with the body of the response. */
-export async function post(target: Target, path: string, body: object): Promise<Answer["body"]> {
-  const answer = await call(target, "POST", path, body);
-  if (answer.status >= 300) throw new Error(`POST ${path} answered ${JSON.stringify(answer)}`);
-  return answer.body;
+export async function post(target: Target, path: string, body: object): Promise<RestResponse["body"]> {
+  const response = await callRest(target, "POST", path, body);
+  if (response.status >= 300) throw new Error(`POST ${path} answered ${JSON.stringify(response)}`);
+  return response.body;
 }
 
 async function runCli(target: Target, line: string): Promise<void> {
@@ -98,9 +98,9 @@ export async function writeFeatures(target: Target): Promise<StoredFeatures> {
 
 /** Reads what `writeFeatures` left, without changing it. */
 export async function observeFeatures(target: Target, lease: string): Promise<StoredFeatures["observed"]> {
-  const get = async (path: string): Promise<Answer["body"]> => (await call(target, "GET", path)).body;
+  const get = async (path: string): Promise<RestResponse["body"]> => (await callRest(target, "GET", path)).body;
   const statusFor = async (headers: Readonly<Record<string, string>>, key: string): Promise<number> =>
-    (await call(target, "GET", `kv/${key}`, undefined, headers)).status;
+    (await callRest(target, "GET", `kv/${key}`, undefined, headers)).status;
   const app = authorization(target.directory, "app");
   const { ttlMs, keys } = await get(`leases/${lease}`);
   const holder = await get("locks/held");
@@ -119,6 +119,6 @@ export async function observeFeatures(target: Target, lease: string): Promise<St
   };
 }
 
-function addOnce(target: Target): Promise<Answer> {
-  return call(target, "POST", "machines/order/o1/execute", { transition: "add" }, { "idempotency-key": "first" });
+function addOnce(target: Target): Promise<RestResponse> {
+  return callRest(target, "POST", "machines/order/o1/execute", { transition: "add" }, { "idempotency-key": "first" });
 }

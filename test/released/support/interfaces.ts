@@ -6,10 +6,10 @@ import { readPackage } from "./archive.ts";
 import { withStrictMethods } from "./strict-methods.ts";
 
 /** For each package, the types whose current definition replaces the old one in the comparison. */
-export type Grown = Readonly<Record<string, readonly string[]>>;
+export type ExtendedTypes = Readonly<Record<string, readonly string[]>>;
 
 /** The entry points that are documented as internal to this repository. */
-const unpromised = [
+const internalEntryPoints = [
   "@quorate/replica/steps",
   "@quorate/services/internal",
   "@quorate/services/runner",
@@ -39,7 +39,7 @@ export async function compile(project: string, files: readonly string[], paths: 
  * Compiles a program that imports every name exported by an old release from the current packages, and assigns every
  * value to its old type. `project` contains the old packages, and is modified.
  */
-export async function compileAgainstToday(project: string, grown: Grown): Promise<RunResult> {
+export async function compileAgainstCurrent(project: string, extendedTypes: ExtendedTypes): Promise<RunResult> {
   const paths: Record<string, readonly string[]> = {};
   const lines: string[] = [];
   for (const { path, manifest } of publishedPackages()) {
@@ -52,20 +52,20 @@ export async function compileAgainstToday(project: string, grown: Grown): Promis
       // Without its private members, a class is compared by its public ones.
       writeFileSync(file, withStrictMethods(readFileSync(file, "utf8").replaceAll(/^ *#private;\n/gm, "")));
     }
-    for (const type of grown[manifest.name] ?? []) replaceType(type, folder, join(root, path));
+    for (const type of extendedTypes[manifest.name] ?? []) replaceType(type, folder, join(root, path));
     for (const [entry, target] of Object.entries(readPackage(folder).exports ?? {})) {
       const { types } = target as { readonly types?: string };
       const old = join(manifest.name, entry);
-      if (types === undefined || unpromised.includes(old)) continue;
+      if (types === undefined || internalEntryPoints.includes(old)) continue;
       const now = manifest.exports?.[entry] as { readonly types: string } | undefined;
-      const today = `today/${old}`;
-      paths[today] = [join(root, path, now?.types ?? "gone")];
+      const current = `today/${old}`;
+      paths[current] = [join(root, path, now?.types ?? "gone")];
       const index = Object.keys(paths).length;
       const names = [...exportedNames(join(folder, types))].map((name) => `${name} as ${name}${index}`);
       lines.push(
         `import type * as old${index} from "${old}";`,
-        `import type * as today${index} from "${today}";`,
-        `import type { ${names.join(", ")} } from "${today}";`,
+        `import type * as today${index} from "${current}";`,
+        `import type { ${names.join(", ")} } from "${current}";`,
         `export const values${index}: typeof old${index} = {} as typeof today${index};`,
       );
     }
@@ -89,7 +89,7 @@ function exportedNames(file: string): ReadonlySet<string> {
 }
 
 /** Makes an old package re-export a type from the current package instead of declaring it. */
-function replaceType(name: string, old: string, today: string): void {
+function replaceType(name: string, old: string, current: string): void {
   const declaration = new RegExp(
     `^export (?:(?:type|declare const|declare function) ${name}\\b[^]*?;\\n(?![ }])|(?:declare class|interface) ${name}\\b[^]*?\\n\\}\\n)`,
     "m",
@@ -104,11 +104,11 @@ function replaceType(name: string, old: string, today: string): void {
   };
   const file = find(old);
   // The generated codecs have types with the names of the messages, so prefer the file at the same path.
-  const same = join(today, file.slice(old.length));
-  const source = (existsSync(same) && declaration.test(readFileSync(same, "utf8")) ? same : find(today)).replace(
+  const same = join(current, file.slice(old.length));
+  const source = (existsSync(same) && declaration.test(readFileSync(same, "utf8")) ? same : find(current)).replace(
     /\.d\.ts$/,
     ".js",
   );
-  const handedOn = `import { ${name} } from "${source}";\nexport { ${name} };\n`;
-  writeFileSync(file, readFileSync(file, "utf8").replace(declaration, handedOn));
+  const reExport = `import { ${name} } from "${source}";\nexport { ${name} };\n`;
+  writeFileSync(file, readFileSync(file, "utf8").replace(declaration, reExport));
 }

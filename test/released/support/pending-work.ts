@@ -1,5 +1,5 @@
 import { eventually } from "../../cluster/support/bed.ts";
-import { call, post, type Target } from "./features.ts";
+import { callRest, post, type Target } from "./features.ts";
 
 // The stored formats added in release 0.3.0: messages, effects and failures, on instances of `desk.ts`.
 
@@ -22,8 +22,8 @@ export async function writePendingWork(target: Target): Promise<PendingWork> {
 
 /** Reads what `writePendingWork` left, without changing it. */
 export async function observePendingWork(target: Target): Promise<PendingWork> {
-  const { messages, effects } = (await call(target, "GET", "machines/desk/sender/pending")).body;
-  const { failures } = (await call(target, "GET", "failures")).body;
+  const { messages, effects } = (await callRest(target, "GET", "machines/desk/sender/pending")).body;
+  const { failures } = (await callRest(target, "GET", "failures")).body;
   return {
     messages: itemsOf(messages).map(({ id, transition, input }) => ({ id, transition, input })),
     effects: itemsOf(effects).map(({ effectId, input }) => ({ effectId, input })),
@@ -41,7 +41,7 @@ export async function finishPendingWork(target: Target): Promise<readonly unknow
     30_000,
     async () => (await observePendingWork(target)).messages.length === 0 || undefined,
   );
-  const stateOf = async (id: string) => (await call(target, "GET", `machines/desk/${id}`)).body["state"];
+  const stateOf = async (id: string) => (await callRest(target, "GET", `machines/desk/${id}`)).body["state"];
   return [await stateOf("full"), await stateOf("sender")];
 }
 

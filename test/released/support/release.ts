@@ -12,12 +12,12 @@ export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here
   .toSorted();
 
 /** The archive of a release's data directories and the responses that its nodes gave. */
-export function dataOf(release: string): string {
+export function dataArchivePath(release: string): string {
   return join(here, release, "data.tar.gz");
 }
 
 /** The archive of a release's packages. */
-export function packagesOf(release: string): string {
+export function packagesArchivePath(release: string): string {
   return join(here, release, "packages.tar.gz");
 }
 
@@ -27,19 +27,19 @@ export async function createProject(release?: string): Promise<string> {
   const modules = join(folder, "node_modules");
   mkdirSync(modules);
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "old", private: true, type: "module" }));
-  if (release !== undefined) await unpack(packagesOf(release), modules);
+  if (release !== undefined) await unpack(packagesArchivePath(release), modules);
   else for (const { path, manifest } of publishedPackages()) link(join(root, path), join(modules, manifest.name));
   const installed = globSync("@quorate/*", { cwd: modules }).map((name) => readPackage(join(modules, name)));
   // The examples also import packages that users install themselves.
   const wanted = ["zod", "xstate", ...installed.flatMap(({ dependencies = {} }) => Object.keys(dependencies))];
   for (const name of new Set(wanted)) {
-    if (!name.startsWith("@quorate/")) link(inWorkspace(name), join(modules, name));
+    if (!name.startsWith("@quorate/")) link(findWorkspaceDependency(name), join(modules, name));
   }
   return folder;
 }
 
 /** Finds a third-party package in this workspace. An old release runs with the current versions of its dependencies. */
-function inWorkspace(name: string): string {
+function findWorkspaceDependency(name: string): string {
   const places = workspacePackages().map(({ path }) => join(root, path, "node_modules", name));
   const found = places.find((place) => existsSync(place));
   if (found === undefined) throw new Error(`no package of the workspace has ${name} any more`);

@@ -7,7 +7,7 @@ import net from "node:net";
 const ports = new Map(Object.entries(JSON.parse(process.env["PORTS_TODAY"] ?? "{}") as Record<string, number>));
 const connect = net.connect;
 
-function connectToday(address: net.TcpNetConnectOpts, onConnect?: () => void): net.Socket {
+function connectToCurrentPort(address: net.TcpNetConnectOpts, onConnect?: () => void): net.Socket {
   const port = ports.get(String(address.port));
   if (port !== undefined) return connect({ ...address, port }, onConnect);
   const nowhere = new net.Socket();
@@ -15,4 +15,4 @@ function connectToday(address: net.TcpNetConnectOpts, onConnect?: () => void): n
   return nowhere;
 }
 
-Object.assign(net, { connect: connectToday });
+Object.assign(net, { connect: connectToCurrentPort });

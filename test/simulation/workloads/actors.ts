@@ -1,9 +1,9 @@
 import type { BackupEntry } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { Audit, type Observed } from "../../actors/audit.ts";
-import { type EffectRun, handlersOf } from "../../actors/handlers.ts";
+import { type EffectRun, createHandlers } from "../../actors/handlers.ts";
 import { order } from "../../actors/machines.ts";
-import { drawPlacement, retryFailures } from "../../actors/operations.ts";
+import { randomPlacement, retryFailures } from "../../actors/operations.ts";
 import { type ClientProcess, type Context, takeBackup, randomCallOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
@@ -78,7 +78,7 @@ export class ActorWorkload implements Workload {
       discards: this.#discards,
       ...runs,
     });
-    const left = audit.unfinished();
+    const left = audit.describePendingWork();
     if (left === undefined) for (const { status } of audit.orders.values()) this.#context.count(`order ${status}`);
     return left;
   }
@@ -93,7 +93,7 @@ export class ActorWorkload implements Workload {
     const [context, stream] = [this.#context, this.#stream];
     while (!context.isOver() && this.#orders < ordersMax) {
       const id = `${this.#runs === undefined ? "r" : "o"}${++this.#orders}`;
-      const placement = drawPlacement((limit) => stream.below(limit), this.#articles);
+      const placement = randomPlacement((limit) => stream.below(limit), this.#articles);
       const key = stream.chance(0.5) ? { idempotencyKey: id } : undefined;
       for (let left = key === undefined ? 1 : 3; left > 0; left--) {
         try {
@@ -163,7 +163,7 @@ export class ActorWorkload implements Workload {
 
   #startWorker(): void {
     const process = this.#createProcess(`worker${++this.#workersStarted}`);
-    const handlers = handlersOf((run) => {
+    const handlers = createHandlers((run) => {
       this.#runs?.push(run);
       this.#context.count(`effect ${run.name}`);
     });

@@ -1,7 +1,7 @@
 import type { StoreCluster, System } from "./cluster.ts";
 
 /** The numbers of successful and failed operations that a cluster's nodes have counted since they started. */
-export interface Served {
+export interface RequestCounts {
   readonly succeeded: number;
   readonly failed: number;
 }
@@ -9,8 +9,8 @@ export interface Served {
 const SCRAPE_MS = 5_000;
 
 /** Scrapes every node. h2load sees only the HTTP status, which in gRPC is the same for success and failure. */
-export async function servedBy(cluster: StoreCluster): Promise<Served> {
-  const pages = (await scrape(cluster)).map((page) => servedIn(page, cluster.system));
+export async function scrapeRequestCounts(cluster: StoreCluster): Promise<RequestCounts> {
+  const pages = (await scrape(cluster)).map((page) => parseRequestCounts(page, cluster.system));
   return pages.reduce((one, other) => ({
     succeeded: one.succeeded + other.succeeded,
     failed: one.failed + other.failed,
@@ -18,21 +18,21 @@ export async function servedBy(cluster: StoreCluster): Promise<Served> {
 }
 
 /** The replication work of a node since it started. */
-export interface Work {
+export interface ReplicationWork {
   /** In quorate, the Paxos requests that it answered after a sync, one per key and phase. In etcd, Raft proposals. */
   readonly rounds: number;
   readonly syncs: number;
 }
 
 /** Scrapes every node and returns the mean work per node. */
-export async function workOf(cluster: StoreCluster): Promise<Work> {
+export async function scrapeReplicationWork(cluster: StoreCluster): Promise<ReplicationWork> {
   const pages = await scrape(cluster);
-  const { rounds, syncs } = workIn(pages.join("\n"), cluster.system);
+  const { rounds, syncs } = parseReplicationWork(pages.join("\n"), cluster.system);
   return { rounds: rounds / pages.length, syncs: syncs / pages.length };
 }
 
 /** Sums the work that Prometheus text reports. */
-export function workIn(text: string, system: System): Work {
+export function parseReplicationWork(text: string, system: System): ReplicationWork {
   const sum = (names: string): number =>
     [...text.matchAll(new RegExp(`^(?:${names}) (\\S+)$`, "gm"))].reduce(
       (total, [, value]) => total + Number(value),
@@ -41,7 +41,7 @@ export function workIn(text: string, system: System): Work {
   return { rounds: sum(workMetrics[system].rounds), syncs: sum(workMetrics[system].syncs) };
 }
 
-const workMetrics: Readonly<Record<System, Readonly<Record<keyof Work, string>>>> = {
+const workMetrics: Readonly<Record<System, Readonly<Record<keyof ReplicationWork, string>>>> = {
   quorate: { rounds: "quorate_disk_batch_operations_sum", syncs: "quorate_disk_batch_operations_count" },
   etcd: {
     rounds: "etcd_server_proposals_committed_total",
@@ -50,7 +50,7 @@ const workMetrics: Readonly<Record<System, Readonly<Record<keyof Work, string>>>
 };
 
 /** The sum of a metric over all nodes and labels. Throws if no node reports it. */
-export async function totalOf(cluster: StoreCluster, metric: string): Promise<number> {
+export async function scrapeMetricTotal(cluster: StoreCluster, metric: string): Promise<number> {
   const text = (await scrape(cluster)).join("\n");
   if (!text.includes(`# TYPE ${metric} `)) throw new Error(`the nodes do not report ${metric}`);
   const lines = text.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, "gm"));
@@ -68,7 +68,7 @@ function scrape({ nodes }: StoreCluster): Promise<string[]> {
 }
 
 /** Extracts the operation counts from Prometheus text. */
-export function servedIn(page: string, system: System): Served {
+export function parseRequestCounts(page: string, system: System): RequestCounts {
   const { line, isSuccess } = lines[system];
   let [succeeded, failed] = [0, 0];
   for (const [, labels = "", value] of page.matchAll(line)) {

@@ -1,19 +1,19 @@
 import type { ChildProcess } from "node:child_process";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePort, within } from "@quorate/demo";
-import type { Relays } from "../relays/relays.ts";
+import { freePort, withTimeout } from "@quorate/demo";
+import type { PeerProxies } from "../relays/relays.ts";
 import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
-import { endOwned, ownedFolder, removeOwned, spawnOwned } from "./cleanup.ts";
+import { killAndWait, createTempDir, removeTempDir, spawnChild } from "./cleanup.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";
 
 export interface EtcdOptions {
   readonly members: number;
   /** Routes peer traffic through these proxies. By default the nodes connect directly. */
-  readonly relays?: Relays;
+  readonly relays?: PeerProxies;
 }
 
-interface Plan {
+interface NodeConfig {
   readonly name: string;
   readonly clientUrl: string;
   readonly listenPeerUrl: string;
@@ -30,40 +30,44 @@ const QUOTA_BYTES = 8 * 1024 ** 3;
 
 /** Starts etcd nodes e1, e2, … with default settings, including fsync. Resolves when every node reports a leader. */
 export async function startEtcd({ members, relays }: EtcdOptions): Promise<StoreCluster> {
-  const folder = await ownedFolder("etcd");
-  const plans: Plan[] = [];
-  for (let index = 0; index < members; index++) plans.push(await planOf(`e${index + 1}`, relays));
+  const folder = await createTempDir("etcd");
+  const plans: NodeConfig[] = [];
+  for (let index = 0; index < members; index++) plans.push(await allocateNodeConfig(`e${index + 1}`, relays));
   const initial = plans.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
   const nodes = plans.map((plan) => startNode(plan, initial, folder));
-  for (const { name, pid } of nodes) relays?.know(name, pid);
+  for (const { name, pid } of nodes) relays?.registerProcess(name, pid);
   const close = async (): Promise<void> => {
-    await Promise.all(nodes.map(({ child }) => endOwned(child)));
-    await removeOwned(folder);
+    await Promise.all(nodes.map(({ child }) => killAndWait(child)));
+    await removeTempDir(folder);
   };
   try {
-    await within("etcd to elect a leader", READY_WITHIN_MS, Promise.race([allReady(nodes), ...nodes.map(deathOf)]));
+    await withTimeout(
+      "etcd to elect a leader",
+      READY_WITHIN_MS,
+      Promise.race([waitUntilAllReady(nodes), ...nodes.map(rejectOnExit)]),
+    );
   } catch (error) {
     const logs = nodes.map((node) => `${node.name}: ${node.log()}`).join("\n");
     await close();
     throw new Error(`etcd did not start: ${String(error)}\n${logs}`, { cause: error });
   }
-  return { system: "etcd", nodes, leader: () => leaderOf(nodes), close };
+  return { system: "etcd", nodes, leader: () => findLeader(nodes), close };
 }
 
 type EtcdNode = StoreNode & { readonly child: ChildProcess; log(): string };
 
-async function planOf(name: string, relays: Relays | undefined): Promise<Plan> {
+async function allocateNodeConfig(name: string, relays: PeerProxies | undefined): Promise<NodeConfig> {
   const peerPort = await freePort();
   const listenPeerUrl = `http://127.0.0.1:${peerPort}`;
   return {
     name,
     clientUrl: `http://127.0.0.1:${await freePort()}`,
     listenPeerUrl,
-    peerUrl: (await relays?.front(name, peerPort)) ?? listenPeerUrl,
+    peerUrl: (await relays?.openProxy(name, peerPort)) ?? listenPeerUrl,
   };
 }
 
-function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: Plan, initial: string, folder: string): EtcdNode {
+function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: NodeConfig, initial: string, folder: string): EtcdNode {
   const flags = {
     name,
     "data-dir": join(folder, name),
@@ -80,7 +84,7 @@ function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: Plan, initial: s
     "log-level": "error",
   };
   const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-  const child = spawnOwned("etcd", args, { stdio: ["ignore", "ignore", "pipe"], env: withoutSettings() });
+  const child = spawnChild("etcd", args, { stdio: ["ignore", "ignore", "pipe"], env: envWithoutEtcdVariables() });
   let log = "";
   child.stderr?.setEncoding("utf8").on("data", (text: string) => {
     log = (log + text).slice(-LOG_LENGTH_MAX);
@@ -95,7 +99,7 @@ function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: Plan, initial: s
     log: () => log,
     async kill() {
       child.kill("SIGKILL");
-      await within(`${name} to exit`, KILL_WITHIN_MS, gone);
+      await withTimeout(`${name} to exit`, KILL_WITHIN_MS, gone);
     },
     pause: () => void child.kill("SIGSTOP"),
     resume: () => void child.kill("SIGCONT"),
@@ -103,30 +107,30 @@ function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: Plan, initial: s
 }
 
 /** etcd reads its flags from `ETCD_*` variables too, so those must not be inherited. */
-function withoutSettings(): NodeJS.ProcessEnv {
+function envWithoutEtcdVariables(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("ETCD_")));
 }
 
-function deathOf({ name, child }: EtcdNode): Promise<never> {
+function rejectOnExit({ name, child }: EtcdNode): Promise<never> {
   return new Promise((_, reject) => {
     child.once("close", (code) => reject(new Error(`${name} exited with ${code ?? "a signal"}`)));
     child.once("error", reject);
   });
 }
 
-async function allReady(nodes: readonly EtcdNode[]): Promise<void> {
+async function waitUntilAllReady(nodes: readonly EtcdNode[]): Promise<void> {
   for (const node of nodes) {
     const { child } = node;
     const isAlive = (): boolean => child.exitCode === null && child.signalCode === null;
-    while (isAlive() && [undefined, "0"].includes((await statusOf(node))?.leader)) await sleep(POLL_MS);
+    while (isAlive() && [undefined, "0"].includes((await fetchStatus(node))?.leader)) await sleep(POLL_MS);
   }
 }
 
-async function leaderOf(nodes: readonly EtcdNode[]): Promise<StoreNode> {
+async function findLeader(nodes: readonly EtcdNode[]): Promise<StoreNode> {
   const deadline = performance.now() + READY_WITHIN_MS;
   while (performance.now() < deadline) {
     for (const node of nodes) {
-      const status = await statusOf(node);
+      const status = await fetchStatus(node);
       if (status?.header?.memberId !== undefined && status.header.memberId === status.leader) return node;
     }
     await sleep(POLL_MS);
@@ -134,7 +138,7 @@ async function leaderOf(nodes: readonly EtcdNode[]): Promise<StoreNode> {
   throw new Error(`etcd did not elect a leader within ${READY_WITHIN_MS} ms`);
 }
 
-async function statusOf({ endpoint }: StoreNode): Promise<StatusResponse | undefined> {
+async function fetchStatus({ endpoint }: StoreNode): Promise<StatusResponse | undefined> {
   const connection = connectEtcd(endpoint);
   try {
     return await connection.call(etcd.Status, {}, STATUS_MS);

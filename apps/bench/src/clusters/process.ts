@@ -12,7 +12,7 @@ export interface Memory {
 }
 
 /** The resident memory of a process. Linux only: it reads /proc. */
-export async function memoryOf(pid: number): Promise<Memory> {
+export async function readMemoryUsage(pid: number): Promise<Memory> {
   const status = await readFile(`/proc/${pid}/status`, "latin1");
   const mebibytes = (field: string): number => {
     const kibibytes = Number(new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(status)?.[1]);
@@ -23,12 +23,12 @@ export async function memoryOf(pid: number): Promise<Memory> {
 }
 
 /** The total CPU time of these processes since they started, in seconds. */
-export async function cpuSecondsOf(pids: readonly number[]): Promise<number> {
-  const all = await Promise.all(pids.map(cpuSeconds));
+export async function totalCpuSeconds(pids: readonly number[]): Promise<number> {
+  const all = await Promise.all(pids.map(readCpuSeconds));
   return all.reduce((sum, one) => sum + one, 0);
 }
 
-async function cpuSeconds(pid: number): Promise<number> {
+async function readCpuSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, "latin1");
   // The command name, in parentheses, may contain any character, so split only the fields after it.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

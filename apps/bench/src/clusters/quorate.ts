@@ -1,7 +1,7 @@
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createCluster, freePort, type NodeProcess, within } from "@quorate/demo";
-import type { Relays } from "../relays/relays.ts";
+import { createCluster, freePort, type NodeProcess, withTimeout } from "@quorate/demo";
+import type { PeerProxies } from "../relays/relays.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";
 
 export interface QuorateOptions {
@@ -9,20 +9,20 @@ export interface QuorateOptions {
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
   /** Routes peer traffic through these proxies. By default the nodes connect directly. */
-  readonly relays?: Relays;
+  readonly relays?: PeerProxies;
   /** The state machine that the nodes load. Default: `tally`. */
   readonly machine?: "tally" | "mailbox";
 }
 
 export interface QuorateCluster extends StoreCluster {
   /** Starts one more node that waits to be added. */
-  standby(name: string): Promise<StoreNode>;
+  startStandby(name: string): Promise<StoreNode>;
   /** Restarts a killed member on its old port. Unless `isRepaired` is set, its catch-up is delayed by ten minutes. */
-  again(node: StoreNode, isRepaired: boolean): Promise<StoreNode>;
+  restart(node: StoreNode, isRepaired: boolean): Promise<StoreNode>;
 }
 
 const READY_WITHIN_MS = 60_000;
-const UNREPAIRED = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
+const DELAY_REPAIR_ENV = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
 export async function startQuorate(options: QuorateOptions): Promise<QuorateCluster> {
@@ -32,16 +32,16 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
   const nodes: StoreNode[] = [];
   const start = async (
     name: string,
-    word: readonly string[],
-    known?: number,
+    bootstrapFlags: readonly string[],
+    knownPort?: number,
     env: Readonly<Record<string, string>> = {},
   ): Promise<StoreNode> => {
-    const port = known ?? (await freePort());
+    const port = knownPort ?? (await freePort());
     const url = `http://127.0.0.1:${port}`;
-    const advertised = (await relays?.front(name, port)) ?? url;
-    const node = cluster.spawn(name, [...word, "--listen-url", url, "--advertise-url", advertised], { env });
-    if (node.pid !== undefined) relays?.know(name, node.pid);
-    return await readyNode(node, url);
+    const advertised = (await relays?.openProxy(name, port)) ?? url;
+    const node = cluster.spawn(name, [...bootstrapFlags, "--listen-url", url, "--advertise-url", advertised], { env });
+    if (node.pid !== undefined) relays?.registerProcess(name, node.pid);
+    return await waitUntilReady(node, url);
   };
   try {
     for (let index = 0; index < members; index++) {
@@ -56,17 +56,17 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
   return {
     system: "quorate",
     nodes,
-    leader: async () => firstOf(nodes),
-    standby: (name) => start(name, ["--standby"]),
-    again: ({ name, endpoint }, isRepaired) =>
-      start(name, [], Number(new URL(endpoint).port), isRepaired ? {} : UNREPAIRED),
+    leader: async () => firstNode(nodes),
+    startStandby: (name) => start(name, ["--standby"]),
+    restart: ({ name, endpoint }, isRepaired) =>
+      start(name, [], Number(new URL(endpoint).port), isRepaired ? {} : DELAY_REPAIR_ENV),
     close: () => cluster.close(),
   };
 }
 
 /** Benchmark clients connect to the listen address, bypassing the proxy at the advertised address. */
-async function readyNode(node: NodeProcess, endpoint: string): Promise<StoreNode> {
-  const { httpUrl } = await within(`${node.name} to become ready`, READY_WITHIN_MS, node.ready);
+async function waitUntilReady(node: NodeProcess, endpoint: string): Promise<StoreNode> {
+  const { httpUrl } = await withTimeout(`${node.name} to become ready`, READY_WITHIN_MS, node.ready);
   if (node.pid === undefined) throw new Error(`${node.name} has no process`);
   return {
     name: node.name,
@@ -81,7 +81,7 @@ async function readyNode(node: NodeProcess, endpoint: string): Promise<StoreNode
   };
 }
 
-function firstOf(nodes: readonly StoreNode[]): StoreNode {
+function firstNode(nodes: readonly StoreNode[]): StoreNode {
   const [first] = nodes;
   if (first === undefined) throw new Error("the cluster has no node");
   return first;

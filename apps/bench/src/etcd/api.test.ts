@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { swapOf } from "../generators/etcd.ts";
+import { compareAndSwapRequest } from "../generators/etcd.ts";
 import { etcd } from "./api.ts";
-import { endOf } from "./prefix.ts";
+import { prefixRangeEnd } from "./prefix.ts";
 
 it("uses etcd's gRPC method paths", () => {
   expect([etcd.Range.path, etcd.Put.path, etcd.Txn.path, etcd.Status.path]).toEqual([
@@ -18,13 +18,13 @@ it("encodes a put in etcd's wire format", () => {
 });
 
 it("encodes a compare-and-swap transaction in etcd's wire format", () => {
-  const bytes = etcd.Txn.requestSerialize(swapOf("k", "9007199254740993", Buffer.from([255])));
+  const bytes = etcd.Txn.requestSerialize(compareAndSwapRequest("k", "9007199254740993", Buffer.from([255])));
   // compare { result = EQUAL, target = MOD, key = "k", mod_revision = 2^53 + 1 }, success { request_put { key = "k", value = ff } }
   expect(bytes.toString("hex")).toBe(hex("0a10 0800 1002 1a016b 308180808080808010 1208 1206 0a016b 1201ff"));
 });
 
 it("encodes a prefix watch request and decodes a watch response", () => {
-  const createRequest = { key: "k/", rangeEnd: endOf("k/"), watchId: "5" };
+  const createRequest = { key: "k/", rangeEnd: prefixRangeEnd("k/"), watchId: "5" };
   // create_request { key = "k/", range_end = "k0", watch_id = 5 }
   expect(etcd.Watch.requestSerialize({ createRequest }).toString("hex")).toBe(hex("0a0a 0a026b2f 12026b30 3805"));
   // watch_id = 5, events { type = PUT, kv { key = "k/1", value = "v" } }

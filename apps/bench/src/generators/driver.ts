@@ -15,24 +15,24 @@ export interface Driver {
   /** Initializes a key for {@link modify}, with the size of `value`. */
   prepare(key: string, value: Buffer): Promise<void>;
   /** Lists the keys with this prefix and their values, up to `limit`. */
-  list(prefix: string, limit?: number): Promise<readonly Listed[]>;
+  list(prefix: string, limit?: number): Promise<readonly ListedEntry[]>;
   /** Atomically moves money from the first account to the others. Resolves like {@link modify}. */
   transfer(accounts: readonly string[], isOver: () => boolean): Promise<number | undefined>;
   /**
    * Reports each new value of a key or prefix until the driver is closed. Resolves when the watch is established.
    * Absent in drivers that make only unary calls.
    */
-  readonly watch?: (what: Watched, onChange: OnChange) => Promise<void>;
+  readonly watch?: (what: WatchTarget, onChange: OnChange) => Promise<void>;
   close(): void;
 }
 
-export interface Listed {
+export interface ListedEntry {
   readonly key: string;
   readonly value: Uint8Array;
 }
 
 /** One key, or all keys with a prefix. */
-export type Watched = { readonly key: string } | { readonly prefix: string };
+export type WatchTarget = { readonly key: string } | { readonly prefix: string };
 
 /** Called with every change. */
 export type OnChange = (key: string, value: Uint8Array) => void;
@@ -61,7 +61,7 @@ export interface DriverOptions {
 }
 
 /** The timeout of an operation. */
-export const OPERATION_MS = 10_000;
+export const OPERATION_TIMEOUT_MS = 10_000;
 
 /** Longer than a run, so that one system's expirations do not take CPU from the other's measurement. */
 export const TTL_SECONDS = 6 * 3_600;

@@ -1,6 +1,6 @@
-import type { OnChange, Watched } from "./driver.ts";
+import type { OnChange, WatchTarget } from "./driver.ts";
 import { type EtcdConnection, etcd, type WatchResponse } from "../etcd/api.ts";
-import { endOf } from "../etcd/prefix.ts";
+import { prefixRangeEnd } from "../etcd/prefix.ts";
 
 interface Watch {
   readonly onChange: OnChange;
@@ -9,21 +9,23 @@ interface Watch {
 }
 
 /** Multiplexes etcd watches on one stream, which is opened for the first watch. */
-export function etcdWatches(connection: EtcdConnection): (what: Watched, onChange: OnChange) => Promise<void> {
+export function createWatchMultiplexer(
+  connection: EtcdConnection,
+): (what: WatchTarget, onChange: OnChange) => Promise<void> {
   const watches = new Map<string, Watch>();
-  let stream: ReturnType<typeof begin> | undefined;
+  let stream: ReturnType<typeof openStream> | undefined;
   let nextId = 1;
 
-  function begin() {
-    const begun = connection.stream(etcd.Watch);
-    begun.on("data", take);
-    begun.on("error", (error) => {
+  function openStream() {
+    const opened = connection.stream(etcd.Watch);
+    opened.on("data", handleResponse);
+    opened.on("error", (error) => {
       for (const { reject } of watches.values()) reject(error);
     });
-    return begun;
+    return opened;
   }
 
-  function take({ watchId, created, canceled, cancelReason, events }: WatchResponse): void {
+  function handleResponse({ watchId, created, canceled, cancelReason, events }: WatchResponse): void {
     const watch = watches.get(watchId);
     if (created) watch?.resolve();
     if (canceled) watch?.reject(new Error(`etcd cancelled a watch: ${cancelReason}`));
@@ -34,8 +36,8 @@ export function etcdWatches(connection: EtcdConnection): (what: Watched, onChang
     new Promise((resolve, reject) => {
       const watchId = String(nextId++);
       watches.set(watchId, { onChange, resolve, reject });
-      stream ??= begin();
-      const range = "key" in what ? what : { key: what.prefix, rangeEnd: endOf(what.prefix) };
+      stream ??= openStream();
+      const range = "key" in what ? what : { key: what.prefix, rangeEnd: prefixRangeEnd(what.prefix) };
       stream.write({ createRequest: { ...range, watchId } });
     });
 }

@@ -1,6 +1,6 @@
 import { Etcd3 } from "etcd3";
-import { type Driver, OPERATION_MS, TTL_SECONDS } from "./driver.ts";
-import { transferred } from "./transfer.ts";
+import { type Driver, OPERATION_TIMEOUT_MS, TTL_SECONDS } from "./driver.ts";
+import { applyTransfer } from "./transfer.ts";
 
 /**
  * `Isolation.Serializable`, a const enum that cannot be imported. The default level never commits a transaction that
@@ -12,14 +12,14 @@ const SERIALIZABLE = 1;
 export function etcd3Driver(endpoints: readonly string[]): Driver {
   const client = new Etcd3({
     hosts: [...endpoints],
-    defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + OPERATION_MS }),
+    defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + OPERATION_TIMEOUT_MS }),
   });
   const put = async (key: string, value: Buffer): Promise<void> => {
     await client.put(key).value(value);
   };
   /** Runs a software transaction on these keys, and resolves with the number of retries. */
   const update = async (keys: readonly string[], change: (values: Buffer[]) => readonly Buffer[]): Promise<number> => {
-    const deadline = performance.now() + OPERATION_MS;
+    const deadline = performance.now() + OPERATION_TIMEOUT_MS;
     let runs = 0;
     // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the enum has no value at run time
     await client.stm({ retries: Number.POSITIVE_INFINITY, isolation: SERIALIZABLE }).transact(async (tx) => {
@@ -54,7 +54,7 @@ export function etcd3Driver(endpoints: readonly string[]): Driver {
       const found = await client.getAll().prefix(prefix).limit(limit).buffers();
       return Object.entries(found).map(([key, value]) => ({ key, value }));
     },
-    transfer: (accounts) => update(accounts, transferred),
+    transfer: (accounts) => update(accounts, applyTransfer),
     close: () => client.close(),
   };
 }

@@ -1,9 +1,9 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { within } from "@quorate/demo";
-import { endOwned, own } from "../clusters/cleanup.ts";
-import { type DriverOptions, OPERATION_MS } from "./driver.ts";
+import { withTimeout } from "@quorate/demo";
+import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
+import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
 /** A process that runs loads, one at a time, over persistent connections. */
@@ -14,7 +14,7 @@ export interface Generator {
   /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
   watch(watching: Watching): Promise<void>;
   /** Starts a new measurement interval in the running load. */
-  mark(): void;
+  startInterval(): void;
   /** Ends the running load. */
   stop(): void;
   close(): Promise<void>;
@@ -22,40 +22,40 @@ export interface Generator {
 
 const worker = fileURLToPath(new URL(`./worker${extname(import.meta.url)}`, import.meta.url));
 const OPEN_WITHIN_MS = 10_000;
-const SLACK_MS = OPERATION_MS + 20_000;
+const SLACK_MS = OPERATION_TIMEOUT_MS + 20_000;
 
 /** Starts a generator process with these drivers. */
 export async function startGenerator(drivers: readonly DriverOptions[]): Promise<Generator> {
-  const child = own(fork(worker, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
-  const ask = async (what: string, withinMs: number, request: Request): Promise<readonly LoadReport[]> => {
-    const answered = nextResponse(child);
+  const child = killOnExit(fork(worker, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
+  const sendRequest = async (what: string, withinMs: number, request: Request): Promise<readonly LoadReport[]> => {
+    const pendingResponse = nextResponse(child);
     child.send(request);
-    const response = await within(what, withinMs, answered);
+    const response = await withTimeout(what, withinMs, pendingResponse);
     if (response.kind === "failed") throw new Error(`${what}: ${response.message}`);
     return response.kind === "done" ? response.reports : [];
   };
   try {
-    await ask("a load generator to start", OPEN_WITHIN_MS, { kind: "open", drivers });
+    await sendRequest("a load generator to start", OPEN_WITHIN_MS, { kind: "open", drivers });
   } catch (error) {
-    await endOwned(child);
+    await killAndWait(child);
     throw error;
   }
   return {
     run(load) {
       const { warmUpMs, measureMs, lastMs = 0 } = load;
-      return ask("the load run", warmUpMs + measureMs + lastMs + SLACK_MS, { kind: "run", load });
+      return sendRequest("the load run", warmUpMs + measureMs + lastMs + SLACK_MS, { kind: "run", load });
     },
     async preload(preload) {
-      const [report] = await ask("the key preload", preload.withinMs + SLACK_MS, { kind: "fill", preload });
+      const [report] = await sendRequest("the key preload", preload.withinMs + SLACK_MS, { kind: "fill", preload });
       if (report === undefined) throw new Error("the key preload returned no result");
       return report;
     },
     async watch(watching) {
-      await ask("the watchers", watching.withinMs + SLACK_MS, { kind: "watch", watching });
+      await sendRequest("the watchers", watching.withinMs + SLACK_MS, { kind: "watch", watching });
     },
-    mark: () => void child.send({ kind: "mark" } satisfies Request),
+    startInterval: () => void child.send({ kind: "mark" } satisfies Request),
     stop: () => void child.send({ kind: "stop" } satisfies Request),
-    close: () => endOwned(child),
+    close: () => killAndWait(child),
   };
 }
 

@@ -26,13 +26,13 @@ export function parseH2load(output: string): H2loadReport {
     perSecond: Number(finished[1]),
     requests,
     failed: Math.max(Number(failed) + Number(errored) + Number(timeout), Number(done) - requests),
-    maxMs: milliseconds(times[2] ?? ""),
-    meanMs: milliseconds(times[3] ?? ""),
+    maxMs: parseDurationMs(times[2] ?? ""),
+    meanMs: parseDurationMs(times[3] ?? ""),
   };
 }
 
 /** Combines the reports of concurrent processes. */
-export function together(reports: readonly H2loadReport[]): H2loadReport {
+export function mergeReports(reports: readonly H2loadReport[]): H2loadReport {
   const sum = (pick: (report: H2loadReport) => number): number =>
     reports.reduce((total, report) => total + pick(report), 0);
   const perSecond = sum((report) => report.perSecond);
@@ -46,7 +46,7 @@ export function together(reports: readonly H2loadReport[]): H2loadReport {
 }
 
 /** Parses an h2load duration, such as 656us, 9.58ms, 1.20s or 1m. */
-export function milliseconds(text: string): number {
+export function parseDurationMs(text: string): number {
   const [, number, unit = ""] = /^([\d.]+)(us|ms|s|m|h)$/.exec(text) ?? [];
   const factor = { us: 0.001, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[unit];
   if (number === undefined || factor === undefined)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { framed, sharesOf } from "./h2load.ts";
-import { milliseconds, parseH2load, together } from "./h2load-output.ts";
+import { frameGrpcMessage, splitConcurrency } from "./h2load.ts";
+import { parseDurationMs, parseH2load, mergeReports } from "./h2load-output.ts";
 
 const report = (counts: string) => `starting benchmark...
 Main benchmark duration is over for thread #0. Stopping all clients.
@@ -45,19 +45,19 @@ describe("parseH2load", () => {
 it("merges the reports of concurrent processes and weights the mean latency by rate", () => {
   const one = { perSecond: 100, requests: 300, failed: 1, meanMs: 2, maxMs: 9 };
   const other = { perSecond: 300, requests: 900, failed: 0, meanMs: 4, maxMs: 5 };
-  expect(together([one, other])).toEqual({ perSecond: 400, requests: 1_200, failed: 1, meanMs: 3.5, maxMs: 9 });
+  expect(mergeReports([one, other])).toEqual({ perSecond: 400, requests: 1_200, failed: 1, meanMs: 3.5, maxMs: 9 });
 });
 
 it("parses h2load durations in every unit", () => {
-  expect(["656us", "9.58ms", "1.2s", "2m"].map(milliseconds)).toEqual([0.656, 9.58, 1_200, 120_000]);
-  expect(() => milliseconds("9 parsecs")).toThrow("9 parsecs");
+  expect(["656us", "9.58ms", "1.2s", "2m"].map(parseDurationMs)).toEqual([0.656, 9.58, 1_200, 120_000]);
+  expect(() => parseDurationMs("9 parsecs")).toThrow("9 parsecs");
 });
 
 it("prefixes a message with the gRPC frame header", () => {
-  expect([...framed(Buffer.from([7, 8, 9]))]).toEqual([0, 0, 0, 0, 3, 7, 8, 9]);
+  expect([...frameGrpcMessage(Buffer.from([7, 8, 9]))]).toEqual([0, 0, 0, 0, 3, 7, 8, 9]);
 });
 
 it("divides all in-flight requests evenly among the processes", () => {
-  expect(sharesOf(256, 12)).toEqual([22, 22, 22, 22, 21, 21, 21, 21, 21, 21, 21, 21]);
-  expect(sharesOf(1, 12)).toEqual([1]);
+  expect(splitConcurrency(256, 12)).toEqual([22, 22, 22, 22, 21, 21, 21, 21, 21, 21, 21, 21]);
+  expect(splitConcurrency(1, 12)).toEqual([1]);
 });

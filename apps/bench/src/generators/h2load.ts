@@ -1,11 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { within } from "@quorate/demo";
-import { ownedFolder, removeOwned, spawnOwned } from "../clusters/cleanup.ts";
-import { type H2loadReport, parseH2load, together } from "./h2load-output.ts";
+import { withTimeout } from "@quorate/demo";
+import { createTempDir, removeTempDir, spawnChild } from "../clusters/cleanup.ts";
+import { type H2loadReport, parseH2load, mergeReports } from "./h2load-output.ts";
 
 /** A unary gRPC request that h2load sends repeatedly. */
-export interface PlainCall {
+export interface H2loadCall {
   /** `http://host:port/package.Service/Method`. */
   readonly url: string;
   /** The encoded message. */
@@ -13,9 +13,9 @@ export interface PlainCall {
 }
 
 /** A load that h2load processes generate. */
-export interface PlainLoad {
+export interface H2loadOptions {
   /** Each call gets its own process. */
-  readonly calls: readonly PlainCall[];
+  readonly calls: readonly H2loadCall[];
   /** The total, divided evenly among the processes. */
   readonly inFlight: number;
   readonly warmUpMs: number;
@@ -25,45 +25,45 @@ export interface PlainLoad {
 const SLACK_MS = 20_000;
 
 /** Runs one h2load process per call concurrently, and combines their reports. */
-export async function runH2load(load: PlainLoad): Promise<H2loadReport> {
-  const folder = await ownedFolder("h2load");
+export async function runH2load(load: H2loadOptions): Promise<H2loadReport> {
+  const folder = await createTempDir("h2load");
   try {
-    const shares = sharesOf(load.inFlight, load.calls.length);
+    const shares = splitConcurrency(load.inFlight, load.calls.length);
     const runs = load.calls.slice(0, shares.length).map(async (call, index) => {
       const body = join(folder, `body-${index}`);
-      await writeFile(body, framed(call.message));
-      return await runOne(call.url, body, shares[index] ?? 1, load);
+      await writeFile(body, frameGrpcMessage(call.message));
+      return await runProcess(call.url, body, shares[index] ?? 1, load);
     });
-    return together(await Promise.all(runs));
+    return mergeReports(await Promise.all(runs));
   } finally {
-    await removeOwned(folder);
+    await removeTempDir(folder);
   }
 }
 
 /** Adds the gRPC frame header: the compression flag (off) and the length. */
-export function framed(message: Uint8Array): Buffer {
+export function frameGrpcMessage(message: Uint8Array): Buffer {
   const head = Buffer.alloc(5);
   head.writeUInt32BE(message.length, 1);
   return Buffer.concat([head, message]);
 }
 
 /** Divides `inFlight` among at most `processes` processes, so that each gets at least one. */
-export function sharesOf(inFlight: number, processes: number): readonly number[] {
+export function splitConcurrency(inFlight: number, processes: number): readonly number[] {
   const count = Math.min(inFlight, processes);
   const [least, more] = [Math.floor(inFlight / count), inFlight % count];
   return Array.from({ length: count }, (_, index) => least + (index < more ? 1 : 0));
 }
 
-async function runOne(
+async function runProcess(
   url: string,
   body: string,
   inFlight: number,
-  { warmUpMs, measureMs }: PlainLoad,
+  { warmUpMs, measureMs }: H2loadOptions,
 ): Promise<H2loadReport> {
   const args = ["-c", "1", "-t", "1", "-m", String(inFlight), "-d", body];
   const time = ["-D", `${measureMs}ms`, "--warm-up-time", `${warmUpMs}ms`];
   const headers = ["-H", "content-type: application/grpc", "-H", "te: trailers"];
-  const child = spawnOwned("h2load", [...args, ...time, ...headers, url], { stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawnChild("h2load", [...args, ...time, ...headers, url], { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding("utf8").on("data", (text: string) => {
@@ -75,7 +75,7 @@ async function runOne(
     child.once("close", () => resolve());
   });
   try {
-    await within("h2load", warmUpMs + measureMs + SLACK_MS, ended);
+    await withTimeout("h2load", warmUpMs + measureMs + SLACK_MS, ended);
   } finally {
     child.kill("SIGKILL");
   }

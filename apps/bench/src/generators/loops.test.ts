@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
 import type { Driver } from "./driver.ts";
 import type { Load } from "./load.ts";
-import { fill, keyOf, runLoad } from "./loops.ts";
+import { preloadKeys, keyOf, runLoad } from "./loops.ts";
 import { onlyReport } from "./recorder.test-support.ts";
 import { latenciesOf } from "./recorder.ts";
 
-const nothing = async (): Promise<void> => undefined;
+const noop = async (): Promise<void> => undefined;
 const idle: Driver = {
-  put: nothing,
-  get: nothing,
+  put: noop,
+  get: noop,
   modify: async () => 0,
-  prepare: nothing,
+  prepare: noop,
   list: async () => [],
   transfer: async () => 0,
   close: () => undefined,
 };
-const soon = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
+const shortDelay = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
 
 const load: Load = {
   operation: "put",
@@ -35,7 +35,7 @@ describe("closed-loop load", () => {
       expect(value).toHaveLength(16);
       keys.add(key);
       most = Math.max(most, ++inFlight);
-      await soon();
+      await shortDelay();
       inFlight -= 1;
     };
     const [report] = await runLoad([{ ...idle, put }], load).done;
@@ -49,9 +49,9 @@ describe("closed-loop load", () => {
     const hot = new Set<string>();
     const driver: Driver = {
       ...idle,
-      put: async () => soon().then(() => void counts.put++),
-      get: async () => soon().then(() => void counts.get++),
-      modify: async (key) => soon().then(() => hot.add(key).size),
+      put: async () => shortDelay().then(() => void counts.put++),
+      get: async () => shortDelay().then(() => void counts.get++),
+      modify: async (key) => shortDelay().then(() => hot.add(key).size),
     };
     await runLoad([driver], { ...load, operation: "mixed", pace: { kind: "closed", inFlight: 64 } }).done;
     expect(counts.get / (counts.get + counts.put)).toBeGreaterThan(0.8);
@@ -71,7 +71,7 @@ describe("closed-loop load", () => {
   });
 
   it("counts a list with missing keys as a failure", async () => {
-    const list = async (prefix: string) => soon().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
+    const list = async (prefix: string) => shortDelay().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
     const { operations, errors } = onlyReport(await runLoad([{ ...idle, list }], { ...load, operation: "all" }).done);
     expect(operations).toBe(0);
     expect(errors["expected 3 keys in the list, got 1"]).toBeGreaterThan(0);
@@ -79,7 +79,7 @@ describe("closed-loop load", () => {
 
   it("picks distinct accounts for each transfer", async () => {
     const drawn: (readonly string[])[] = [];
-    const transfer: Driver["transfer"] = async (accounts) => soon().then(() => drawn.push(accounts) && 0);
+    const transfer: Driver["transfer"] = async (accounts) => shortDelay().then(() => drawn.push(accounts) && 0);
     await runLoad([{ ...idle, transfer }], { ...load, operation: "transfer", accounts: 3 }).done;
     expect(drawn.length).toBeGreaterThan(4);
     for (const accounts of drawn) expect(accounts.toSorted()).toEqual(["k/0", "k/1", "k/2"]);
@@ -88,7 +88,7 @@ describe("closed-loop load", () => {
   it("counts failed operations and continues", async () => {
     let calls = 0;
     const put: Driver["put"] = async () => {
-      await soon();
+      await shortDelay();
       if (++calls % 2 === 0) throw new Error("lost");
     };
     const [report] = await runLoad([{ ...idle, put }], load).done;
@@ -115,7 +115,7 @@ describe("open-loop load", () => {
     const paced = { ...load, pace: { kind: "paced", perSecond: 500 }, warmUpMs: 0, measureMs: 60_000 } as const;
     const running = runLoad([idle], paced);
     await new Promise((resolve) => setTimeout(resolve, 50));
-    running.mark();
+    running.startInterval();
     running.stop();
     expect(await running.done).toHaveLength(2);
   });
@@ -133,7 +133,7 @@ describe("key preload", () => {
       written.add(key);
     };
     const preload = { what: "prepare", keys: { prefix: "k", count: 20 }, valueBytes: 1, inFlight: 3 } as const;
-    const report = await fill([{ ...idle, prepare }], { ...preload, withinMs: 5_000 });
+    const report = await preloadKeys([{ ...idle, prepare }], { ...preload, withinMs: 5_000 });
     expect(written.size).toBe(20);
     expect(report).toMatchObject({ operations: 20, errors: { lost: 1 } });
   });
@@ -141,6 +141,6 @@ describe("key preload", () => {
   it("rejects when the timeout expires", async () => {
     const put = (): Promise<void> => new Promise(() => undefined);
     const preload = { what: "put", keys: { prefix: "k", count: 2 }, valueBytes: 1, inFlight: 1 } as const;
-    await expect(fill([{ ...idle, put }], { ...preload, withinMs: 20 })).rejects.toThrow("2 keys to be written");
+    await expect(preloadKeys([{ ...idle, put }], { ...preload, withinMs: 20 })).rejects.toThrow("2 keys to be written");
   });
 });

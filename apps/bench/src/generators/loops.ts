@@ -1,15 +1,15 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { within } from "@quorate/demo";
-import { type Driver, OPERATION_MS } from "./driver.ts";
+import { withTimeout } from "@quorate/demo";
+import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Keys, Load, LoadReport } from "./load.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
-import { dated } from "./timestamps.ts";
+import { withTimestamp } from "./timestamps.ts";
 import { unreachable } from "../unreachable.ts";
 
 export interface RunningLoad {
   readonly done: Promise<readonly LoadReport[]>;
-  mark(): void;
+  startInterval(): void;
   stop(): void;
 }
 
@@ -17,31 +17,31 @@ export interface RunningLoad {
 const PACED_IN_FLIGHT_MAX = 10_000;
 const TICK_MS = 1;
 /** The number of keys in one page. */
-const LISTED = 1_000;
+const PAGE_KEYS = 1_000;
 /** The delay after a failure, so that a store that fails fast is not flooded. */
-const REST_MS = 10;
+const FAILURE_DELAY_MS = 10;
 /** How long the loops may wait for their last responses after the load ends. */
-const END_WITHIN_MS = OPERATION_MS + 5_000;
+const END_WITHIN_MS = OPERATION_TIMEOUT_MS + 5_000;
 
 /** Starts a load. Its loops are assigned to the drivers round-robin. */
 export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
   const state: State = {
     load,
-    random: randomNumbers(load.seed),
-    value: valueOf(load.valueBytes),
+    random: createRandom(load.seed),
+    value: randomValue(load.valueBytes),
     recorder: undefined,
     ended: false,
   };
   const { pace } = load;
   const started = performance.now();
   const closed = Array.from({ length: pace.kind === "closed" ? pace.inFlight : 0 }, (_, index) =>
-    loop(state, driverFor(drivers, index), index),
+    runClosedLoop(state, driverFor(drivers, index), index),
   );
-  if (pace.kind === "paced") closed.push(paceOut(state, drivers, pace.perSecond, started));
+  if (pace.kind === "paced") closed.push(runOpenLoop(state, drivers, pace.perSecond, started));
   if (load.background !== undefined) closed.push(putInBackground(state, drivers, load.background));
   const loops = Math.max(1, pace.kind === "closed" ? pace.inFlight : 1);
   const stopping = Promise.withResolvers<void>();
-  const time = async (): Promise<readonly LoadReport[]> => {
+  const measure = async (): Promise<readonly LoadReport[]> => {
     await Promise.race([sleep(load.warmUpMs), stopping.promise]);
     state.recorder = createRecorder(loops, performance.now());
     const over = new AbortController();
@@ -49,11 +49,15 @@ export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
     over.abort();
     state.ended = true;
     if (load.lastMs === undefined) state.recorder.end(performance.now());
-    await within("the pending operations to finish", load.lastMs ?? END_WITHIN_MS, Promise.all(closed));
+    await withTimeout("the pending operations to finish", load.lastMs ?? END_WITHIN_MS, Promise.all(closed));
     if (load.lastMs !== undefined) state.recorder.end(performance.now());
     return state.recorder.reports();
   };
-  return { done: time(), mark: () => state.recorder?.mark(performance.now()), stop: () => stopping.resolve() };
+  return {
+    done: measure(),
+    startInterval: () => state.recorder?.startInterval(performance.now()),
+    stop: () => stopping.resolve(),
+  };
 }
 
 interface State {
@@ -65,26 +69,31 @@ interface State {
   ended: boolean;
 }
 
-async function loop(state: State, driver: Driver, index: number): Promise<void> {
+async function runClosedLoop(state: State, driver: Driver, index: number): Promise<void> {
   while (!state.ended) {
     const startedAt = performance.now();
     try {
-      const retries = await perform(driver, state);
-      if (retries !== undefined) state.recorder?.done(index, startedAt, performance.now(), retries);
+      const retries = await performOperation(driver, state);
+      if (retries !== undefined) state.recorder?.recordSuccess(index, startedAt, performance.now(), retries);
     } catch (error) {
-      state.recorder?.fail(error);
-      await sleep(REST_MS);
+      state.recorder?.recordFailure(error);
+      await sleep(FAILURE_DELAY_MS);
     }
   }
 }
 
 /** Measures latency from the time an operation was due, to avoid coordinated omission. */
-async function paceOut(state: State, drivers: readonly Driver[], perSecond: number, startedAt: number): Promise<void> {
+async function runOpenLoop(
+  state: State,
+  drivers: readonly Driver[],
+  perSecond: number,
+  startedAt: number,
+): Promise<void> {
   const running = new Set<Promise<void>>();
   for (let begun = 0; !state.ended; await sleep(TICK_MS)) {
     for (let due = dueAt(begun); due <= performance.now(); due = dueAt(++begun)) {
       if (running.size >= PACED_IN_FLIGHT_MAX) {
-        state.recorder?.fail(new Error("too many in flight"));
+        state.recorder?.recordFailure(new Error("too many in flight"));
         continue;
       }
       const one = performPaced(state, driverFor(drivers, begun), due);
@@ -104,12 +113,12 @@ async function putInBackground(
   drivers: readonly Driver[],
   { perSecond, valueBytes }: NonNullable<Load["background"]>,
 ): Promise<void> {
-  const value = valueOf(valueBytes);
+  const value = randomValue(valueBytes);
   const puts: Promise<void>[] = [];
   for (let index = 0; !state.ended; index++) {
     const key = `${state.load.keys.prefix}-background/${index % perSecond}`;
     const put = driverFor(drivers, index).put(key, value);
-    puts.push(put.catch((error: unknown) => state.recorder?.fail(error)));
+    puts.push(put.catch((error: unknown) => state.recorder?.recordFailure(error)));
     await sleep(1_000 / perSecond);
   }
   await Promise.all(puts);
@@ -117,64 +126,64 @@ async function putInBackground(
 
 async function performPaced(state: State, driver: Driver, due: number): Promise<void> {
   try {
-    const retries = await perform(driver, state);
-    if (retries !== undefined) state.recorder?.done(0, due, performance.now(), retries);
+    const retries = await performOperation(driver, state);
+    if (retries !== undefined) state.recorder?.recordSuccess(0, due, performance.now(), retries);
   } catch (error) {
-    state.recorder?.fail(error);
+    state.recorder?.recordFailure(error);
   }
 }
 
-async function perform(driver: Driver, state: State): Promise<number | undefined> {
+async function performOperation(driver: Driver, state: State): Promise<number | undefined> {
   const { load, random, value } = state;
   const { operation, keys } = load;
   const key = keyOf(keys, operation === "hot" ? 0 : Math.floor(random() * keys.count));
   const isOver = (): boolean => state.ended;
   switch (operation) {
     case "put":
-      return await noRetries(driver.put(key, value));
+      return await withZeroRetries(driver.put(key, value));
     case "idempotent":
-      return await noRetries(driver.putOnce?.(key, value, randomUUID()) ?? unsupported(operation));
+      return await withZeroRetries(driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation));
     case "expiring":
-      return await noRetries(driver.putWithTtl?.(key, value) ?? unsupported(operation));
+      return await withZeroRetries(driver.putWithTtl?.(key, value) ?? throwUnsupported(operation));
     case "dated":
-      return await noRetries(driver.put(key, dated(value)));
+      return await withZeroRetries(driver.put(key, withTimestamp(value)));
     case "get":
-      return await noRetries(driver.get(key));
+      return await withZeroRetries(driver.get(key));
     case "mixed":
-      return await noRetries(random() < 0.1 ? driver.put(key, value) : driver.get(key));
+      return await withZeroRetries(random() < 0.1 ? driver.put(key, value) : driver.get(key));
     case "modify":
     case "hot":
       return await driver.modify(key, value, isOver);
     case "list": {
       // Each leading digit is a prefix of 1 + 10 + … + 10^n keys, where n is the number of digits after it.
-      const first = 1 + Math.floor(random() * Math.max(1, Math.min(9, Math.floor(keys.count / LISTED) - 1)));
-      return await noRetries(listed(driver, keyOf(keys, first), LISTED, LISTED));
+      const first = 1 + Math.floor(random() * Math.max(1, Math.min(9, Math.floor(keys.count / PAGE_KEYS) - 1)));
+      return await withZeroRetries(listAndCheckCount(driver, keyOf(keys, first), PAGE_KEYS, PAGE_KEYS));
     }
     case "all":
-      return await noRetries(listed(driver, keyOf(keys, ""), keys.count));
+      return await withZeroRetries(listAndCheckCount(driver, keyOf(keys, ""), keys.count));
     case "transfer":
-      return await driver.transfer(someOf(keys, load.accounts ?? 2, random), isOver);
+      return await driver.transfer(pickDistinctKeys(keys, load.accounts ?? 2, random), isOver);
     default:
       return unreachable(operation);
   }
 }
 
-function unsupported(operation: string): never {
+function throwUnsupported(operation: string): never {
   throw new Error(`this client does not support the ${operation} workload`);
 }
 
-async function listed(driver: Driver, prefix: string, count: number, limit?: number): Promise<void> {
+async function listAndCheckCount(driver: Driver, prefix: string, count: number, limit?: number): Promise<void> {
   const { length } = await driver.list(prefix, limit);
   if (length !== count) throw new Error(`expected ${count} keys in the list, got ${length}`);
 }
 
-async function noRetries(operation: Promise<void>): Promise<0> {
+async function withZeroRetries(operation: Promise<void>): Promise<0> {
   await operation;
   return 0;
 }
 
 /** Picks distinct random keys. */
-function someOf(keys: Keys, count: number, random: () => number): readonly string[] {
+function pickDistinctKeys(keys: Keys, count: number, random: () => number): readonly string[] {
   if (count > keys.count) throw new Error(`cannot pick ${count} distinct keys out of ${keys.count}`);
   const drawn = new Set<number>();
   while (drawn.size < count) drawn.add(Math.floor(random() * keys.count));
@@ -182,39 +191,39 @@ function someOf(keys: Keys, count: number, random: () => number): readonly strin
 }
 
 /** Writes every key once, retrying failures. Rejects on timeout. */
-export async function fill(drivers: readonly Driver[], preload: Preload): Promise<LoadReport> {
+export async function preloadKeys(drivers: readonly Driver[], preload: Preload): Promise<LoadReport> {
   const { keys, what, valueBytes, inFlight, withinMs } = preload;
-  const value = valueOf(valueBytes);
+  const value = randomValue(valueBytes);
   const recorder = createRecorder(inFlight, performance.now());
   let next = 0;
-  let late = false;
+  let hasTimedOut = false;
   const write = async (driver: Driver, loop: number): Promise<void> => {
-    while (next < keys.count && !late) {
+    while (next < keys.count && !hasTimedOut) {
       const key = keyOf(keys, next++);
-      for (let done = false; !done && !late; ) done = await writeOnce(driver, loop, key);
+      for (let done = false; !done && !hasTimedOut; ) done = await writeOnce(driver, loop, key);
     }
   };
   const writeOnce = async (driver: Driver, loop: number, key: string): Promise<boolean> => {
     const startedAt = performance.now();
     try {
       await driver[what](key, value);
-      recorder.done(loop, startedAt, performance.now(), 0);
+      recorder.recordSuccess(loop, startedAt, performance.now(), 0);
       return true;
     } catch (error) {
-      recorder.fail(error);
-      await sleep(REST_MS);
+      recorder.recordFailure(error);
+      await sleep(FAILURE_DELAY_MS);
       return false;
     }
   };
   const writers = Array.from({ length: inFlight }, (_, index) => write(driverFor(drivers, index), index));
   try {
-    await within(`${keys.count} keys to be written`, withinMs, Promise.all(writers));
+    await withTimeout(`${keys.count} keys to be written`, withinMs, Promise.all(writers));
   } catch (error) {
     const { operations, errors } = result();
     const what = `${operations} keys were written, failures: ${JSON.stringify(errors)}`;
     throw new Error(`${error instanceof Error ? error.message : String(error)}; ${what}`, { cause: error });
   } finally {
-    late = true;
+    hasTimedOut = true;
   }
   return result();
 
@@ -238,15 +247,15 @@ function driverFor(drivers: readonly Driver[], index: number): Driver {
 }
 
 /** Returns incompressible bytes. */
-function valueOf(bytes: number): Buffer {
-  const random = randomNumbers(bytes);
+function randomValue(bytes: number): Buffer {
+  const random = createRandom(bytes);
   const value = Buffer.alloc(bytes);
   for (let index = 0; index < bytes; index++) value[index] = Math.floor(random() * 256);
   return value;
 }
 
 /** A seeded multiplicative congruential generator of numbers in [0, 1). */
-function randomNumbers(seed: number): () => number {
+function createRandom(seed: number): () => number {
   const modulus = 2_147_483_647;
   let state = (Math.abs(Math.trunc(seed)) % (modulus - 1)) + 1;
   return () => {

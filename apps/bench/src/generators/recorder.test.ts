@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { onlyReport } from "./recorder.test-support.ts";
-import { createRecorder, labelOf, latenciesOf } from "./recorder.ts";
+import { createRecorder, errorLabel, latenciesOf } from "./recorder.ts";
 
 describe("Recorder", () => {
   it("counts operations and records their latencies in a serializable histogram", () => {
     const recorder = createRecorder(1, 0);
-    for (let at = 10; at <= 1_000; at += 10) recorder.done(0, at - 5, at, 1);
-    recorder.done(0, 900, 1_000, 0);
+    for (let at = 10; at <= 1_000; at += 10) recorder.recordSuccess(0, at - 5, at, 1);
+    recorder.recordSuccess(0, 900, 1_000, 0);
     recorder.end(1_000);
     const report = onlyReport(recorder.reports());
     expect(report).toMatchObject({ operations: 101, seconds: 1, retries: 100, errors: {} });
@@ -17,28 +17,28 @@ describe("Recorder", () => {
 
   it("reports the longest gap of any loop, including an unfinished gap, and the longest time without any completion", () => {
     const recorder = createRecorder(2, 0);
-    recorder.done(0, 0, 100, 0);
-    recorder.done(1, 0, 300, 0);
-    recorder.done(0, 0, 350, 0);
+    recorder.recordSuccess(0, 0, 100, 0);
+    recorder.recordSuccess(1, 0, 300, 0);
+    recorder.recordSuccess(0, 0, 350, 0);
     recorder.end(1_000);
     expect(recorder.reports()[0]).toMatchObject({ longestGapMs: 700, longestSilenceMs: 650 });
   });
 
   it("counts failures after the end of the load, but not successes", () => {
     const recorder = createRecorder(1, 0);
-    recorder.done(0, 0, 10, 0);
+    recorder.recordSuccess(0, 0, 10, 0);
     recorder.end(1_000);
-    recorder.done(0, 0, 1_500, 0);
-    recorder.fail(new Error("late"));
+    recorder.recordSuccess(0, 0, 1_500, 0);
+    recorder.recordFailure(new Error("late"));
     expect(recorder.reports()[0]).toMatchObject({ operations: 1, errors: { late: 1 } });
   });
 
   it("reports each interval separately", () => {
     const recorder = createRecorder(1, 0);
-    recorder.done(0, 0, 10, 0);
-    recorder.mark(1_000);
-    recorder.done(0, 1_000, 1_200, 0);
-    recorder.fail(new Error("lost"));
+    recorder.recordSuccess(0, 0, 10, 0);
+    recorder.startInterval(1_000);
+    recorder.recordSuccess(0, 1_000, 1_200, 0);
+    recorder.recordFailure(new Error("lost"));
     recorder.end(3_000);
     const [first, second] = recorder.reports();
     expect(first).toMatchObject({ operations: 1, seconds: 1, errors: {} });
@@ -47,9 +47,9 @@ describe("Recorder", () => {
 });
 
 it("labels a failure by its reason or gRPC code in preference to its message", () => {
-  expect(labelOf(Object.assign(new Error("words"), { reason: "NO_QUORUM", outcome: "not-applied" }))).toBe(
+  expect(errorLabel(Object.assign(new Error("words"), { reason: "NO_QUORUM", outcome: "not-applied" }))).toBe(
     "NO_QUORUM (not-applied)",
   );
-  expect(labelOf(Object.assign(new Error("words"), { code: 14 }))).toBe("gRPC 14");
-  expect(labelOf(new Error("missing"))).toBe("missing");
+  expect(errorLabel(Object.assign(new Error("words"), { code: 14 }))).toBe("gRPC 14");
+  expect(errorLabel(new Error("missing"))).toBe("missing");
 });

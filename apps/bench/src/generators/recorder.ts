@@ -6,17 +6,17 @@ const MICROSECONDS = 1_000;
 /** Records the results of a load's loops. All times are in milliseconds, on one clock. */
 export interface Recorder {
   /** Records an operation that started, or was due to start, at `startedAt`. */
-  done(loop: number, startedAt: number, now: number, retries: number): void;
-  fail(error: unknown): void;
+  recordSuccess(loop: number, startedAt: number, now: number, retries: number): void;
+  recordFailure(error: unknown): void;
   /** Ends the current interval and starts the next. */
-  mark(now: number): void;
+  startInterval(now: number): void;
   /** Ends the last interval. Later failures still count in it; later successes do not. */
   end(now: number): void;
   /** One report per interval. */
   reports(): readonly LoadReport[];
 }
 
-interface Part {
+interface Interval {
   readonly startedAt: number;
   readonly cpuStart: NodeJS.CpuUsage;
   readonly histogram: Histogram;
@@ -35,44 +35,44 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
   const lastAt = Array.from<number>({ length: loops }).fill(startedAt);
   let anyAt = startedAt;
   let hasEnded = false;
-  let part = newPart(startedAt);
-  const parts = [part];
-  const gap = (loop: number, now: number): void => {
-    part.longestGapMs = Math.max(part.longestGapMs, now - (lastAt[loop] ?? now));
-    part.longestSilenceMs = Math.max(part.longestSilenceMs, now - anyAt);
+  let interval = newInterval(startedAt);
+  const intervals = [interval];
+  const recordGap = (loop: number, now: number): void => {
+    interval.longestGapMs = Math.max(interval.longestGapMs, now - (lastAt[loop] ?? now));
+    interval.longestSilenceMs = Math.max(interval.longestSilenceMs, now - anyAt);
   };
   const close = (now: number): void => {
     // Count the gap of each loop that is still waiting.
-    for (const loop of lastAt.keys()) gap(loop, now);
-    const { user, system } = process.cpuUsage(part.cpuStart);
-    part.seconds = (now - part.startedAt) / 1_000;
-    part.cpuSeconds = (user + system) / 1_000_000;
+    for (const loop of lastAt.keys()) recordGap(loop, now);
+    const { user, system } = process.cpuUsage(interval.cpuStart);
+    interval.seconds = (now - interval.startedAt) / 1_000;
+    interval.cpuSeconds = (user + system) / 1_000_000;
   };
   return {
-    done(loop, startedAt, now, retries) {
+    recordSuccess(loop, startedAt, now, retries) {
       if (hasEnded) return;
-      part.operations += 1;
-      part.retries += retries;
-      part.histogram.recordValue(Math.max(1, Math.round((now - startedAt) * MICROSECONDS)));
-      gap(loop, now);
+      interval.operations += 1;
+      interval.retries += retries;
+      interval.histogram.recordValue(Math.max(1, Math.round((now - startedAt) * MICROSECONDS)));
+      recordGap(loop, now);
       lastAt[loop] = now;
       anyAt = now;
     },
-    fail(error) {
-      const label = labelOf(error);
-      part.errors[label] = (part.errors[label] ?? 0) + 1;
+    recordFailure(error) {
+      const label = errorLabel(error);
+      interval.errors[label] = (interval.errors[label] ?? 0) + 1;
     },
-    mark(now) {
+    startInterval(now) {
       if (hasEnded) return;
       close(now);
-      part = newPart(now);
-      parts.push(part);
+      interval = newInterval(now);
+      intervals.push(interval);
     },
     end(now) {
       close(now);
       hasEnded = true;
     },
-    reports: () => parts.map(reportOf),
+    reports: () => intervals.map(reportOf),
   };
 }
 
@@ -98,14 +98,14 @@ export function latenciesOf({ histogram }: LoadReport): Latencies {
 }
 
 /** The label under which a failure is counted: quorate's reason and outcome, the gRPC code, or the message. */
-export function labelOf(error: unknown): string {
+export function errorLabel(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { reason, outcome, code } = error as { reason?: string; outcome?: string; code?: string | number };
   if (reason !== undefined && outcome !== undefined) return `${reason} (${outcome})`;
   return code === undefined ? error.message : `gRPC ${code}`;
 }
 
-function newPart(startedAt: number): Part {
+function newInterval(startedAt: number): Interval {
   return {
     startedAt,
     cpuStart: process.cpuUsage(),
@@ -120,8 +120,8 @@ function newPart(startedAt: number): Part {
   };
 }
 
-function reportOf(part: Part): LoadReport {
-  const { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds } = part;
-  const histogram = encodeIntoCompressedBase64(part.histogram);
+function reportOf(interval: Interval): LoadReport {
+  const { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds } = interval;
+  const histogram = encodeIntoCompressedBase64(interval.histogram);
   return { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds, histogram };
 }

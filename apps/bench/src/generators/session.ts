@@ -1,10 +1,10 @@
 import { connect } from "@quorate/client";
-import { type Driver, type Listed, OPERATION_MS, TTL_SECONDS } from "./driver.ts";
-import { transferred } from "./transfer.ts";
+import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS, TTL_SECONDS } from "./driver.ts";
+import { applyTransfer } from "./transfer.ts";
 
 /** quorate through `@quorate/client`. */
 export function sessionDriver(endpoints: readonly string[], directWrites = false): Driver {
-  const client = connect({ endpoints, timeoutMs: OPERATION_MS, directWrites });
+  const client = connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites });
   return {
     async put(key, value) {
       await client.put(key, value);
@@ -26,7 +26,7 @@ export function sessionDriver(endpoints: readonly string[], directWrites = false
       await client.machine("tally", key).execute("fill", { bytes: value.length });
     },
     async list(prefix, limit) {
-      const entries: Listed[] = [];
+      const entries: ListedEntry[] = [];
       for await (const entry of client.list({ prefix, limit })) entries.push(entry);
       return entries;
     },
@@ -35,7 +35,7 @@ export function sessionDriver(endpoints: readonly string[], directWrites = false
       await client.transaction(async (tx) => {
         runs += 1;
         const read = await Promise.all(accounts.map((name) => tx.get(name)));
-        const values = transferred(read.map((entry) => entry?.value ?? new Uint8Array()));
+        const values = applyTransfer(read.map((entry) => entry?.value ?? new Uint8Array()));
         await Promise.all(values.map((value, index) => tx.put(accounts[index] ?? "", value)));
       });
       return runs - 1;

@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
-import { type Account, type Ledger, totalOf, transferBy, transferred } from "./transfer.ts";
+import { type Account, type Ledger, totalBalance, transferWithRetry, applyTransfer } from "./transfer.ts";
 
 const filled = Buffer.from("whatever an account was filled with");
 
 it("moves one unit to each other account, and preserves the total and the remaining bytes", () => {
   const before = [filled, filled, filled];
-  const after = transferred(before);
+  const after = applyTransfer(before);
   expect(after.map((value) => value.readBigInt64LE() - filled.readBigInt64LE())).toEqual([-2n, 1n, 1n]);
-  expect(totalOf(after)).toBe(totalOf(before));
+  expect(totalBalance(after)).toBe(totalBalance(before));
   expect(after[0]?.subarray(8)).toEqual(filled.subarray(8));
-  expect(() => transferred([new Uint8Array()])).toThrow("invalid account balance");
+  expect(() => applyTransfer([new Uint8Array()])).toThrow("invalid account balance");
 });
 
 it("retries a transfer on the current state after each conflict", async () => {
@@ -24,12 +24,12 @@ it("retries a transfer on the current state after each conflict", async () => {
       return swapped.length < 3 ? await read(["a", "b"]) : undefined;
     },
   };
-  expect(await transferBy(ledger, ["a", "b"], () => false)).toBe(2);
+  expect(await transferWithRetry(ledger, ["a", "b"], () => false)).toBe(2);
   expect(swapped.map((accounts) => accounts.map((account) => account.revision))).toEqual([
     ["1", "2"],
     ["3", "4"],
     ["5", "6"],
   ]);
   expect(swapped[2]?.map(({ value }) => value[0])).toEqual([4, 7]);
-  expect(await transferBy(ledger, ["a", "b"], () => true)).toBeUndefined();
+  expect(await transferWithRetry(ledger, ["a", "b"], () => true)).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-import { OPERATION_MS } from "./driver.ts";
+import { OPERATION_TIMEOUT_MS } from "./driver.ts";
 
 /** The balance is the first eight bytes of a value, so any preloaded value is a valid account. */
 const BALANCE_BYTES = 8;
@@ -20,16 +20,16 @@ export interface Ledger {
 }
 
 /** Moves money with compare-and-swap, and retries on the current state after each conflict. */
-export async function transferBy(
+export async function transferWithRetry(
   ledger: Ledger,
   names: readonly string[],
   isOver: () => boolean,
 ): Promise<number | undefined> {
-  const deadline = performance.now() + OPERATION_MS;
+  const deadline = performance.now() + OPERATION_TIMEOUT_MS;
   let accounts = await ledger.read(names);
   for (let retries = 0; performance.now() < deadline; retries++) {
     if (isOver()) return undefined;
-    const values = transferred(accounts.map(({ value }) => value));
+    const values = applyTransfer(accounts.map(({ value }) => value));
     const others = await ledger.swap(
       accounts.map((account, index) => ({ ...account, value: values[index] ?? account.value })),
     );
@@ -40,7 +40,7 @@ export async function transferBy(
 }
 
 /** The values after the first account has given one to each of the others. */
-export function transferred(values: readonly Uint8Array[]): readonly Buffer[] {
+export function applyTransfer(values: readonly Uint8Array[]): readonly Buffer[] {
   return values.map((value, index) => {
     const after = Buffer.from(value);
     const balance = balanceOf(value) + (index === 0 ? BigInt(1 - values.length) : 1n);
@@ -50,7 +50,7 @@ export function transferred(values: readonly Uint8Array[]): readonly Buffer[] {
 }
 
 /** The sum of the balances, which transfers must preserve. */
-export function totalOf(values: readonly Uint8Array[]): bigint {
+export function totalBalance(values: readonly Uint8Array[]): bigint {
   return BigInt.asIntN(
     8 * BALANCE_BYTES,
     values.reduce((sum, value) => sum + balanceOf(value), 0n),

@@ -1,7 +1,7 @@
 import { type ServiceError, credentials } from "@grpc/grpc-js";
 import { clients, type ListResponseReceived, type TxnRequest, type TxnResponseReceived } from "@quorate/protos";
-import { type Driver, type Listed, OPERATION_MS } from "./driver.ts";
-import { type Account, type Ledger, transferBy } from "./transfer.ts";
+import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS } from "./driver.ts";
+import { type Account, type Ledger, transferWithRetry } from "./transfer.ts";
 
 /** The largest page that a node returns for small values. */
 const PAGE = 10_000;
@@ -23,27 +23,30 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
   };
   const execute = async (id: string, transition: string, input: object): Promise<void> => {
     const request = { machine: "tally", id, transition, inputJson: JSON.stringify(input) };
-    await answer((done) => next().machine.Execute(request, limit(), done));
+    await callUnary((done) => next().machine.Execute(request, callOptions(), done));
   };
-  const txn = (request: TxnRequest) => answer<TxnResponseReceived>((done) => next().kv.Txn(request, limit(), done));
+  const txn = (request: TxnRequest) =>
+    callUnary<TxnResponseReceived>((done) => next().kv.Txn(request, callOptions(), done));
   const ledger: Ledger = {
-    read: async (names) => accountsIn(names, await txn({ success: names.map(readOf) })),
+    read: async (names) => parseAccounts(names, await txn({ success: names.map(getOp) })),
     async swap(accounts) {
       const names = accounts.map(({ name }) => name);
-      const answered = await txn({
+      const response = await txn({
         compare: accounts.map(({ name, revision }) => ({ key: name, revision })),
         success: accounts.map(({ name, value }) => ({ put: { key: name, value } })),
-        failure: names.map(readOf),
+        failure: names.map(getOp),
       });
-      return answered.succeeded ? undefined : accountsIn(names, answered);
+      return response.succeeded ? undefined : parseAccounts(names, response);
     },
   };
   return {
     async put(key, value) {
-      await answer((done) => next().kv.Put({ key, value }, limit(), done));
+      await callUnary((done) => next().kv.Put({ key, value }, callOptions(), done));
     },
     async get(key) {
-      const response = await answer<{ readonly version: string }>((done) => next().kv.Get({ key }, limit(), done));
+      const response = await callUnary<{ readonly version: string }>((done) =>
+        next().kv.Get({ key }, callOptions(), done),
+      );
       if (response.version === "0") throw new Error("missing");
     },
     async modify(key) {
@@ -51,18 +54,18 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
       return 0;
     },
     prepare: (key, value) => execute(key, "fill", { bytes: value.length }),
-    async list(prefix, most = Number.POSITIVE_INFINITY) {
-      const entries: Listed[] = [];
+    async list(prefix, maxEntries = Number.POSITIVE_INFINITY) {
+      const entries: ListedEntry[] = [];
       let after = "";
       do {
-        const request = { prefix, after, limit: Math.min(PAGE, most - entries.length) };
-        const page = await answer<ListResponseReceived>((done) => next().kv.List(request, limit(), done));
+        const request = { prefix, after, limit: Math.min(PAGE, maxEntries - entries.length) };
+        const page = await callUnary<ListResponseReceived>((done) => next().kv.List(request, callOptions(), done));
         entries.push(...page.entries);
         after = page.next;
-      } while (after !== "" && entries.length < most);
+      } while (after !== "" && entries.length < maxEntries);
       return entries;
     },
-    transfer: (names, isOver) => transferBy(ledger, names, isOver),
+    transfer: (names, isOver) => transferWithRetry(ledger, names, isOver),
     close() {
       for (const { kv, machine } of stubs) {
         kv.close();
@@ -72,11 +75,11 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
   };
 }
 
-function limit(): { readonly deadline: number } {
-  return { deadline: Date.now() + OPERATION_MS };
+function callOptions(): { readonly deadline: number } {
+  return { deadline: Date.now() + OPERATION_TIMEOUT_MS };
 }
 
-function answer<Response>(
+function callUnary<Response>(
   call: (done: (error: ServiceError | null, response?: Response) => void) => unknown,
 ): Promise<Response> {
   return new Promise((resolve, reject) => {
@@ -87,11 +90,11 @@ function answer<Response>(
   });
 }
 
-function readOf(key: string): { readonly get: { readonly key: string } } {
+function getOp(key: string): { readonly get: { readonly key: string } } {
   return { get: { key } };
 }
 
-function accountsIn(names: readonly string[], { results }: TxnResponseReceived): readonly Account[] {
+function parseAccounts(names: readonly string[], { results }: TxnResponseReceived): readonly Account[] {
   return names.map((name, index) => {
     const { value, revision } = results[index]?.get ?? {};
     if (value === undefined || revision === undefined) throw new Error("missing");

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { dated } from "./timestamps.ts";
-import type { Driver, OnChange, Watched } from "./driver.ts";
+import { withTimestamp } from "./timestamps.ts";
+import type { Driver, OnChange, WatchTarget } from "./driver.ts";
 import { latenciesOf } from "./recorder.ts";
-import { rangesOf, startWatchers } from "./watchers.ts";
+import { watchRanges, startWatchers } from "./watchers.ts";
 
 const keys = { prefix: "k", count: 1_000, digits: 3 };
 
 describe("watchRanges", () => {
   it("assigns each watcher all keys, a prefix or one key, depending on the number of watchers", () => {
-    expect(rangesOf(keys, 1)).toEqual(["k/"]);
-    expect(rangesOf(keys, 100).slice(0, 13)).toEqual(
+    expect(watchRanges(keys, 1)).toEqual(["k/"]);
+    expect(watchRanges(keys, 100).slice(0, 13)).toEqual(
       Array.from({ length: 13 }, (_, n) => `k/${n < 10 ? "0" : ""}${n}`),
     );
-    const many = rangesOf(keys, 10_000);
+    const many = watchRanges(keys, 10_000);
     expect([many[0], many[999], many[1_000]]).toEqual(["k/000", "k/999", "k/000"]);
     expect(new Set(many).size).toBe(1_000);
   });
@@ -22,9 +22,9 @@ describe("startWatchers", () => {
   it("counts the events of each watcher and measures their delivery latency", async () => {
     const { driver, put, onChange } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 });
-    const load = soon().then(async () => {
+    const load = shortDelay().then(async () => {
       put("k/007");
-      await soon();
+      await shortDelay();
       onChange();
     });
     const report = await watchers.record(0, load);
@@ -39,7 +39,7 @@ describe("startWatchers", () => {
     onChange();
     put("k/007");
     const report = watchers.record(0, Promise.resolve());
-    await soon();
+    await shortDelay();
     onChange();
     expect(await report).toMatchObject({ operations: 1, errors: {} });
   });
@@ -61,20 +61,20 @@ function fakeStore(): {
   readonly onChange: () => void;
 } {
   const entries = new Map<string, Uint8Array>([["k/000", Buffer.from("of another load")]]);
-  const watches: { readonly what: Watched; readonly onChange: OnChange }[] = [];
-  const nothing = async (): Promise<void> => undefined;
+  const watches: { readonly what: WatchTarget; readonly onChange: OnChange }[] = [];
+  const noop = async (): Promise<void> => undefined;
   return {
     driver: {
-      put: nothing,
-      get: nothing,
+      put: noop,
+      get: noop,
       modify: async () => 0,
-      prepare: nothing,
+      prepare: noop,
       transfer: async () => 0,
       list: async () => [...entries].map(([key, value]) => ({ key, value })),
       watch: async (what, onChange) => void watches.push({ what, onChange }),
       close: () => undefined,
     },
-    put: (key) => void entries.set(key, dated(Buffer.alloc(8))),
+    put: (key) => void entries.set(key, withTimestamp(Buffer.alloc(8))),
     onChange() {
       for (const { what, onChange } of watches) {
         for (const [key, value] of entries) {
@@ -85,6 +85,6 @@ function fakeStore(): {
   };
 }
 
-function soon(): Promise<void> {
+function shortDelay(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, 10));
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { within } from "@quorate/demo";
-import { dateOf } from "./timestamps.ts";
-import type { Driver, Listed } from "./driver.ts";
+import { withTimeout } from "@quorate/demo";
+import { readTimestamp } from "./timestamps.ts";
+import type { Driver, ListedEntry } from "./driver.ts";
 import type { Keys, LoadReport, Watching } from "./load.ts";
 import { keyOf } from "./loops.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
@@ -39,49 +39,49 @@ export async function startWatchers(
   let missing = 0;
   let complete = Promise.withResolvers<void>();
 
-  const begin = async (range: string): Promise<void> => {
+  const startWatch = async (range: string): Promise<void> => {
     const watcher: Watcher = { known: new Map(), missing: new Map() };
     all.push(watcher);
     byRange.set(range, [...(byRange.get(range) ?? []), watcher]);
     if (driver.watch === undefined) throw new Error("this client does not support watches");
-    await driver.watch(range.length === lengthOf(keys) ? { key: range } : { prefix: range }, (key, value) => {
-      const date = dateOf(value);
-      watcher.known.set(key, date);
-      recorder?.done(0, date, performance.now(), 0);
-      if (watcher.missing.get(key) !== date) return;
+    await driver.watch(range.length === keyLength(keys) ? { key: range } : { prefix: range }, (key, value) => {
+      const timestamp = readTimestamp(value);
+      watcher.known.set(key, timestamp);
+      recorder?.recordSuccess(0, timestamp, performance.now(), 0);
+      if (watcher.missing.get(key) !== timestamp) return;
       watcher.missing.delete(key);
       if (--missing === 0) complete.resolve();
     });
   };
 
-  const awaitLast = async (last: readonly Listed[]): Promise<void> => {
+  const waitForFinalValues = async (last: readonly ListedEntry[]): Promise<void> => {
     complete = Promise.withResolvers();
     for (const { key, value } of last) {
-      const date = dateOf(value);
+      const timestamp = readTimestamp(value);
       // Not every system reports values that predate the watch.
-      if (!(date >= startedAt && date <= performance.now())) continue;
+      if (!(timestamp >= startedAt && timestamp <= performance.now())) continue;
       for (const watcher of byRange.get(key.slice(0, rangeLength)) ?? []) {
-        if (watcher.known.get(key) === date) continue;
-        watcher.missing.set(key, date);
+        if (watcher.known.get(key) === timestamp) continue;
+        watcher.missing.set(key, timestamp);
         missing += 1;
       }
     }
     if (missing > 0) await Promise.race([complete.promise, sleep(lastWithinMs, undefined, { ref: false })]);
   };
 
-  const ranges = rangesOf(keys, watchers);
+  const ranges = watchRanges(keys, watchers);
   const rangeLength = ranges[0]?.length ?? 0;
-  await within(`${watchers} watches to start`, withinMs, Promise.all(ranges.map(begin)));
+  await withTimeout(`${watchers} watches to start`, withinMs, Promise.all(ranges.map(startWatch)));
   return {
     async record(warmUpMs, load) {
       await Promise.race([sleep(warmUpMs, undefined, { ref: false }), load]);
       const counting = createRecorder(1, performance.now());
       recorder = counting;
       await load;
-      await awaitLast(await driver.list(keyOf(keys, "")));
+      await waitForFinalValues(await driver.list(keyOf(keys, "")));
       counting.end(performance.now());
       recorder = undefined;
-      for (; missing > 0; missing--) counting.fail(new Error("final state not delivered"));
+      for (; missing > 0; missing--) counting.recordFailure(new Error("final state not delivered"));
       for (const watcher of all) watcher.missing.clear();
       const [report] = counting.reports();
       if (report === undefined) throw new Error("no measurements were recorded");
@@ -92,12 +92,12 @@ export async function startWatchers(
 }
 
 /** The key that each watcher watches, or its prefix if there are fewer watchers than keys. */
-export function rangesOf(keys: Keys, watchers: number): readonly string[] {
+export function watchRanges(keys: Keys, watchers: number): readonly string[] {
   const digits = Math.min(keys.digits ?? 0, Math.round(Math.log10(watchers)));
   const numbered = { ...keys, digits };
   return Array.from({ length: watchers }, (_, index) => keyOf(numbered, digits === 0 ? "" : index % 10 ** digits));
 }
 
-function lengthOf(keys: Keys): number {
+function keyLength(keys: Keys): number {
   return keyOf(keys, 0).length;
 }

@@ -3,7 +3,7 @@ import { type Driver, type DriverOptions } from "./driver.ts";
 import { etcdDriver } from "./etcd.ts";
 import { etcd3Driver } from "./etcd3.ts";
 import type { Load, LoadReport, Request, Response, Watching } from "./load.ts";
-import { fill, runLoad, type RunningLoad } from "./loops.ts";
+import { preloadKeys, runLoad, type RunningLoad } from "./loops.ts";
 import { sessionDriver, sessionsDriver } from "./session.ts";
 import { unaryDriver } from "./unary.ts";
 import { startWatchers, type Watchers } from "./watchers.ts";
@@ -18,7 +18,7 @@ let watchers: Watchers | undefined;
 
 process.on("disconnect", () => process.exit(0));
 process.on("message", (request: Request) => {
-  answer(request).then(
+  handleRequest(request).then(
     (response) => {
       if (response !== undefined) process.send?.(response);
     },
@@ -31,21 +31,21 @@ process.on("message", (request: Request) => {
 // A terminal sends Ctrl-C to the whole process group; only the parent stops this process.
 process.on("SIGINT", () => undefined);
 
-async function answer(request: Request): Promise<Response | undefined> {
+async function handleRequest(request: Request): Promise<Response | undefined> {
   switch (request.kind) {
     case "open":
       options = request.drivers;
-      drivers = options.map(driverOf);
+      drivers = options.map(createDriver);
       return { kind: "opened" };
     case "run":
       return { kind: "done", reports: await run(request.load) };
     case "fill":
-      return { kind: "done", reports: [await fill(drivers, request.preload)] };
+      return { kind: "done", reports: [await preloadKeys(drivers, request.preload)] };
     case "watch":
       await watch(request.watching);
       return { kind: "opened" };
     case "mark":
-      running?.mark();
+      running?.startInterval();
       return undefined;
     case "stop":
       running?.stop();
@@ -69,10 +69,10 @@ async function watch(watching: Watching): Promise<void> {
   watchers = undefined;
   const [first] = options;
   if (first === undefined) throw new Error("watchers require a driver");
-  if (watching.watchers > 0) watchers = await startWatchers(driverOf(first), watching);
+  if (watching.watchers > 0) watchers = await startWatchers(createDriver(first), watching);
 }
 
-function driverOf({ kind, endpoints }: DriverOptions): Driver {
+function createDriver({ kind, endpoints }: DriverOptions): Driver {
   switch (kind) {
     case "session":
     case "clients":

@@ -1,8 +1,8 @@
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
-import { sizeInWords } from "../workloads/throughput.ts";
-import { BATCHES, batchRate, syncRate } from "./disk-rates.ts";
-import { echoRates } from "./echo-rates.ts";
+import { formatSize } from "../workloads/throughput.ts";
+import { BATCHES, measureBatchRate, measureSyncRate } from "./disk-rates.ts";
+import { measureEchoRates } from "./echo-rates.ts";
 
 /** The contender names of the component limits. */
 export const limits = {
@@ -18,8 +18,8 @@ const MEASURE_MS = 800;
 /** Measures the components that every system builds on (gRPC, LevelDB, fsync) with values of this size. */
 export function limitsCell(valueBytes: number): Cell {
   return {
-    id: `limits/${sizeInWords(valueBytes).replace(" ", "")}`,
-    title: `component limits of this machine, ${sizeInWords(valueBytes)}`,
+    id: `limits/${formatSize(valueBytes).replace(" ", "")}`,
+    title: `component limits of this machine, ${formatSize(valueBytes)}`,
     async run({ repetitions, tools, note }) {
       const samples: Sample[] = [];
       const add = (repetition: number, contender: string, perSecond: number): void => {
@@ -28,14 +28,14 @@ export function limitsCell(valueBytes: number): Cell {
         samples.push(sample);
       };
       for (let repetition = 1; repetition <= repetitions; repetition++) {
-        const { unary, plain, stream } = await echoRates(valueBytes, MEASURE_MS, tools.h2load !== undefined);
+        const { unary, plain, stream } = await measureEchoRates(valueBytes, MEASURE_MS, tools.h2load !== undefined);
         add(repetition, limits.unary, unary);
         if (plain !== undefined) add(repetition, limits.plain, plain);
         add(repetition, limits.stream, stream);
         for (const size of BATCHES) {
-          add(repetition, limits.batch(size), await batchRate(size, valueBytes, MEASURE_MS));
+          add(repetition, limits.batch(size), await measureBatchRate(size, valueBytes, MEASURE_MS));
         }
-        add(repetition, limits.sync, await syncRate(valueBytes, MEASURE_MS));
+        add(repetition, limits.sync, await measureSyncRate(valueBytes, MEASURE_MS));
       }
       return samples;
     },

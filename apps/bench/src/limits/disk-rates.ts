@@ -1,7 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { Level } from "level";
-import { ownedFolder, removeOwned } from "../clusters/cleanup.ts";
+import { createTempDir, removeTempDir } from "../clusters/cleanup.ts";
 
 /** The batch sizes to measure. */
 export const BATCHES: readonly number[] = [64, 256, 1024];
@@ -9,8 +9,8 @@ export const BATCHES: readonly number[] = [64, 256, 1024];
 const KEYS = 1_000_000;
 
 /** Measures sequential synced writes per second. */
-export async function syncRate(valueBytes: number, measureMs: number): Promise<number> {
-  const folder = await ownedFolder("sync");
+export async function measureSyncRate(valueBytes: number, measureMs: number): Promise<number> {
+  const folder = await createTempDir("sync");
   const file = openSync(join(folder, "file"), "a");
   try {
     const bytes = Buffer.alloc(valueBytes, 1);
@@ -24,13 +24,13 @@ export async function syncRate(valueBytes: number, measureMs: number): Promise<n
     return (count * 1_000) / (performance.now() - startedAt);
   } finally {
     closeSync(file);
-    await removeOwned(folder);
+    await removeTempDir(folder);
   }
 }
 
 /** Measures LevelDB puts per second in sequential synced batches of `size`. */
-export async function batchRate(size: number, valueBytes: number, measureMs: number): Promise<number> {
-  const folder = await ownedFolder("level");
+export async function measureBatchRate(size: number, valueBytes: number, measureMs: number): Promise<number> {
+  const folder = await createTempDir("level");
   const level = new Level<string, Buffer>(join(folder, "level"), { valueEncoding: "buffer" });
   try {
     await level.open();
@@ -49,6 +49,6 @@ export async function batchRate(size: number, valueBytes: number, measureMs: num
     return (count * 1_000) / (performance.now() - startedAt);
   } finally {
     await level.close();
-    await removeOwned(folder);
+    await removeTempDir(folder);
   }
 }

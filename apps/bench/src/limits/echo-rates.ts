@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from "node:child_process";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Client, credentials } from "@grpc/grpc-js";
-import { within } from "@quorate/demo";
-import { endOwned, own } from "../clusters/cleanup.ts";
+import { withTimeout } from "@quorate/demo";
+import { killAndWait, killOnExit } from "../clusters/cleanup.ts";
 import { runH2load } from "../generators/h2load.ts";
 import { echo } from "./echo.ts";
 
@@ -23,34 +23,38 @@ export interface EchoRates {
 }
 
 /** Measures the throughput of grpc-js with an echo handler, one client process and one server process. */
-export async function echoRates(valueBytes: number, measureMs: number, hasH2load: boolean): Promise<EchoRates> {
-  const child = own(fork(server, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
+export async function measureEchoRates(valueBytes: number, measureMs: number, hasH2load: boolean): Promise<EchoRates> {
+  const child = killOnExit(fork(server, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
   try {
-    const port = await within("the echo server to start", START_WITHIN_MS, portOf(child));
+    const port = await withTimeout("the echo server to start", START_WITHIN_MS, receivePort(child));
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { "grpc.enable_channelz": 0 });
     try {
       const limitMs = 2 * measureMs + END_WITHIN_MS;
-      const unary = await within("the unary echo", limitMs, unaryRate(client, Buffer.alloc(valueBytes), measureMs));
+      const unary = await withTimeout(
+        "the unary echo",
+        limitMs,
+        measureUnaryRate(client, Buffer.alloc(valueBytes), measureMs),
+      );
       const message = Buffer.alloc(valueBytes * ITEMS_IN_MESSAGE);
-      const messages = await within("the stream echo", limitMs, streamRate(client, message, measureMs));
-      const plain = hasH2load ? await plainRate(port, Buffer.alloc(valueBytes), measureMs) : undefined;
+      const messages = await withTimeout("the stream echo", limitMs, measureStreamRate(client, message, measureMs));
+      const plain = hasH2load ? await measureH2loadRate(port, Buffer.alloc(valueBytes), measureMs) : undefined;
       return { unary, plain, stream: messages * ITEMS_IN_MESSAGE };
     } finally {
       client.close();
     }
   } finally {
-    await endOwned(child);
+    await killAndWait(child);
   }
 }
 
-function portOf(child: ChildProcess): Promise<number> {
+function receivePort(child: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     child.once("message", (port) => resolve(Number(port)));
     child.once("close", () => reject(new Error("the echo server exited unexpectedly")));
   });
 }
 
-async function unaryRate(client: Client, bytes: Buffer, measureMs: number): Promise<number> {
+async function measureUnaryRate(client: Client, bytes: Buffer, measureMs: number): Promise<number> {
   const { path, requestSerialize, responseDeserialize } = echo.Unary;
   const call = (): Promise<void> =>
     new Promise((resolve, reject) => {
@@ -59,16 +63,16 @@ async function unaryRate(client: Client, bytes: Buffer, measureMs: number): Prom
         else reject(error);
       });
     });
-  return await rateOf(UNARY_IN_FLIGHT, measureMs, call);
+  return await measureRate(UNARY_IN_FLIGHT, measureMs, call);
 }
 
-async function plainRate(port: number, message: Buffer, measureMs: number): Promise<number> {
+async function measureH2loadRate(port: number, message: Buffer, measureMs: number): Promise<number> {
   const url = `http://127.0.0.1:${port}${echo.Unary.path}`;
   const load = { calls: [{ url, message }], inFlight: UNARY_IN_FLIGHT, warmUpMs: measureMs, measureMs };
   return (await runH2load(load)).perSecond;
 }
 
-async function streamRate(client: Client, bytes: Buffer, measureMs: number): Promise<number> {
+async function measureStreamRate(client: Client, bytes: Buffer, measureMs: number): Promise<number> {
   const { path, requestSerialize, responseDeserialize } = echo.Stream;
   const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
   const waiting: PromiseWithResolvers<void>[] = [];
@@ -77,20 +81,20 @@ async function streamRate(client: Client, bytes: Buffer, measureMs: number): Pro
     for (const one of waiting.splice(0)) one.reject(error);
   });
   const send = (): Promise<void> => {
-    const answered = Promise.withResolvers<void>();
-    waiting.push(answered);
+    const response = Promise.withResolvers<void>();
+    waiting.push(response);
     stream.write(bytes);
-    return answered.promise;
+    return response.promise;
   };
   try {
-    return await rateOf(MESSAGES_IN_FLIGHT, measureMs, send);
+    return await measureRate(MESSAGES_IN_FLIGHT, measureMs, send);
   } finally {
     stream.end();
   }
 }
 
 /** Measures calls of `act` per second at this concurrency, after a warm-up of the same length. */
-async function rateOf(inFlight: number, measureMs: number, act: () => Promise<void>): Promise<number> {
+async function measureRate(inFlight: number, measureMs: number, act: () => Promise<void>): Promise<number> {
   const countFrom = performance.now() + measureMs;
   const endAt = countFrom + measureMs;
   let count = 0;

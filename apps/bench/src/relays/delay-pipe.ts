@@ -18,7 +18,7 @@ const WAITING_BYTES_MAX = 16 * 1024 ** 2;
 export interface Impairment {
   readonly delayMs: number;
   /** Whether bytes are dropped silently. */
-  readonly isCut: boolean;
+  readonly isPartitioned: boolean;
 }
 
 /** Forwards bytes from one socket to another with the current impairment. Delays are accurate to 0.1 ms. */
@@ -46,15 +46,15 @@ export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impai
     if (scheduled) return;
     scheduled = true;
     if (earlyMs > TIMER_SLACK_MS) setTimeout(pump, earlyMs - TIMER_SLACK_MS);
-    else setImmediate(turn);
+    else setImmediate(sleepAndPump);
   };
-  const turn = (): void => {
+  const sleepAndPump = (): void => {
     Atomics.wait(SLEEP_CELL, 0, 0, SLEEP_MS);
     pump();
   };
   from.on("data", (bytes) => {
-    const { delayMs, isCut } = impairment();
-    if (isCut) return;
+    const { delayMs, isPartitioned } = impairment();
+    if (isPartitioned) return;
     waiting.push({ bytes, dueAt: performance.now() + delayMs });
     waitingBytes += bytes.length;
     if (waitingBytes > WAITING_BYTES_MAX) from.pause();

@@ -1,15 +1,15 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { inodeIn } from "./socket-owner.ts";
-import { createRelays, type Relays } from "./relays.ts";
+import { findSocketInode } from "./socket-owner.ts";
+import { createPeerProxies, type PeerProxies } from "./relays.ts";
 
 const DEADLINE_MS = 5_000;
-let relays: Relays;
+let proxies: PeerProxies;
 let server: Server;
 let sockets: Socket[];
 
 beforeEach(async () => {
-  relays = createRelays();
+  proxies = createPeerProxies();
   // The node "far" is an echo server.
   server = createServer((socket) => socket.on("error", () => undefined).pipe(socket));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -17,14 +17,14 @@ beforeEach(async () => {
 });
 afterEach(() => {
   for (const socket of sockets) socket.destroy();
-  relays.close();
+  proxies.close();
   server.close();
 });
 
 async function dial(): Promise<Socket> {
   const address = server.address();
   if (address === null || typeof address === "string") throw new Error("no port");
-  const url = await relays.front("far", address.port);
+  const url = await proxies.openProxy("far", address.port);
   const socket = connect({ port: Number(new URL(url).port), host: "127.0.0.1", noDelay: true });
   socket.on("error", () => undefined);
   sockets.push(socket);
@@ -35,11 +35,11 @@ async function dial(): Promise<Socket> {
 async function roundTripMs(socket: Socket): Promise<number> {
   const startedAt = performance.now();
   socket.write("ping");
-  await arrives(socket);
+  await waitForData(socket);
   return performance.now() - startedAt;
 }
 
-function arrives(socket: Socket): Promise<void> {
+function waitForData(socket: Socket): Promise<void> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error("nothing arrived")), DEADLINE_MS);
     socket.once("data", () => {
@@ -52,37 +52,37 @@ function arrives(socket: Socket): Promise<void> {
 describe("PeerProxies", () => {
   it("forwards connections that do not come from a node without impairment", async () => {
     const socket = await dial();
-    relays.delay("near", "far", 1_000_000);
-    relays.isolate("far");
+    proxies.delay("near", "far", 1_000_000);
+    proxies.isolate("far");
     await roundTripMs(socket);
   });
 
   it("delays traffic between two nodes in both directions", async () => {
-    relays.know("near", process.pid);
+    proxies.registerProcess("near", process.pid);
     const socket = await dial();
     await roundTripMs(socket);
-    relays.delay("far", "near", 40);
+    proxies.delay("far", "near", 40);
     expect(await roundTripMs(socket)).toBeGreaterThanOrEqual(80);
     expect(await roundTripMs(socket)).toBeGreaterThanOrEqual(80);
   });
 
   it("silently drops the traffic of an isolated node, and resets its connections when the partition heals", async () => {
-    const stranger = await dial();
-    await roundTripMs(stranger);
-    relays.know("near", process.pid);
+    const nonNodeSocket = await dial();
+    await roundTripMs(nonNodeSocket);
+    proxies.registerProcess("near", process.pid);
     const socket = await dial();
     await roundTripMs(socket);
-    relays.isolate("far");
-    let heard = "";
-    socket.on("data", (bytes) => (heard += bytes.toString()));
+    proxies.isolate("far");
+    let received = "";
+    socket.on("data", (bytes) => (received += bytes.toString()));
     const closed = new Promise((resolve) => socket.once("close", resolve));
     socket.write("lost");
     // Round trips on another connection give the dropped bytes time to arrive if they were forwarded.
-    for (let count = 0; count < 5; count++) await roundTripMs(stranger);
-    expect(heard).toBe("");
-    relays.rejoin();
+    for (let count = 0; count < 5; count++) await roundTripMs(nonNodeSocket);
+    expect(received).toBe("");
+    proxies.heal();
     await closed;
-    expect(heard).toBe("");
+    expect(received).toBe("");
     await roundTripMs(await dial());
   });
 });
@@ -92,6 +92,6 @@ it("finds the inode of the socket between two ports in /proc/net/tcp", () => {
    0: 0100007F:1F90 0100007F:C350 01 00000000:00000000 00:00000000 00000000     0        0 111 1 0 20 4 30 10 -1
    1: 0100007F:C350 0100007F:1F90 01 00000000:00000000 00:00000000 00000000     0        0 222 1 0 20 4 30 10 -1
 `;
-  expect(inodeIn(table, 50_000, 8_080)).toBe("222");
-  expect(inodeIn(table, 50_001, 8_080)).toBeUndefined();
+  expect(findSocketInode(table, 50_000, 8_080)).toBe("222");
+  expect(findSocketInode(table, 50_001, 8_080)).toBeUndefined();
 });

@@ -1,22 +1,22 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { forwardDelayed, type Impairment } from "./delay-pipe.ts";
-import { ownerOf } from "./socket-owner.ts";
+import { findSocketOwner } from "./socket-owner.ts";
 
 /**
  * TCP proxies at the advertised addresses of a cluster's nodes. The source node of a connection is looked up in /proc.
  * Connections from other processes are forwarded unchanged.
  */
-export interface Relays {
+export interface PeerProxies {
   /** Opens the proxy for a node that listens on this port, and resolves with the proxy's URL. */
-  front(node: string, port: number): Promise<string>;
+  openProxy(node: string, port: number): Promise<string>;
   /** Registers the process of a node. Call it before the node connects to a peer. */
-  know(node: string, pid: number): void;
+  registerProcess(node: string, pid: number): void;
   /** Sets the one-way delay between two nodes, in both directions. */
   delay(one: string, other: string, delayMs: number): void;
   /** Silently drops all traffic between this node and its peers. */
   isolate(node: string): void;
   /** Ends the isolation, and resets the affected connections so that the nodes reconnect. */
-  rejoin(): void;
+  heal(): void;
   close(): void;
 }
 
@@ -26,46 +26,49 @@ interface Connection {
   readonly sockets: readonly Socket[];
 }
 
-export function createRelays(): Relays {
+export function createPeerProxies(): PeerProxies {
   const names = new Map<number, string>();
   const delays = new Map<string, number>();
   const isolated = new Set<string>();
   const servers: Server[] = [];
   const connections = new Set<Connection>();
 
-  const isCut = ({ from, to }: Pick<Connection, "from" | "to">): boolean =>
+  const isPartitioned = ({ from, to }: Pick<Connection, "from" | "to">): boolean =>
     from !== "" && (isolated.has(from) || isolated.has(to));
 
-  const carry = async (near: Socket, to: string, port: number): Promise<void> => {
-    near.on("error", () => undefined);
-    const { remotePort = 0, localPort = 0 } = near;
-    const pid = await ownerOf(remotePort, localPort, names.keys()).catch(() => undefined);
+  const proxyConnection = async (inbound: Socket, to: string, port: number): Promise<void> => {
+    inbound.on("error", () => undefined);
+    const { remotePort = 0, localPort = 0 } = inbound;
+    const pid = await findSocketOwner(remotePort, localPort, names.keys()).catch(() => undefined);
     const from = (pid === undefined ? undefined : names.get(pid)) ?? "";
-    if (near.destroyed) return;
-    const far = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
-    const connection = { from, to, sockets: [near, far] };
+    if (inbound.destroyed) return;
+    const outbound = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
+    const connection = { from, to, sockets: [inbound, outbound] };
     connections.add(connection);
-    const impairment = (): Impairment => ({ delayMs: delays.get(linkOf(from, to)) ?? 0, isCut: isCut(connection) });
-    forwardDelayed(near, far, impairment);
-    forwardDelayed(far, near, impairment);
-    far.on("error", () => near.resetAndDestroy());
+    const impairment = (): Impairment => ({
+      delayMs: delays.get(pairKey(from, to)) ?? 0,
+      isPartitioned: isPartitioned(connection),
+    });
+    forwardDelayed(inbound, outbound, impairment);
+    forwardDelayed(outbound, inbound, impairment);
+    outbound.on("error", () => inbound.resetAndDestroy());
     for (const [one, other] of [
-      [near, far],
-      [far, near],
+      [inbound, outbound],
+      [outbound, inbound],
     ] as const) {
       one.on("close", () => {
         connections.delete(connection);
         // A close does not cross a partition.
-        if (!isCut(connection)) other.destroy();
+        if (!isPartitioned(connection)) other.destroy();
       });
     }
-    near.resume();
+    inbound.resume();
   };
 
   return {
-    async front(node, port) {
+    async openProxy(node, port) {
       const server = createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true }, (socket) => {
-        void carry(socket, node, port);
+        void proxyConnection(socket, node, port);
       });
       await new Promise<void>((resolve, reject) => {
         server.once("error", reject);
@@ -76,11 +79,11 @@ export function createRelays(): Relays {
       if (address === null || typeof address === "string") throw new Error(`the relay of ${node} has no port`);
       return `http://127.0.0.1:${address.port}`;
     },
-    know: (node, pid) => void names.set(pid, node),
-    delay: (one, other, delayMs) => void delays.set(linkOf(one, other), delayMs),
+    registerProcess: (node, pid) => void names.set(pid, node),
+    delay: (one, other, delayMs) => void delays.set(pairKey(one, other), delayMs),
     isolate: (node) => void isolated.add(node),
-    rejoin() {
-      const cut = [...connections].filter(isCut);
+    heal() {
+      const cut = [...connections].filter(isPartitioned);
       isolated.clear();
       for (const { sockets } of cut) for (const socket of sockets) socket.resetAndDestroy();
     },
@@ -91,6 +94,6 @@ export function createRelays(): Relays {
   };
 }
 
-function linkOf(one: string, other: string): string {
+function pairKey(one: string, other: string): string {
   return [one, other].toSorted().join(" ");
 }

@@ -1,7 +1,7 @@
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
 import { median, series } from "../samples/statistics.ts";
-import { type Bar, type BarGroup, svgOf } from "./svg.ts";
+import { type Bar, type BarGroup, renderSvg } from "./svg.ts";
 
 const colors: Readonly<Record<string, string>> = {
   [contenders.quorateH2load]: "#8fb8de",
@@ -13,7 +13,7 @@ const colors: Readonly<Record<string, string>> = {
 };
 
 /** The chart of a run: each contender's throughput, grouped by cell. */
-export function chartOf(results: Results): string {
+export function renderChart(results: Results): string {
   const groups = [...results].flatMap(([cell, samples]): BarGroup[] => {
     const bars = Object.entries(colors).flatMap(([label, color]): Bar[] => {
       const values = [...series(samples, label, "perSecond").values()];
@@ -23,5 +23,5 @@ export function chartOf(results: Results): string {
     });
     return bars.length === 0 ? [] : [{ title: cell, bars }];
   });
-  return svgOf("operations per second: median, minimum and maximum", groups);
+  return renderSvg("operations per second: median, minimum and maximum", groups);
 }

@@ -31,7 +31,7 @@ export function machineFacts(tools: Tools): MachineFacts {
     kernel: release(),
     node: process.versions.node,
     quorate: manifest.version,
-    commit: firstLine("git", ["-C", import.meta.dirname, "describe", "--always", "--dirty"]) ?? "unknown",
+    commit: firstOutputLine("git", ["-C", import.meta.dirname, "describe", "--always", "--dirty"]) ?? "unknown",
     ...tools,
     startedAt: new Date().toISOString(),
     loadBefore: loadavg()[0] ?? 0,
@@ -40,16 +40,16 @@ export function machineFacts(tools: Tools): MachineFacts {
 
 /** The versions of the external programs; undefined for one that is not installed. */
 export function findTools(): Tools {
-  return { etcd: firstLine("etcd", ["--version"]), h2load: firstLine("h2load", ["--version"]) };
+  return { etcd: firstOutputLine("etcd", ["--version"]), h2load: firstOutputLine("h2load", ["--version"]) };
 }
 
-const ASK_MS = 5_000;
+const COMMAND_TIMEOUT_MS = 5_000;
 
-function firstLine(command: string, args: readonly string[]): string | undefined {
+function firstOutputLine(command: string, args: readonly string[]): string | undefined {
   try {
     const output = execFileSync(command, args, {
       encoding: "utf8",
-      timeout: ASK_MS,
+      timeout: COMMAND_TIMEOUT_MS,
       stdio: ["ignore", "pipe", "ignore"],
     });
     return output.split("\n", 1)[0]?.trim();

@@ -4,6 +4,6 @@ import type { CellResult, Sample } from "../samples/sample.ts";
 export type Results = ReadonlyMap<string, readonly Sample[]>;
 
 /** Indexes results by cell. If a cell occurs twice, the later result wins. */
-export function resultsOf(cells: readonly CellResult[]): Results {
+export function indexByCell(cells: readonly CellResult[]): Results {
   return new Map(cells.map(({ cell, samples }) => [cell, samples]));
 }

@@ -2,27 +2,27 @@ import { changeId } from "../scenarios/change.ts";
 import { faults, faultsId } from "../scenarios/faults.ts";
 import { handoverContender, handoverId } from "../scenarios/locks.ts";
 import { membersContender, membersId } from "../scenarios/members.ts";
-import { idleId, messageContenders, messagings } from "../scenarios/messages.ts";
+import { idleId, messageContenders, messageWorkloads } from "../scenarios/messages.ts";
 import { repairId } from "../scenarios/repair.ts";
 import { scaleContender, scaleId } from "../scenarios/scale.ts";
-import { nearestMs, regions, wideAreaId } from "../scenarios/wide-area.ts";
+import { nearestRoundTripMs, regions, wideAreaId } from "../scenarios/wide-area.ts";
 import { layouts, witnessId } from "../scenarios/witness.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { listId } from "../workloads/lists.ts";
 import { sharedId } from "../workloads/shared.ts";
 import { watchId } from "../workloads/watches.ts";
 import type { Results } from "./results.ts";
-import { greatest, paired, ratios, series } from "../samples/statistics.ts";
+import { maxOfSeries, zipSeries, ratios, series } from "../samples/statistics.ts";
 import type { Target } from "./targets.ts";
 
-const of = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>
+const metricSeries = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>
   series(results.get(cell) ?? [], contender, metric);
 
 /** A contender's metric as a multiple of a metric in the same run. */
-const multiple =
+const metricRatio =
   (cell: string, [over, overMetric]: readonly [string, string], [under, underMetric]: readonly [string, string]) =>
   (results: Results): ReadonlyMap<number, number> =>
-    ratios(of(results, cell, over, overMetric), of(results, cell, under, underMetric));
+    ratios(metricSeries(results, cell, over, overMetric), metricSeries(results, cell, under, underMetric));
 
 const largest = scaleId(10_000_000);
 
@@ -35,9 +35,9 @@ const faultTargets: readonly Target[] = faults
       required: 100,
       unit: "ms",
       values: (results) =>
-        paired(
-          of(results, faultsId, "quorate", `${fault}GapMs`),
-          of(results, faultsId, "quorate", "calmGapMs"),
+        zipSeries(
+          metricSeries(results, faultsId, "quorate", `${fault}GapMs`),
+          metricSeries(results, faultsId, "quorate", "calmGapMs"),
           (under, calm) => Math.max(0, under - calm),
         ),
     },
@@ -46,7 +46,7 @@ const faultTargets: readonly Target[] = faults
       sense: "at most",
       required: 0,
       unit: "failed",
-      values: (results) => of(results, faultsId, "quorate", `${fault}Failed`),
+      values: (results) => metricSeries(results, faultsId, "quorate", `${fault}Failed`),
     },
   ]);
 
@@ -58,7 +58,7 @@ const sharedTargets: readonly Target[] = [
     sense: "at least",
     required: 1,
     unit: "x",
-    values: multiple(shared, [contenders.quorateUnary, "perSecond"], [contenders.etcdUnary, "perSecond"]),
+    values: metricRatio(shared, [contenders.quorateUnary, "perSecond"], [contenders.etcdUnary, "perSecond"]),
   },
   {
     measure: "put of shared keys, one session per node, vs etcd's fastest generator",
@@ -67,9 +67,11 @@ const sharedTargets: readonly Target[] = [
     unit: "x",
     values: (results) =>
       ratios(
-        of(results, shared, contenders.quorateSessions, "perSecond"),
-        greatest(
-          [contenders.etcdH2loadAlone, contenders.etcdUnary].map((etcd) => of(results, shared, etcd, "perSecond")),
+        metricSeries(results, shared, contenders.quorateSessions, "perSecond"),
+        maxOfSeries(
+          [contenders.etcdH2loadAlone, contenders.etcdUnary].map((etcd) =>
+            metricSeries(results, shared, etcd, "perSecond"),
+          ),
         ),
       ),
   },
@@ -78,7 +80,7 @@ const sharedTargets: readonly Target[] = [
     sense: "at most",
     required: 1.6,
     unit: "x",
-    values: multiple(shared, [contenders.quorateSessions, "nodeMicros"], [contenders.quorateSession, "nodeMicros"]),
+    values: metricRatio(shared, [contenders.quorateSessions, "nodeMicros"], [contenders.quorateSession, "nodeMicros"]),
   },
 ];
 
@@ -89,9 +91,9 @@ const wideAreaTargets: readonly Target[] = regions.map((region) => ({
   unit: "x",
   values: (results) =>
     new Map(
-      [...of(results, wideAreaId, "quorate", `${region}P50Ms`)].map(([repetition, ms]) => [
+      [...metricSeries(results, wideAreaId, "quorate", `${region}P50Ms`)].map(([repetition, ms]) => [
         repetition,
-        ms / nearestMs(region),
+        ms / nearestRoundTripMs(region),
       ]),
     ),
 }));
@@ -106,7 +108,7 @@ const manyKeysTargets: readonly Target[] = [
       sense: "at least",
       required: 1,
       unit: "x",
-      values: multiple(listId(1_000), [ours, "perSecond"], [contenders.etcdUnary, "perSecond"]),
+      values: metricRatio(listId(1_000), [ours, "perSecond"], [contenders.etcdUnary, "perSecond"]),
     }),
   ),
   {
@@ -114,14 +116,14 @@ const manyKeysTargets: readonly Target[] = [
     sense: "at most",
     required: 100,
     unit: "ms",
-    values: (results) => of(results, watchId(10_000), contenders.quorateSession, "p99Ms"),
+    values: (results) => metricSeries(results, watchId(10_000), contenders.quorateSession, "p99Ms"),
   },
   {
     measure: "10,000 watchers: put throughput with vs without watchers",
     sense: "at least",
     required: 0.8,
     unit: "x",
-    values: multiple(
+    values: metricRatio(
       watchId(10_000),
       [contenders.quorateSession, "putsPerSecond"],
       [contenders.quorateSession, "unwatchedPerSecond"],
@@ -132,7 +134,7 @@ const manyKeysTargets: readonly Target[] = [
     sense: "at least",
     required: 0.5,
     unit: "x",
-    values: multiple("txn/2", [contenders.quorateSession, "perSecond"], [contenders.etcdUnary, "perSecond"]),
+    values: metricRatio("txn/2", [contenders.quorateSession, "perSecond"], [contenders.etcdUnary, "perSecond"]),
   },
 ];
 
@@ -144,13 +146,13 @@ export const scenarioTargets: readonly Target[] = [
   ...sharedTargets,
   ...manyKeysTargets,
   ...wideAreaTargets,
-  ...messagings.map(
+  ...messageWorkloads.map(
     ({ id, title }): Target => ({
       measure: `messages vs two-key transactions: ${title}`,
       sense: "at least",
       required: 0.5,
       unit: "x",
-      values: multiple(id, [messageContenders.messages, "perSecond"], [messageContenders.transactions, "perSecond"]),
+      values: metricRatio(id, [messageContenders.messages, "perSecond"], [messageContenders.transactions, "perSecond"]),
     }),
   ),
   {
@@ -158,69 +160,73 @@ export const scenarioTargets: readonly Target[] = [
     sense: "at most",
     required: 0,
     unit: "/s",
-    values: (results) => of(results, idleId, "quorate", "roundsPerSecond"),
+    values: (results) => metricSeries(results, idleId, "quorate", "roundsPerSecond"),
   },
   {
     measure: "1,000 vs 50 waiters: CPU per lock handover",
     sense: "at most",
     required: 2,
     unit: "x",
-    values: multiple(handoverId, [handoverContender(1_000), "handoverCpuMs"], [handoverContender(50), "handoverCpuMs"]),
+    values: metricRatio(
+      handoverId,
+      [handoverContender(1_000), "handoverCpuMs"],
+      [handoverContender(50), "handoverCpuMs"],
+    ),
   },
   {
     measure: "10,000,000 vs 10,000 keys: put throughput",
     sense: "at least",
     required: 0.8,
     unit: "x",
-    values: multiple(largest, [scaleContender(10_000_000), "perSecond"], [scaleContender(10_000), "perSecond"]),
+    values: metricRatio(largest, [scaleContender(10_000_000), "perSecond"], [scaleContender(10_000), "perSecond"]),
   },
   {
     measure: "10,000,000 vs 10,000 keys: resident memory of the largest node",
     sense: "at most",
     required: 1.5,
     unit: "x",
-    values: multiple(largest, [scaleContender(10_000_000), "residentMiB"], [scaleContender(10_000), "residentMiB"]),
+    values: metricRatio(largest, [scaleContender(10_000_000), "residentMiB"], [scaleContender(10_000), "residentMiB"]),
   },
   {
     measure: "9 vs 3 members on the same CPUs: put throughput",
     sense: "at least",
     required: 0.3,
     unit: "x",
-    values: multiple(membersId, [membersContender(9), "perSecond"], [membersContender(3), "perSecond"]),
+    values: metricRatio(membersId, [membersContender(9), "perSecond"], [membersContender(3), "perSecond"]),
   },
   {
     measure: "2 voters and a witness vs 3 voters: put throughput",
     sense: "at least",
     required: 1,
     unit: "x",
-    values: multiple(witnessId, [layouts.witness, "perSecond"], [layouts.voters, "perSecond"]),
+    values: metricRatio(witnessId, [layouts.witness, "perSecond"], [layouts.voters, "perSecond"]),
   },
   {
     measure: "catch-up time of a member that missed 1,000 writes among 100,000 keys",
     sense: "at most",
     required: 10_000,
     unit: "ms",
-    values: (results) => of(results, repairId, "quorate", "wholeMs"),
+    values: (results) => metricSeries(results, repairId, "quorate", "wholeMs"),
   },
   {
     measure: "rejoining member: foreground p99 with vs without catch-up",
     sense: "at most",
     required: 1.5,
     unit: "x",
-    values: multiple(repairId, ["quorate", "duringP99Ms"], ["quorate", "withoutP99Ms"]),
+    values: metricRatio(repairId, ["quorate", "duringP99Ms"], ["quorate", "withoutP99Ms"]),
   },
   {
     measure: "change from 3 to 4 members with 1,000,000 keys: keys copied",
     sense: "at least",
     required: 50_000,
     unit: "/s",
-    values: (results) => of(results, changeId(1_000_000), "quorate", "copyPerSecond"),
+    values: (results) => metricSeries(results, changeId(1_000_000), "quorate", "copyPerSecond"),
   },
   {
     measure: "change from 3 to 4 members: foreground p99 during vs before the change",
     sense: "at most",
     required: 2,
     unit: "x",
-    values: multiple(changeId(1_000_000), ["quorate", "duringP99Ms"], ["quorate", "beforeP99Ms"]),
+    values: metricRatio(changeId(1_000_000), ["quorate", "duringP99Ms"], ["quorate", "beforeP99Ms"]),
   },
 ];

@@ -1,4 +1,4 @@
-import { rate } from "./numbers.ts";
+import { formatRate } from "./numbers.ts";
 
 /** One bar of a chart. */
 export interface Bar {
@@ -24,10 +24,10 @@ const TITLE = 30;
 const HEAD = 50;
 
 /** Draws groups of horizontal bars. Each group has its own scale, and a line spans each bar's minimum and maximum. */
-export function svgOf(title: string, groups: readonly BarGroup[]): string {
+export function renderSvg(title: string, groups: readonly BarGroup[]): string {
   let y = HEAD;
   const parts = groups.map((group) => {
-    const part = groupAt(group, y);
+    const part = renderGroup(group, y);
     y += TITLE + group.bars.length * (BAR + GAP);
     return part;
   });
@@ -35,31 +35,31 @@ export function svgOf(title: string, groups: readonly BarGroup[]): string {
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" font-family="sans-serif" font-size="12">`,
     `<rect width="${WIDTH}" height="${height}" fill="#ffffff"/>`,
-    `<text x="16" y="28" font-size="16" font-weight="bold">${escaped(title)}</text>`,
+    `<text x="16" y="28" font-size="16" font-weight="bold">${escapeXml(title)}</text>`,
     ...parts,
     "</svg>",
     "",
   ].join("\n");
 }
 
-function groupAt({ title, bars }: BarGroup, top: number): string {
+function renderGroup({ title, bars }: BarGroup, top: number): string {
   const most = Math.max(...bars.map((bar) => bar.most), Number.MIN_VALUE);
   const scale = (WIDTH - LEFT - RIGHT) / most;
-  const lines = bars.map((bar, index) => barAt(bar, top + TITLE + index * (BAR + GAP), scale));
-  return [`<text x="16" y="${top + 20}" font-weight="bold">${escaped(title)}</text>`, ...lines].join("\n");
+  const lines = bars.map((bar, index) => renderBar(bar, top + TITLE + index * (BAR + GAP), scale));
+  return [`<text x="16" y="${top + 20}" font-weight="bold">${escapeXml(title)}</text>`, ...lines].join("\n");
 }
 
-function barAt({ label, value, least, most, color }: Bar, y: number, scale: number): string {
+function renderBar({ label, value, least, most, color }: Bar, y: number, scale: number): string {
   const [from, to, end] = [least, most, value].map((one) => (LEFT + one * scale).toFixed(1));
   const middle = y + BAR / 2;
   return [
-    `<text x="${LEFT - 8}" y="${y + 12}" text-anchor="end">${escaped(label)}</text>`,
+    `<text x="${LEFT - 8}" y="${y + 12}" text-anchor="end">${escapeXml(label)}</text>`,
     `<rect x="${LEFT}" y="${y}" width="${(value * scale).toFixed(1)}" height="${BAR}" fill="${color}"/>`,
     `<line x1="${from}" y1="${middle}" x2="${to}" y2="${middle}" stroke="#222222"/>`,
-    `<text x="${Math.max(Number(to), Number(end)) + 6}" y="${y + 12}">${escaped(rate(value))}</text>`,
+    `<text x="${Math.max(Number(to), Number(end)) + 6}" y="${y + 12}">${escapeXml(formatRate(value))}</text>`,
   ].join("\n");
 }
 
-function escaped(text: string): string {
+function escapeXml(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }

@@ -1,5 +1,5 @@
 /** Formats a table whose first row is the header. The first column is left-aligned, the others right-aligned. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function formatTable(rows: readonly (readonly string[])[]): string {
   const [head, ...body] = rows;
   if (head === undefined) return "";
   const widths = head.map((_, column) => Math.max(...rows.map((row) => (row[column] ?? "").length)));

@@ -3,7 +3,7 @@ import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
 import { sampleOf } from "../samples/sample.test-support.ts";
 import { scenarioTargets } from "./scenario-targets.ts";
-import { judge, type Target, throughputTargets } from "./targets.ts";
+import { evaluateTargets, type Target, throughputTargets } from "./targets.ts";
 
 function target(sense: Target["sense"], values: readonly number[]): Target {
   return {
@@ -26,11 +26,11 @@ describe("evaluateTargets", () => {
     ["at most", [1], "aim met"],
     ["at most", [], "not measured"],
   ] as const)("for an '%s' target and the values %j, returns the verdict '%s'", (sense, values, expected) => {
-    expect(judge([target(sense, values)], new Map())[0]?.verdict).toBe(expected);
+    expect(evaluateTargets([target(sense, values)], new Map())[0]?.verdict).toBe(expected);
   });
 
   it("reports the median and the number of repetitions", () => {
-    expect(judge([target("at least", [1, 9, 3])], new Map())[0]).toMatchObject({ value: 3, repetitions: 3 });
+    expect(evaluateTargets([target("at least", [1, 9, 3])], new Map())[0]).toMatchObject({ value: 3, repetitions: 3 });
   });
 });
 
@@ -42,7 +42,7 @@ describe("benchmark targets", () => {
       sampleOf(contenders.etcdH2loadAlone, 1, 25),
       sampleOf(contenders.etcdUnary, 1, 10),
     ];
-    expect(valueOf("put, 256 in flight: session", new Map([["put/256/128B", cell]]))).toBe(4);
+    expect(targetValue("put, 256 in flight: session", new Map([["put/256/128B", cell]]))).toBe(4);
   });
 
   it("estimate etcd's best read-modify-write rate as a get followed by a put", () => {
@@ -52,40 +52,40 @@ describe("benchmark targets", () => {
       ["put/256/128B", etcd(60)],
       ["modify/256/128B", [sampleOf(contenders.quorateSession, 1, 100), sampleOf(contenders.etcdUnary, 1, 5)]],
     ]);
-    expect(valueOf("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);
+    expect(targetValue("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);
   });
 
   it("measure a pause as its excess over the fault-free run", () => {
     const metrics = { calmGapMs: 30, pauseGapMs: 150, isolateGapMs: 20, killGapMs: 30 };
     const results = new Map([["faults", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
-    expect(valueOf("fault-free run: pause", results)).toBe(120);
-    expect(valueOf("fault-free run: isolate", results)).toBe(0);
+    expect(targetValue("fault-free run: pause", results)).toBe(120);
+    expect(targetValue("fault-free run: isolate", results)).toBe(0);
   });
 
   it("divide wide-area latency by the round-trip time to the nearest other node", () => {
     const metrics = { W2P50Ms: 21.8, WCP50Ms: 43.6, SEAP50Ms: 169 };
     const results = new Map([["wide-area", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
-    expect(valueOf("in W2", results)).toBe(1);
-    expect(valueOf("in WC", results)).toBe(2);
-    expect(valueOf("in SEA", results)).toBe(1);
+    expect(targetValue("in W2", results)).toBe(1);
+    expect(targetValue("in WC", results)).toBe(2);
+    expect(targetValue("in SEA", results)).toBe(1);
   });
 
   it("compare put throughput with watchers to throughput without them", () => {
     const metrics = { p99Ms: 40, putsPerSecond: 900, unwatchedPerSecond: 1_000 };
     const sample = { contender: contenders.quorateSession, repetition: 1, metrics, errors: {} };
     const results = new Map([["watch/10000", [sample]]]);
-    expect(valueOf("with vs without watchers", results)).toBe(0.9);
-    expect(valueOf("from put to delivery", results)).toBe(40);
+    expect(targetValue("with vs without watchers", results)).toBe(0.9);
+    expect(targetValue("from put to delivery", results)).toBe(40);
   });
 
   it("are all reported as not measured if there are no results", () => {
-    const verdicts = judge([...throughputTargets, ...scenarioTargets], new Map());
+    const verdicts = evaluateTargets([...throughputTargets, ...scenarioTargets], new Map());
     expect(new Set(verdicts.map(({ verdict }) => verdict))).toEqual(new Set(["not measured"]));
   });
 
-  function valueOf(part: string, results: Results): number | undefined {
+  function targetValue(part: string, results: Results): number | undefined {
     const found = [...throughputTargets, ...scenarioTargets].filter(({ measure }) => measure.includes(part));
     expect(found).toHaveLength(1);
-    return judge(found, results)[0]?.value;
+    return evaluateTargets(found, results)[0]?.value;
   }
 });

@@ -1,6 +1,6 @@
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
-import { greatest, median, paired, ratios, series } from "../samples/statistics.ts";
+import { maxOfSeries, median, zipSeries, ratios, series } from "../samples/statistics.ts";
 
 /** A performance target: a bound on a value that is computed from the samples of one run. */
 export interface Target {
@@ -24,7 +24,7 @@ export interface Verdict {
 }
 
 /** Evaluates every target against the results of a run. */
-export function judge(targets: readonly Target[], results: Results): readonly Verdict[] {
+export function evaluateTargets(targets: readonly Target[], results: Results): readonly Verdict[] {
   return targets.map((target) => {
     const values = [...target.values(results).values()];
     const value = median(values);
@@ -34,34 +34,34 @@ export function judge(targets: readonly Target[], results: Results): readonly Ve
 
 function verdictOf({ sense, required, aim }: Target, value: number | undefined): Verdict["verdict"] {
   if (value === undefined) return "not measured";
-  const holds = (bound: number): boolean => (sense === "at least" ? value >= bound : value <= bound);
-  if (!holds(required)) return "MISSED";
-  return aim !== undefined && holds(aim) ? "aim met" : "met";
+  const meetsBound = (bound: number): boolean => (sense === "at least" ? value >= bound : value <= bound);
+  if (!meetsBound(required)) return "MISSED";
+  return aim !== undefined && meetsBound(aim) ? "aim met" : "met";
 }
 
 const { etcdH2load, etcdH2loadAlone, etcdUnary, quorateH2load, quorateSession, quorateUnary } = contenders;
 
-const of = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>
+const metricSeries = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>
   series(results.get(cell) ?? [], contender, metric);
 
 const ratesOf = (results: Results, cell: string, contender: string): ReadonlyMap<number, number> =>
-  of(results, cell, contender, "perSecond");
+  metricSeries(results, cell, contender, "perSecond");
 
 const ETCD = [etcdH2load, etcdH2loadAlone, etcdUnary];
 
 /** etcd under whichever generator drives it faster in that repetition. */
-const etcdAtBest = (results: Results, cell: string): ReadonlyMap<number, number> =>
-  greatest(ETCD.map((contender) => ratesOf(results, cell, contender)));
+const bestEtcdRates = (results: Results, cell: string): ReadonlyMap<number, number> =>
+  maxOfSeries(ETCD.map((contender) => ratesOf(results, cell, contender)));
 
 /**
  * Estimates etcd's read-modify-write rate under h2load as a get followed by a put, because h2load cannot send a request
  * that depends on a response. Uses the grpc-js rate if that is higher.
  */
-const etcdModifyAtBest = (results: Results): ReadonlyMap<number, number> =>
-  greatest([
+const bestEtcdModifyRates = (results: Results): ReadonlyMap<number, number> =>
+  maxOfSeries([
     ratesOf(results, "modify/256/128B", etcdUnary),
     ...[etcdH2load, etcdH2loadAlone].map((contender) =>
-      paired(
+      zipSeries(
         ratesOf(results, "get/256/128B", contender),
         ratesOf(results, "put/256/128B", contender),
         (get, put) => 1 / (1 / get + 1 / put),
@@ -88,7 +88,10 @@ export const throughputTargets: readonly Target[] = [
       aim: 4,
       unit: "x",
       values: (results) =>
-        ratios(ratesOf(results, `put/${inFlight}/128B`, quorateSession), etcdAtBest(results, `put/${inFlight}/128B`)),
+        ratios(
+          ratesOf(results, `put/${inFlight}/128B`, quorateSession),
+          bestEtcdRates(results, `put/${inFlight}/128B`),
+        ),
     }),
   ),
   ...[
@@ -103,7 +106,10 @@ export const throughputTargets: readonly Target[] = [
       aim: 0.8,
       unit: "x",
       values: (results) =>
-        ratios(of(results, "put/1/128B", ours, "meanMs"), of(results, "put/1/128B", theirs, "meanMs")),
+        ratios(
+          metricSeries(results, "put/1/128B", ours, "meanMs"),
+          metricSeries(results, "put/1/128B", theirs, "meanMs"),
+        ),
     }),
   ),
   {
@@ -119,7 +125,8 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 4,
     unit: "x",
-    values: (results) => ratios(ratesOf(results, "get/256/128B", quorateSession), etcdAtBest(results, "get/256/128B")),
+    values: (results) =>
+      ratios(ratesOf(results, "get/256/128B", quorateSession), bestEtcdRates(results, "get/256/128B")),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and txn, both through grpc-js",
@@ -134,7 +141,7 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 2,
     unit: "x",
-    values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateH2load), etcdModifyAtBest(results)),
+    values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateH2load), bestEtcdModifyRates(results)),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and txn through grpc-js",
@@ -149,7 +156,7 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 6,
     unit: "x",
-    values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateSession), etcdModifyAtBest(results)),
+    values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateSession), bestEtcdModifyRates(results)),
   },
   ...[
     ["grpc-js", quorateUnary],
@@ -161,7 +168,10 @@ export const throughputTargets: readonly Target[] = [
       required: 1,
       unit: "x",
       values: (results) =>
-        ratios(of(results, "list/1/128B", ours, "meanMs"), of(results, "list/1/128B", etcdUnary, "meanMs")),
+        ratios(
+          metricSeries(results, "list/1/128B", ours, "meanMs"),
+          metricSeries(results, "list/1/128B", etcdUnary, "meanMs"),
+        ),
     }),
   ),
   {
@@ -176,6 +186,6 @@ export const throughputTargets: readonly Target[] = [
     sense: "at most",
     required: 0,
     unit: "failed",
-    values: (results) => of(results, "hot/1024/128B", quorateSession, "failed"),
+    values: (results) => metricSeries(results, "hot/1024/128B", quorateSession, "failed"),
   },
 ];

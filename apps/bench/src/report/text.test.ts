@@ -1,18 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { limits } from "../limits/cell.ts";
 import { contenders } from "../workloads/contenders.ts";
-import { duration, percent, rate, times } from "./numbers.ts";
+import { formatDuration, formatPercent, formatRate, formatRatio } from "./numbers.ts";
 import { sampleOf } from "../samples/sample.test-support.ts";
-import { svgOf } from "./svg.ts";
-import { table } from "./table.ts";
-import { errorText, throughputText } from "./text.ts";
+import { renderSvg } from "./svg.ts";
+import { formatTable } from "./table.ts";
+import { formatErrors, formatThroughputTable } from "./text.ts";
 
 describe("number formatting", () => {
   it("rounds rates, durations, ratios and percentages to their significant digits", () => {
-    expect([rate(1234567.8), rate(3.21), rate(0)]).toEqual(["1 234 568", "3.2", "0"]);
-    expect([duration(0.1234), duration(12.34), duration(1234.5)]).toEqual(["0.123 ms", "12.3 ms", "1 235 ms"]);
-    expect([times(1.234), times(12.34)]).toEqual(["1.23 x", "12.3 x"]);
-    expect([percent(0.012), percent(0.5)]).toEqual(["1.2 %", "50 %"]);
+    expect([formatRate(1234567.8), formatRate(3.21), formatRate(0)]).toEqual(["1 234 568", "3.2", "0"]);
+    expect([formatDuration(0.1234), formatDuration(12.34), formatDuration(1234.5)]).toEqual([
+      "0.123 ms",
+      "12.3 ms",
+      "1 235 ms",
+    ]);
+    expect([formatRatio(1.234), formatRatio(12.34)]).toEqual(["1.23 x", "12.3 x"]);
+    expect([formatPercent(0.012), formatPercent(0.5)]).toEqual(["1.2 %", "50 %"]);
   });
 });
 
@@ -22,7 +26,7 @@ it("left-aligns the first column of a table and right-aligns the others", () => 
     ["a", "10"],
     ["long one", "9"],
   ];
-  expect(table(rows)).toBe(["name       n", "--------  --", "a         10", "long one   9"].join("\n"));
+  expect(formatTable(rows)).toBe(["name       n", "--------  --", "a         10", "long one   9"].join("\n"));
 });
 
 describe("throughput report", () => {
@@ -40,14 +44,14 @@ describe("throughput report", () => {
   ]);
 
   it("shows the median, the per-repetition ratio to etcd, and the share of the limit for three replicas", () => {
-    const [, , session, etcd] = throughputText(results).split("\n");
+    const [, , session, etcd] = formatThroughputTable(results).split("\n");
     expect(session).toMatch(/quorate session +200 +2\.50 x .*10 % LevelDB/);
     expect(etcd).toMatch(/etcd h2load +75 +1\.00 x .*25 % unary/);
   });
 
   it("lists every failed operation", () => {
-    expect(errorText(results)).toBe("put/256/128B  quorate session: 2 lost");
-    expect(errorText(new Map())).toBe("");
+    expect(formatErrors(results)).toBe("put/256/128B  quorate session: 2 lost");
+    expect(formatErrors(new Map())).toBe("");
   });
 });
 
@@ -58,7 +62,7 @@ describe("renderSvg", () => {
   ];
 
   it("draws bars to scale and escapes their labels", () => {
-    const svg = svgOf("a & b", [{ title: "group", bars }]);
+    const svg = renderSvg("a & b", [{ title: "group", bars }]);
     const widths = [...svg.matchAll(/width="([\d.]+)" height="16"/g)].map(([, width]) => Number(width));
     expect(widths).toHaveLength(2);
     expect(widths[1]).toBeCloseTo(2 * (widths[0] ?? 0));
@@ -67,7 +71,7 @@ describe("renderSvg", () => {
   });
 
   it("renders valid SVG if there are no bars", () => {
-    expect(svgOf("empty", [])).toMatch(/^<svg [^]*<\/svg>\n$/);
-    expect(svgOf("empty", [{ title: "none", bars: [] }])).not.toContain("NaN");
+    expect(renderSvg("empty", [])).toMatch(/^<svg [^]*<\/svg>\n$/);
+    expect(renderSvg("empty", [{ title: "none", bars: [] }])).not.toContain("NaN");
   });
 });

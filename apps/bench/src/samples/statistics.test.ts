@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { sampleOf } from "./sample.test-support.ts";
-import { errorsIn, greatest, median, medianOf, paired, ratios, series } from "./statistics.ts";
+import { sumErrors, maxOfSeries, median, medianOf, zipSeries, ratios, series } from "./statistics.ts";
 
 describe("median", () => {
   it("returns the middle value of an unsorted list", () => {
@@ -46,7 +46,7 @@ it("takes the maximum of two series in each repetition", () => {
     [2, 30],
     [3, 5],
   ]);
-  expect(greatest([one, other])).toEqual(
+  expect(maxOfSeries([one, other])).toEqual(
     new Map([
       [1, 10],
       [2, 30],
@@ -56,7 +56,7 @@ it("takes the maximum of two series in each repetition", () => {
 });
 
 it("combines two series with the given function", () => {
-  expect(paired(new Map([[1, 8]]), new Map([[1, 3]]), (one, other) => one - other)).toEqual(new Map([[1, 5]]));
+  expect(zipSeries(new Map([[1, 8]]), new Map([[1, 3]]), (one, other) => one - other)).toEqual(new Map([[1, 5]]));
 });
 
 it("skips a sample that lacks the metric instead of counting it as zero", () => {
@@ -70,5 +70,5 @@ it("sums failures by error label", () => {
     { ...sampleOf("a", 1, 5), errors: { late: 2, lost: 1 } },
     { ...sampleOf("a", 2, 5), errors: { late: 3 } },
   ];
-  expect(errorsIn(samples)).toEqual({ late: 5, lost: 1 });
+  expect(sumErrors(samples)).toEqual({ late: 5, lost: 1 });
 });

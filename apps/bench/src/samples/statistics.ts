@@ -23,7 +23,7 @@ export function medianOf(samples: readonly Sample[], contender: string, metric: 
 }
 
 /** Combines two series repetition by repetition; repetitions that one of them lacks are left out. */
-export function paired(
+export function zipSeries(
   one: ReadonlyMap<number, number>,
   other: ReadonlyMap<number, number>,
   combine: (one: number, other: number) => number,
@@ -41,11 +41,11 @@ export function ratios(
   measured: ReadonlyMap<number, number>,
   against: ReadonlyMap<number, number>,
 ): ReadonlyMap<number, number> {
-  return paired(measured, against, (one, other) => one / other);
+  return zipSeries(measured, against, (one, other) => one / other);
 }
 
 /** The maximum of several series in each repetition. */
-export function greatest(all: readonly ReadonlyMap<number, number>[]): ReadonlyMap<number, number> {
+export function maxOfSeries(all: readonly ReadonlyMap<number, number>[]): ReadonlyMap<number, number> {
   const best = new Map<number, number>();
   for (const one of all) {
     for (const [repetition, value] of one) best.set(repetition, Math.max(value, best.get(repetition) ?? value));
@@ -54,7 +54,7 @@ export function greatest(all: readonly ReadonlyMap<number, number>[]): ReadonlyM
 }
 
 /** Sums the failed operations of samples or reports, by error. */
-export function errorsIn(samples: readonly Pick<Sample, "errors">[]): Readonly<Record<string, number>> {
+export function sumErrors(samples: readonly Pick<Sample, "errors">[]): Readonly<Record<string, number>> {
   const sums: Record<string, number> = {};
   for (const { errors } of samples) {
     for (const [label, count] of Object.entries(errors)) sums[label] = (sums[label] ?? 0) + count;

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Progress } from "@quorate/client";
-import { within } from "@quorate/demo";
+import { withTimeout } from "@quorate/demo";
 import type { StoreNode } from "../clusters/cluster.ts";
 import { type QuorateCluster, startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
-import { errorsIn } from "../samples/statistics.ts";
+import { sumErrors } from "../samples/statistics.ts";
 import { endpointsOf } from "../workloads/testbed.ts";
 import type { Cell } from "../workloads/cell.ts";
 
@@ -27,7 +27,7 @@ const FILLED_PER_SECOND_MIN = 500;
 const FILL_START_MS = 60_000;
 const WARM_UP_MS = 3_000;
 /** How long the load is measured before and after the change. */
-const ASIDE_MS = 15_000;
+const BASELINE_MS = 15_000;
 const CHANGE_MS = 900_000;
 
 /** Adds a fourth member to a cluster with `count` keys while clients put at a fixed rate. */
@@ -35,10 +35,10 @@ export function changeCell(count: number): Cell {
   return {
     id: changeId(count),
     title: `add a fourth member with ${count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
-    async run({ repetitions, note, say }) {
+    async run({ repetitions, note, log }) {
       const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
-        const sample = await sampleOf(count, repetition, say);
+        const sample = await measureSample(count, repetition, log);
         note(sample);
         samples.push(sample);
       }
@@ -47,12 +47,12 @@ export function changeCell(count: number): Cell {
   };
 }
 
-async function sampleOf(count: number, repetition: number, say: (line: string) => void): Promise<Sample> {
+async function measureSample(count: number, repetition: number, log: (line: string) => void): Promise<Sample> {
   const cluster = await startQuorate({ members: MEMBERS });
   const generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
   try {
     const keys = { prefix: "change", count };
-    say(`writing ${count} keys`);
+    log(`writing ${count} keys`);
     const withinMs = FILL_START_MS + (count * 1_000) / FILLED_PER_SECOND_MIN;
     await generator.preload({
       what: "put",
@@ -68,19 +68,19 @@ async function sampleOf(count: number, repetition: number, say: (line: string) =
       valueBytes: VALUE_BYTES,
       seed: repetition,
       warmUpMs: WARM_UP_MS,
-      measureMs: CHANGE_MS + 2 * ASIDE_MS,
+      measureMs: CHANGE_MS + 2 * BASELINE_MS,
     };
-    const newcomer = await cluster.standby(`n${MEMBERS + 1}`);
+    const newNode = await cluster.startStandby(`n${MEMBERS + 1}`);
     const [reports, { copyMs, totalMs }] = await Promise.all([
       generator.run(load),
-      changeUnder(generator, cluster, newcomer, say),
+      addMemberUnderLoad(generator, cluster, newNode, log),
     ]);
     const copied = { copyPerSecond: (count * 1_000) / copyMs, copyMs, changeMs: totalMs };
     return {
       contender: "quorate",
       repetition,
-      metrics: { ...copied, ...inPhases(reports) },
-      errors: errorsIn(reports),
+      metrics: { ...copied, ...metricsByPhase(reports) },
+      errors: sumErrors(reports),
     };
   } finally {
     await generator.close();
@@ -88,17 +88,17 @@ async function sampleOf(count: number, repetition: number, say: (line: string) =
   }
 }
 
-async function changeUnder(
+async function addMemberUnderLoad(
   generator: Generator,
   cluster: QuorateCluster,
-  newcomer: StoreNode,
-  say: (line: string) => void,
+  newNode: StoreNode,
+  log: (line: string) => void,
 ): Promise<{ readonly copyMs: number; readonly totalMs: number }> {
-  await sleep(WARM_UP_MS + ASIDE_MS);
-  generator.mark();
-  const times = await addMember(cluster, newcomer, say);
-  generator.mark();
-  await sleep(ASIDE_MS);
+  await sleep(WARM_UP_MS + BASELINE_MS);
+  generator.startInterval();
+  const times = await addMember(cluster, newNode, log);
+  generator.startInterval();
+  await sleep(BASELINE_MS);
   generator.stop();
   return times;
 }
@@ -107,18 +107,18 @@ async function changeUnder(
 async function addMember(
   cluster: QuorateCluster,
   { name, endpoint }: StoreNode,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<{ readonly copyMs: number; readonly totalMs: number }> {
   const client = connect({ endpoints: endpointsOf(cluster) });
   const startedAt = performance.now();
   const seenAt = new Map<Progress["phase"], number>();
   const onProgress = ({ phase, keysDone, keysTotal }: Progress): void => {
-    if (!seenAt.has(phase)) say(`${phase} (${keysDone} of ${keysTotal} keys)`);
+    if (!seenAt.has(phase)) log(`${phase} (${keysDone} of ${keysTotal} keys)`);
     seenAt.set(phase, seenAt.get(phase) ?? performance.now());
   };
   try {
     const change = client.addMember(name, endpoint, { onProgress, timeoutMs: CHANGE_MS });
-    await within("the membership change", CHANGE_MS, change);
+    await withTimeout("the membership change", CHANGE_MS, change);
   } finally {
     client.close();
   }
@@ -130,7 +130,7 @@ async function addMember(
   return { copyMs: copyTo - copyFrom, totalMs: endedAt - startedAt };
 }
 
-function inPhases(reports: readonly LoadReport[]): Readonly<Record<string, number>> {
+function metricsByPhase(reports: readonly LoadReport[]): Readonly<Record<string, number>> {
   const names = ["before", "during", "after"];
   const entries = names.flatMap((name, index): [string, number][] => {
     const report = reports[index];

@@ -5,7 +5,7 @@ import { startEtcd } from "../clusters/etcd.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
-import { createRelays, type Relays } from "../relays/relays.ts";
+import { createPeerProxies, type PeerProxies } from "../relays/relays.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
@@ -39,7 +39,7 @@ export function faultsCell(): Cell {
       const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         for (const system of systems) {
-          const sample = await sampleOf(system, repetition);
+          const sample = await measureSample(system, repetition);
           note(sample);
           samples.push(sample);
         }
@@ -49,17 +49,19 @@ export function faultsCell(): Cell {
   };
 }
 
-async function sampleOf(system: System, repetition: number): Promise<Sample> {
-  const relays = createRelays();
-  const options = { members: MEMBERS, relays };
+async function measureSample(system: System, repetition: number): Promise<Sample> {
+  const proxies = createPeerProxies();
+  const options = { members: MEMBERS, relays: proxies };
   const cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
   const metrics: Record<string, number> = {};
   const errors: Record<string, number> = {};
   try {
-    await runUnder(cluster, await victimOf(cluster, repetition), repetition, FIRST_LOAD_MS);
+    await runLoadWithFault(cluster, await pickVictim(cluster, repetition), repetition, FIRST_LOAD_MS);
     for (const fault of faults) {
-      const victim = await victimOf(cluster, repetition);
-      const report = await runUnder(cluster, victim, repetition, MEASURE_MS, () => begin(fault, victim, relays));
+      const victim = await pickVictim(cluster, repetition);
+      const report = await runLoadWithFault(cluster, victim, repetition, MEASURE_MS, () =>
+        injectFault(fault, victim, proxies),
+      );
       metrics[`${fault}GapMs`] = report.longestGapMs;
       metrics[`${fault}SilenceMs`] = report.longestSilenceMs;
       metrics[`${fault}PerSecond`] = report.operations / report.seconds;
@@ -68,22 +70,22 @@ async function sampleOf(system: System, repetition: number): Promise<Sample> {
         const name = `${fault}: ${label}`;
         errors[name] = (errors[name] ?? 0) + count;
       }
-      await heal(fault, victim, relays);
+      await heal(fault, victim, proxies);
     }
   } finally {
     await cluster.close();
-    relays.close();
+    proxies.close();
   }
   return { contender: system, repetition, metrics, errors };
 }
 
 /** The leader if there is one; otherwise a different node in each repetition. */
-async function victimOf(cluster: StoreCluster, repetition: number): Promise<StoreNode> {
+async function pickVictim(cluster: StoreCluster, repetition: number): Promise<StoreNode> {
   if (cluster.system === "etcd") return await cluster.leader();
   return nodeNamed(cluster, `n${(repetition % MEMBERS) + 1}`);
 }
 
-async function runUnder(
+async function runLoadWithFault(
   cluster: StoreCluster,
   victim: StoreNode,
   seed: number,
@@ -115,14 +117,14 @@ async function runUnder(
   }
 }
 
-async function begin(fault: Fault, victim: StoreNode, relays: Relays): Promise<void> {
+async function injectFault(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {
   switch (fault) {
     case "calm":
       return;
     case "pause":
       return victim.pause();
     case "isolate":
-      return relays.isolate(victim.name);
+      return proxies.isolate(victim.name);
     case "kill":
       return await victim.kill();
     default:
@@ -130,8 +132,8 @@ async function begin(fault: Fault, victim: StoreNode, relays: Relays): Promise<v
   }
 }
 
-async function heal(fault: Fault, victim: StoreNode, relays: Relays): Promise<void> {
+async function heal(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {
   if (fault === "pause") victim.resume();
-  if (fault === "isolate") relays.rejoin();
+  if (fault === "isolate") proxies.heal();
   if (fault === "pause" || fault === "isolate") await sleep(HEAL_MS);
 }

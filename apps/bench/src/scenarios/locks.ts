@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError, connect } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { cpuSecondsOf } from "../clusters/process.ts";
+import { totalCpuSeconds } from "../clusters/process.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
@@ -34,10 +34,10 @@ export function handoverCell(): Cell {
       withCluster(async (cluster, clients) => {
         const samples: Sample[] = [];
         // Warms up the JIT, so that the first queue length is not at a disadvantage.
-        await handovers(cluster, clients, "warm-up", 70);
+        await measureHandovers(cluster, clients, "warm-up", 70);
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           for (const waiters of waiterCounts) {
-            const measured = await handovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
+            const measured = await measureHandovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
             const sample = { contender: handoverContender(waiters), repetition, ...measured };
             note(sample);
             samples.push(sample);
@@ -53,21 +53,21 @@ export function reclaimCell(names: number): Cell {
   return {
     id: "locks/reclaim",
     title: `registers left after ${names} distinct locks`,
-    run: ({ note, say }) =>
+    run: ({ note, log }) =>
       withCluster(async (cluster, clients) => {
-        const baseline = await registersOf(cluster, clients);
+        const baseline = await countRegisters(cluster, clients);
         const startedAt = performance.now();
         let next = 0;
         await inParallel(NAMES_IN_FLIGHT, clients, async (client) => {
           while (next < names) await (await client.lock(`name/${next++}`, { ttlMs: TTL_MS })).release();
         });
         const releasedAt = performance.now();
-        let registers = await registersOf(cluster, clients);
-        say(`${baseline} registers before the first lock, ${registers} after the last`);
+        let registers = await countRegisters(cluster, clients);
+        log(`${baseline} registers before the first lock, ${registers} after the last`);
         // One register remains for the whole cluster: the floor of the fencing tokens.
         while (registers > baseline + 1 && performance.now() - releasedAt < RECLAIMED_WITHIN_MS) {
           await sleep(250);
-          registers = await registersOf(cluster, clients);
+          registers = await countRegisters(cluster, clients);
         }
         const metrics = {
           perSecond: (1_000 * names) / (releasedAt - startedAt),
@@ -81,25 +81,25 @@ export function reclaimCell(names: number): Cell {
   };
 }
 
-async function handovers(
+async function measureHandovers(
   cluster: StoreCluster,
   clients: readonly Client[],
   name: string,
   waiters: number,
 ): Promise<Pick<Sample, "metrics" | "errors">> {
   const pids = [process.pid, ...cluster.nodes.map(({ pid }) => pid)];
-  const marks: { readonly seconds: number; readonly atMs: number }[] = [];
-  const mark = async (): Promise<void> =>
-    void marks.push({ seconds: await cpuSecondsOf(pids), atMs: performance.now() });
+  const checkpoints: { readonly seconds: number; readonly atMs: number }[] = [];
+  const recordCheckpoint = async (): Promise<void> =>
+    void checkpoints.push({ seconds: await totalCpuSeconds(pids), atMs: performance.now() });
   const stop = new AbortController();
   let count = 0;
   const errors: Record<string, number> = {};
-  const takeTurn = async (client: Client): Promise<void> => {
+  const acquireAndRelease = async (client: Client): Promise<void> => {
     await using _lock = await client.lock(name, { ttlMs: TTL_MS, signal: stop.signal });
     const turn = count++;
-    if (turn === 0) await untilQueued(cluster, name, waiters);
-    if (turn === UNMEASURED_HANDOVERS || turn === UNMEASURED_HANDOVERS + HANDOVERS) await mark();
-    if (marks.length === 2) stop.abort();
+    if (turn === 0) await waitForWaiters(cluster, name, waiters);
+    if (turn === UNMEASURED_HANDOVERS || turn === UNMEASURED_HANDOVERS + HANDOVERS) await recordCheckpoint();
+    if (checkpoints.length === 2) stop.abort();
   };
   const onError = (error: unknown): void => {
     if (stop.signal.aborted) return;
@@ -107,10 +107,10 @@ async function handovers(
     errors[error.reason] = (errors[error.reason] ?? 0) + 1;
   };
   await inParallel(waiters + 1, clients, async (client) => {
-    while (!stop.signal.aborted) await takeTurn(client).catch(onError);
+    while (!stop.signal.aborted) await acquireAndRelease(client).catch(onError);
   });
-  await untilQueued(cluster, name, 0);
-  const [from, to] = marks;
+  await waitForWaiters(cluster, name, 0);
+  const [from, to] = checkpoints;
   if (from === undefined || to === undefined) throw new Error("the measurement ended early");
   const metrics = {
     perSecond: (1_000 * HANDOVERS) / (to.atMs - from.atMs),
@@ -119,7 +119,7 @@ async function handovers(
   return { metrics, errors };
 }
 
-async function untilQueued({ nodes }: StoreCluster, name: string, waiters: number): Promise<void> {
+async function waitForWaiters({ nodes }: StoreCluster, name: string, waiters: number): Promise<void> {
   const url = new URL(`/v1/locks/${encodeURIComponent(name)}`, nodes[0]?.metricsUrl);
   for (const until = performance.now() + 60_000; performance.now() < until; await sleep(100)) {
     const response = await fetch(url, { signal: AbortSignal.timeout(10_000) });
@@ -129,7 +129,7 @@ async function untilQueued({ nodes }: StoreCluster, name: string, waiters: numbe
 }
 
 /** The number of registers in the largest store. */
-async function registersOf({ nodes }: StoreCluster, [client]: readonly Client[]): Promise<number> {
+async function countRegisters({ nodes }: StoreCluster, [client]: readonly Client[]): Promise<number> {
   const all = await Promise.all(nodes.map(async ({ endpoint }) => (await client?.status(endpoint))?.registers ?? 0));
   return Math.max(...all);
 }

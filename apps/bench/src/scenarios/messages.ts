@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError, connect } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { totalOf, workOf } from "../clusters/counters.ts";
-import { cpuSecondsOf } from "../clusters/process.ts";
+import { scrapeMetricTotal, scrapeReplicationWork } from "../clusters/counters.ts";
+import { totalCpuSeconds } from "../clusters/process.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 /** A workload in which each request makes one instance send a message to another. */
-export interface Messaging {
+export interface MessageWorkload {
   readonly id: string;
   readonly title: string;
   readonly senders: number;
@@ -17,7 +17,7 @@ export interface Messaging {
 }
 
 /** The message workloads. */
-export const messagings: readonly Messaging[] = [
+export const messageWorkloads: readonly MessageWorkload[] = [
   { id: "messages/spread", title: "10,000 receivers", senders: 10_000, receivers: 10_000, wantsReply: false },
   { id: "messages/hot", title: "5 receivers", senders: 10_000, receivers: 5, wantsReply: false },
   { id: "messages/replies", title: "5 receivers that reply", senders: 10_000, receivers: 5, wantsReply: true },
@@ -42,7 +42,7 @@ const backlogs = [undelivered, "quorate_proposer_pending", "quorate_store_tombst
 type Operation = (client: Client) => Promise<unknown>;
 
 /** Compares messages, from the request that sends one until it is applied, with transactions on the same two keys. */
-export function messageCell({ id, title, senders, receivers, wantsReply }: Messaging): Cell {
+export function messageCell({ id, title, senders, receivers, wantsReply }: MessageWorkload): Cell {
   const pick = (prefix: string, count: number): string => `${prefix}${Math.floor(Math.random() * count)}`;
   const send: Operation = (client) =>
     client.machine("mailbox", pick("s", senders)).execute("send", { to: pick("r", receivers), wantsReply });
@@ -77,10 +77,10 @@ export function idleCell(instances: number): Cell {
   return {
     id: idleId,
     title: `work of an idle cluster with ${instances} instances`,
-    run: ({ note, say }) =>
+    run: ({ note, log }) =>
       withCluster(async (cluster, clients) => {
-        const empty = await idleUsage(cluster);
-        say(`creating ${instances} instances`);
+        const empty = await measureIdleUsage(cluster);
+        log(`creating ${instances} instances`);
         let next = 0;
         await inParallel(clients, async (client) => {
           while (next < instances) {
@@ -90,7 +90,7 @@ export function idleCell(instances: number): Cell {
         });
         const samples = [
           { contender: "quorate, empty", repetition: 1, metrics: empty, errors: {} },
-          { contender: "quorate", repetition: 1, metrics: await idleUsage(cluster), errors: {} },
+          { contender: "quorate", repetition: 1, metrics: await measureIdleUsage(cluster), errors: {} },
         ];
         for (const sample of samples) note(sample);
         return samples;
@@ -98,11 +98,11 @@ export function idleCell(instances: number): Cell {
   };
 }
 
-async function idleUsage(cluster: StoreCluster): Promise<Sample["metrics"]> {
-  await drained(cluster, backlogs);
-  const operations = () => totalOf(cluster, "quorate_proposer_requests_total");
+async function measureIdleUsage(cluster: StoreCluster): Promise<Sample["metrics"]> {
+  await waitUntilDrained(cluster, backlogs);
+  const operations = () => scrapeMetricTotal(cluster, "quorate_proposer_requests_total");
   const before = await operations();
-  const { rounds, cpuSeconds, seconds } = await usageOf(cluster, () => sleep(IDLE_MS));
+  const { rounds, cpuSeconds, seconds } = await measureUsage(cluster, () => sleep(IDLE_MS));
   return {
     roundsPerSecond: rounds / seconds,
     operationsPerSecond: ((await operations()) - before) / seconds,
@@ -120,7 +120,7 @@ async function measure(
 ): Promise<Pick<Sample, "metrics" | "errors">> {
   const errors: Record<string, number> = {};
   let [count, drainMs] = [0, 0];
-  const { rounds, syncs, cpuSeconds, seconds } = await usageOf(cluster, async () => {
+  const { rounds, syncs, cpuSeconds, seconds } = await measureUsage(cluster, async () => {
     const endsAt = performance.now() + ms;
     await inParallel(clients, async (client) => {
       while (performance.now() < endsAt) {
@@ -133,7 +133,7 @@ async function measure(
         }
       }
     });
-    drainMs = await drained(cluster, [undelivered]);
+    drainMs = await waitUntilDrained(cluster, [undelivered]);
   });
   const metrics = {
     perSecond: count / seconds,
@@ -147,10 +147,10 @@ async function measure(
 }
 
 /** Waits until each of these gauges in turn is zero on all nodes, and resolves with the time that took. */
-async function drained(cluster: StoreCluster, gauges: readonly string[]): Promise<number> {
+async function waitUntilDrained(cluster: StoreCluster, gauges: readonly string[]): Promise<number> {
   const startedAt = performance.now();
   for (const gauge of gauges) {
-    while ((await totalOf(cluster, gauge)) > 0) {
+    while ((await scrapeMetricTotal(cluster, gauge)) > 0) {
       if (performance.now() - startedAt > DRAINED_WITHIN_MS) throw new Error(`${gauge} did not reach 0 in 2 minutes`);
       await sleep(POLL_MS);
     }
@@ -158,15 +158,19 @@ async function drained(cluster: StoreCluster, gauges: readonly string[]): Promis
   return performance.now() - startedAt;
 }
 
-async function usageOf(
+async function measureUsage(
   cluster: StoreCluster,
   task: () => Promise<void>,
 ): Promise<Readonly<Record<"rounds" | "syncs" | "cpuSeconds" | "seconds", number>>> {
   const pids = cluster.nodes.map(({ pid }) => pid);
-  const [before, cpuBefore, startedAt] = [await workOf(cluster), await cpuSecondsOf(pids), performance.now()];
+  const [before, cpuBefore, startedAt] = [
+    await scrapeReplicationWork(cluster),
+    await totalCpuSeconds(pids),
+    performance.now(),
+  ];
   await task();
   const seconds = (performance.now() - startedAt) / 1_000;
-  const [after, cpuSeconds] = [await workOf(cluster), (await cpuSecondsOf(pids)) - cpuBefore];
+  const [after, cpuSeconds] = [await scrapeReplicationWork(cluster), (await totalCpuSeconds(pids)) - cpuBefore];
   return { rounds: after.rounds - before.rounds, syncs: after.syncs - before.syncs, cpuSeconds, seconds };
 }
 

@@ -19,7 +19,7 @@ const WARM_UP_MS = 3_000;
  * The intervals of the load: with all members, with one down until it has missed 1,000 writes, and after it rejoins.
  */
 const BEFORE_MS = 10_000;
-const AWAY_MS = 500;
+const DOWNTIME_MS = 500;
 const DURING_MS = 10_000;
 const START_MS = 60_000;
 const POLL_MS = 100;
@@ -32,13 +32,13 @@ export function repairCell(): Cell {
   return {
     id: repairId,
     title: `catch-up of a rejoining member, ${KEYS.count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
-    async run({ repetitions, note, say }) {
+    async run({ repetitions, note, log }) {
       const cluster = await startQuorate({ members: 3 });
       let generator: Generator | undefined;
       try {
         const endpoints = ["n1", "n2"].map((name) => nodeNamed(cluster, name).endpoint);
         generator = await startGenerator([{ kind: "session", endpoints }]);
-        say(`writing ${KEYS.count} keys`);
+        log(`writing ${KEYS.count} keys`);
         const preload = { what: "put", keys: KEYS, valueBytes: VALUE_BYTES, inFlight: FILL_IN_FLIGHT } as const;
         await generator.preload({ ...preload, withinMs: FILL_MS });
         const samples: Sample[] = [];
@@ -51,9 +51,9 @@ export function repairCell(): Cell {
             valueBytes: VALUE_BYTES,
             seed: repetition,
             warmUpMs: WARM_UP_MS,
-            measureMs: BEFORE_MS + 2 * (AWAY_MS + START_MS + DURING_MS),
+            measureMs: BEFORE_MS + 2 * (DOWNTIME_MS + START_MS + DURING_MS),
           });
-          const [parts, wholeMs] = await Promise.all([load, leaveAndReturnTwice(cluster, victim, generator)]);
+          const [parts, wholeMs] = await Promise.all([load, killAndRestartTwice(cluster, victim, generator)]);
           const [before, , unrepaired, away, repaired] = parts;
           if (before === undefined || unrepaired === undefined || away === undefined || repaired === undefined) {
             throw new Error("some measurement intervals of the load are missing");
@@ -84,26 +84,26 @@ export function repairCell(): Cell {
 }
 
 /** Resolves with the catch-up time of the second rejoin. */
-async function leaveAndReturnTwice(
+async function killAndRestartTwice(
   cluster: QuorateCluster,
   victim: { node: QuorateCluster["nodes"][number] },
   generator: Generator,
 ): Promise<number> {
-  const leaveAndReturn = async (isRepaired: boolean) => {
-    generator.mark();
+  const killAndRestart = async (isRepaired: boolean) => {
+    generator.startInterval();
     await victim.node.kill();
-    await sleep(AWAY_MS);
-    victim.node = await cluster.again(victim.node, isRepaired);
-    generator.mark();
+    await sleep(DOWNTIME_MS);
+    victim.node = await cluster.restart(victim.node, isRepaired);
+    generator.startInterval();
   };
   await sleep(WARM_UP_MS + BEFORE_MS);
-  await leaveAndReturn(false);
+  await killAndRestart(false);
   await sleep(DURING_MS);
-  await leaveAndReturn(true);
+  await killAndRestart(true);
   const { endpoint } = victim.node;
   const client = connect({ endpoints: [endpoint] });
   try {
-    const [wholeMs] = await Promise.all([untilWhole(client, endpoint), sleep(DURING_MS)]);
+    const [wholeMs] = await Promise.all([waitUntilCaughtUp(client, endpoint), sleep(DURING_MS)]);
     return wholeMs;
   } finally {
     client.close();
@@ -112,7 +112,7 @@ async function leaveAndReturnTwice(
 }
 
 /** Resolves with the time until the member reports that it has caught up. */
-async function untilWhole(client: Client, endpoint: string): Promise<number> {
+async function waitUntilCaughtUp(client: Client, endpoint: string): Promise<number> {
   const startedAt = performance.now();
   for (;;) {
     const { storeId, standings } = await client.status(endpoint);

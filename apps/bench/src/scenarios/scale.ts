@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { type Memory, memoryOf } from "../clusters/process.ts";
+import { type Memory, readMemoryUsage } from "../clusters/process.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Sample } from "../samples/sample.ts";
@@ -47,14 +47,14 @@ export function scaleCell(count: number): Cell {
     id: scaleId(count),
     title: `${count} vs ${BASE} keys of ${VALUE_BYTES} B: put throughput and node memory`,
     async run(context) {
-      requireSpace(count, context.say);
+      requireSpace(count, context.log);
       const prepared: Prepared[] = [];
       const samples: Sample[] = [];
       try {
-        for (const each of [BASE, count]) prepared.push(await filled(each, context.say));
+        for (const each of [BASE, count]) prepared.push(await startPreloadedCluster(each, context.log));
         for (let repetition = 1; repetition <= context.repetitions; repetition++) {
           for (const one of prepared) {
-            const sample = await sampleOf(one, repetition, context);
+            const sample = await measureSample(one, repetition, context);
             context.note(sample);
             samples.push(sample);
           }
@@ -67,12 +67,12 @@ export function scaleCell(count: number): Cell {
   };
 }
 
-async function filled(count: number, say: (line: string) => void): Promise<Prepared> {
+async function startPreloadedCluster(count: number, log: (line: string) => void): Promise<Prepared> {
   const cluster = await startQuorate({ members: MEMBERS });
   let generator: Generator | undefined;
   try {
     generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
-    say(`writing ${count} keys`);
+    log(`writing ${count} keys`);
     const { operations, seconds } = await generator.preload({
       what: "put",
       keys: { prefix: "scale", count },
@@ -88,7 +88,7 @@ async function filled(count: number, say: (line: string) => void): Promise<Prepa
   }
 }
 
-async function sampleOf(
+async function measureSample(
   { count, cluster, generator, fillPerSecond }: Prepared,
   repetition: number,
   { warmUpMs, measureMs }: Context,
@@ -97,19 +97,19 @@ async function sampleOf(
   const load = { operation: "put", pace, keys: { prefix: "scale", count }, valueBytes: VALUE_BYTES } as const;
   const [report] = await generator.run({ ...load, seed: repetition, warmUpMs, measureMs });
   if (report === undefined) throw new Error("the load generator returned no result");
-  const memory = await Promise.all(cluster.nodes.map(({ pid }) => memoryOf(pid)));
-  const metrics = { ...loadMetrics(report), fillPerSecond, ...largestOf(memory) };
+  const memory = await Promise.all(cluster.nodes.map(({ pid }) => readMemoryUsage(pid)));
+  const metrics = { ...loadMetrics(report), fillPerSecond, ...peakMemory(memory) };
   return { contender: scaleContender(count), repetition, metrics, errors: report.errors };
 }
 
 /** The largest resident memory of any node, with and without file mappings. */
-function largestOf(memory: readonly Memory[]): { readonly residentMiB: number; readonly ownMiB: number } {
+function peakMemory(memory: readonly Memory[]): { readonly residentMiB: number; readonly ownMiB: number } {
   const residentMiB = Math.max(...memory.map((one) => one.residentMiB));
   return { residentMiB, ownMiB: Math.max(...memory.map((one) => one.residentMiB - one.mappedMiB)) };
 }
 
 /** Throws unless the temporary directory has space for `count` keys on every node. */
-function requireSpace(count: number, say: (line: string) => void): void {
+function requireSpace(count: number, log: (line: string) => void): void {
   const needed = count * DISK_BYTES_PER_KEY * MEMBERS;
   const { bavail, bsize } = statfsSync(tmpdir());
   const [wanted, free] = [needed, bavail * bsize].map((bytes) => `${(bytes / 1024 ** 3).toFixed(1)} GiB`);
@@ -118,5 +118,5 @@ function requireSpace(count: number, say: (line: string) => void): void {
       `${count} keys may need ${wanted} in ${tmpdir()}, but only ${free} are free; set TMPDIR to a larger disk`,
     );
   }
-  say(`${count} keys may need ${wanted} in ${tmpdir()}; ${free} are free`);
+  log(`${count} keys may need ${wanted} in ${tmpdir()}; ${free} are free`);
 }

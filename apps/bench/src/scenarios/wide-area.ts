@@ -5,7 +5,7 @@ import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
-import { createRelays, type Relays } from "../relays/relays.ts";
+import { createPeerProxies, type PeerProxies } from "../relays/relays.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
@@ -24,7 +24,7 @@ const roundTrips: readonly (readonly [one: Region, other: Region, ms: number])[]
 export const wideAreaId = "wide-area";
 
 /** The round trip from a region to the nearest other one, in ms. */
-export function nearestMs(region: Region): number {
+export function nearestRoundTripMs(region: Region): number {
   return Math.min(...roundTrips.filter(([one, other]) => one === region || other === region).map(([, , ms]) => ms));
 }
 
@@ -38,12 +38,12 @@ export function wideAreaCell(): Cell {
   return {
     id: wideAreaId,
     title: "read-modify-write from each of three regions, with round-trip times of 21.8, 169 and 189.2 ms",
-    async run({ repetitions, tools, note, say }) {
+    async run({ repetitions, tools, note, log }) {
       const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
       const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         for (const system of systems) {
-          const sample = await sampleOf(system, repetition, say);
+          const sample = await measureSample(system, repetition, log);
           note(sample);
           samples.push(sample);
         }
@@ -53,15 +53,15 @@ export function wideAreaCell(): Cell {
   };
 }
 
-async function sampleOf(system: System, repetition: number, say: (line: string) => void): Promise<Sample> {
-  const relays = createRelays();
-  const options = { members: regions.length, relays };
+async function measureSample(system: System, repetition: number, log: (line: string) => void): Promise<Sample> {
+  const proxies = createPeerProxies();
+  const options = { members: regions.length, relays: proxies };
   const cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
   try {
-    spread(cluster, relays);
+    applyRegionDelays(cluster, proxies);
     await sleep(SETTLE_MS);
-    if (system === "etcd") say(`etcd's leader is in ${await leadingRegion(cluster)}`);
-    const results = await Promise.all(regions.map((region, index) => modifyIn(region, cluster, index)));
+    if (system === "etcd") log(`etcd's leader is in ${await leadingRegion(cluster)}`);
+    const results = await Promise.all(regions.map((region, index) => measureRegion(region, cluster, index)));
     return {
       contender: system,
       repetition,
@@ -70,13 +70,13 @@ async function sampleOf(system: System, repetition: number, say: (line: string) 
     };
   } finally {
     await cluster.close();
-    relays.close();
+    proxies.close();
   }
 }
 
-function spread({ nodes }: StoreCluster, relays: Relays): void {
-  const nameIn = (region: Region): string => nodes[regions.indexOf(region)]?.name ?? "";
-  for (const [one, other, ms] of roundTrips) relays.delay(nameIn(one), nameIn(other), ms / 2);
+function applyRegionDelays({ nodes }: StoreCluster, proxies: PeerProxies): void {
+  const nodeNameInRegion = (region: Region): string => nodes[regions.indexOf(region)]?.name ?? "";
+  for (const [one, other, ms] of roundTrips) proxies.delay(nodeNameInRegion(one), nodeNameInRegion(other), ms / 2);
 }
 
 async function leadingRegion(cluster: StoreCluster): Promise<Region | undefined> {
@@ -84,7 +84,7 @@ async function leadingRegion(cluster: StoreCluster): Promise<Region | undefined>
   return regions[cluster.nodes.findIndex((node) => node.name === name)];
 }
 
-async function modifyIn(
+async function measureRegion(
   region: Region,
   { nodes, system }: StoreCluster,
   index: number,

@@ -1,6 +1,6 @@
 import type { Cell } from "./cell.ts";
-import { contenders, keysOf, type Task } from "./contenders.ts";
-import { takeTurns } from "./throughput.ts";
+import { contenders, keyOwnerByContender, type Task } from "./contenders.ts";
+import { measureInterleaved } from "./throughput.ts";
 
 /** A workload that applications are built from, run by one client per node against both systems. */
 export interface Application extends Pick<Task, "operation" | "inFlight" | "background"> {
@@ -67,12 +67,12 @@ export function applicationCell({ id, title, keys, ...task }: Omit<Application, 
     id,
     title: `${title}, ${task.inFlight} in flight`,
     run: (context) =>
-      takeTurns(
+      measureInterleaved(
         context,
         { ...task, valueBytes: VALUE_BYTES },
         (contender) => {
-          const user = keysOf[contender];
-          return context.testbed.named({ prefix: `${user}/${id}`, count: keys }, VALUE_BYTES, user);
+          const user = keyOwnerByContender[contender];
+          return context.testbed.preloadNamedKeys({ prefix: `${user}/${id}`, count: keys }, VALUE_BYTES, user);
         },
         context.tools.etcd === undefined ? ours : [...ours, etcd3Clients],
       ),

@@ -29,5 +29,5 @@ export interface Context {
   /** Reports a sample as soon as it is measured. */
   readonly note: (sample: Sample) => void;
   /** Prints a progress message. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }

@@ -1,13 +1,18 @@
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { type Served, servedBy, type Work, workOf } from "../clusters/counters.ts";
-import { cpuSecondsOf } from "../clusters/process.ts";
+import {
+  type RequestCounts,
+  scrapeRequestCounts,
+  type ReplicationWork,
+  scrapeReplicationWork,
+} from "../clusters/counters.ts";
+import { totalCpuSeconds } from "../clusters/process.ts";
 import type { DriverKind } from "../generators/driver.ts";
 import { runH2load } from "../generators/h2load.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
-import { etcdCalls, isPlain, PLAIN_PROCESSES, quorateCalls } from "./plain-calls.ts";
+import { etcdCalls, isSingleRequest, H2LOAD_PROCESSES, quorateCalls } from "./plain-calls.ts";
 
 /** The participants of a cell. Each is one system under one load generator. */
 export const contenders = {
@@ -29,7 +34,7 @@ export const contenders = {
 export type Contender = (typeof contenders)[keyof typeof contenders];
 
 /** The kind of client whose keys each contender uses. */
-export const keysOf: Readonly<Record<Contender, DriverKind>> = {
+export const keyOwnerByContender: Readonly<Record<Contender, DriverKind>> = {
   [contenders.quorateSession]: "session",
   [contenders.quorateSessions]: "sessions",
   [contenders.quorateUnary]: "unary",
@@ -56,7 +61,7 @@ export function contendersFor(
   { tools }: Pick<Context, "tools">,
 ): readonly Contender[] {
   const { etcdH2load, etcdH2loadAlone, etcdUnary, quorateH2load, quorateSession, quorateUnary } = contenders;
-  const isForH2load = tools.h2load !== undefined && isPlain(operation);
+  const isForH2load = tools.h2load !== undefined && isSingleRequest(operation);
   const isPlainForBoth = isForH2load && (operation === "put" || operation === "get");
   // The two systems alternate, so that drift over time affects both.
   return [
@@ -75,7 +80,7 @@ export async function measure(context: Context, contender: Contender, task: Task
     case "quorate h2load":
     case "etcd h2load":
     case "etcd h2load alone":
-      return await measurePlain(context, contender, task);
+      return await measureWithH2load(context, contender, task);
     case "quorate grpc-js":
       return await measureDriver(context, "unary", await context.testbed.quorate(), task);
     case "quorate session":
@@ -102,7 +107,7 @@ async function measureDriver(
   const generator = await testbed.generator(kind);
   const pace = { kind: "closed", inFlight } as const;
   const load: Load = { ...what, pace, seed: repetition, warmUpMs, measureMs };
-  const { result, usage } = await watched(cluster, () => generator.run(load));
+  const { result, usage } = await measureUsage(cluster, () => generator.run(load));
   const [report] = result;
   if (report === undefined) throw new Error("the load generator returned no result");
   const metrics = loadMetrics(report);
@@ -122,24 +127,24 @@ export function loadMetrics(report: LoadReport): Readonly<Record<string, number>
   };
 }
 
-async function measurePlain(
+async function measureWithH2load(
   { testbed, warmUpMs, measureMs }: Context,
   contender: "quorate h2load" | "etcd h2load" | "etcd h2load alone",
   { operation, inFlight, valueBytes, keys }: Task,
 ): Promise<Measured> {
   const isEtcd = contender !== "quorate h2load";
-  const processes = contender === "etcd h2load alone" ? 1 : Math.min(inFlight, PLAIN_PROCESSES);
+  const processes = contender === "etcd h2load alone" ? 1 : Math.min(inFlight, H2LOAD_PROCESSES);
   const cluster = await (isEtcd ? testbed.etcd() : testbed.quorate());
   const value = Buffer.alloc(valueBytes, "v");
   const calls = isEtcd
     ? etcdCalls(operation, await cluster.leader(), keys, value)
     : quorateCalls(operation, cluster.nodes, keys, value);
   if (calls === undefined) throw new Error(`h2load does not support ${operation}`);
-  const before = await servedBy(cluster);
-  const { result, usage } = await watched(cluster, () =>
+  const before = await scrapeRequestCounts(cluster);
+  const { result, usage } = await measureUsage(cluster, () =>
     runH2load({ calls: calls.slice(0, processes), inFlight, warmUpMs, measureMs }),
   );
-  const errors = plainErrors(result, before, await servedBy(cluster), inFlight);
+  const errors = countH2loadErrors(result, before, await scrapeRequestCounts(cluster), inFlight);
   const { perSecond, meanMs, maxMs } = result;
   const failed = Object.values(errors).reduce((sum, count) => sum + count, 0);
   return { metrics: { perSecond, failed, meanMs, maxMs, processes, ...perOperation(usage, perSecond) }, errors };
@@ -149,10 +154,10 @@ async function measurePlain(
  * h2load counts gRPC errors as successes, so the nodes' metrics are checked too. Requests that were in flight when
  * h2load disconnected may count as failed there.
  */
-export function plainErrors(
+export function countH2loadErrors(
   { failed, requests }: { readonly failed: number; readonly requests: number },
-  before: Served,
-  after: Served,
+  before: RequestCounts,
+  after: RequestCounts,
   inFlight: number,
 ): Readonly<Record<string, number>> {
   const errors = {
@@ -164,22 +169,22 @@ export function plainErrors(
 }
 
 /** The resources that a cluster used per second: CPU cores in total, and the work of an average node. */
-interface Usage extends Work {
+interface Usage extends ReplicationWork {
   readonly cores: number;
 }
 
 /** Runs `act` and measures the cluster's resource usage meanwhile. */
-async function watched<Result>(
+async function measureUsage<Result>(
   cluster: StoreCluster,
   act: () => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly usage: Usage }> {
   const pids = cluster.nodes.map(({ pid }) => pid);
-  const before = await workOf(cluster);
-  const [usedBefore, startedAt] = [await cpuSecondsOf(pids), performance.now()];
+  const before = await scrapeReplicationWork(cluster);
+  const [usedBefore, startedAt] = [await totalCpuSeconds(pids), performance.now()];
   const result = await act();
   const seconds = (performance.now() - startedAt) / 1_000;
-  const cores = ((await cpuSecondsOf(pids)) - usedBefore) / seconds;
-  const after = await workOf(cluster);
+  const cores = ((await totalCpuSeconds(pids)) - usedBefore) / seconds;
+  const after = await scrapeReplicationWork(cluster);
   const [rounds, syncs] = [(after.rounds - before.rounds) / seconds, (after.syncs - before.syncs) / seconds];
   return { result, usage: { cores, rounds, syncs } };
 }

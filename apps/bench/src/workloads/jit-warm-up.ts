@@ -15,12 +15,12 @@ export async function warmUpJit(
   keysFor: (contender: Contender) => Promise<Keys>,
   contenders: readonly Contender[],
 ): Promise<void> {
-  const { testbed, jitWarmUpMs, say } = context;
+  const { testbed, jitWarmUpMs, log } = context;
   if (jitWarmUpMs === 0) return;
   const inFlight = Math.max(IN_FLIGHT_MIN, task.inFlight);
   for (const contender of contenders) {
-    if (!testbed.isFirst(`${contender}: ${task.operation}`)) continue;
-    say(`  warming up ${contender}`);
+    if (!testbed.isFirstUse(`${contender}: ${task.operation}`)) continue;
+    log(`  warming up ${contender}`);
     const keys = await keysFor(contender);
     await measure({ ...context, warmUpMs: 0, measureMs: jitWarmUpMs }, contender, {
       ...task,

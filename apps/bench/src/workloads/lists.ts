@@ -1,6 +1,6 @@
 import type { Cell } from "./cell.ts";
-import { keysOf } from "./contenders.ts";
-import { takeTurns } from "./throughput.ts";
+import { keyOwnerByContender } from "./contenders.ts";
+import { measureInterleaved } from "./throughput.ts";
 
 /** The list lengths to measure. */
 export const listedKeys: readonly number[] = [10, 1_000, 100_000];
@@ -21,12 +21,16 @@ export function listCell(count: number): Cell {
     title: `list of ${count} keys of ${VALUE_BYTES} B, sequential`,
     run: (context) =>
       // No warm-up, because it would end in the middle of a list.
-      takeTurns(
+      measureInterleaved(
         { ...context, warmUpMs: 0, jitWarmUpMs: 0 },
         { operation: "all", inFlight: 1, valueBytes: VALUE_BYTES, lastMs: LAST_MS },
         // The keys are never written again, so it does not matter which client wrote them.
         (contender) =>
-          context.testbed.named({ prefix: id, count }, VALUE_BYTES, keysOf[contender] === "etcd" ? "etcd" : "session"),
+          context.testbed.preloadNamedKeys(
+            { prefix: id, count },
+            VALUE_BYTES,
+            keyOwnerByContender[contender] === "etcd" ? "etcd" : "session",
+          ),
       ),
   };
 }

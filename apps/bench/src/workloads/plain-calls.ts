@@ -1,15 +1,15 @@
 import { services } from "@quorate/protos";
 import type { StoreNode } from "../clusters/cluster.ts";
 import { etcd } from "../etcd/api.ts";
-import type { PlainCall } from "../generators/h2load.ts";
+import type { H2loadCall } from "../generators/h2load.ts";
 import type { Keys, Operation } from "../generators/load.ts";
 import { keyOf } from "../generators/loops.ts";
 
 /** h2load repeats one message, so each process uses one key. More processes would only compete for CPU. */
-export const PLAIN_PROCESSES = 12;
+export const H2LOAD_PROCESSES = 12;
 
 /** Whether the operation is a single request that does not depend on an earlier response. */
-export function isPlain(operation: Operation): operation is "put" | "get" | "modify" | "hot" {
+export function isSingleRequest(operation: Operation): operation is "put" | "get" | "modify" | "hot" {
   return ["put", "get", "modify", "hot"].includes(operation);
 }
 
@@ -19,9 +19,9 @@ export function quorateCalls(
   nodes: readonly StoreNode[],
   keys: Keys,
   value: Buffer,
-): readonly PlainCall[] | undefined {
+): readonly H2loadCall[] | undefined {
   const { KV, Machine } = services;
-  return calls(nodes, keys, operation, {
+  return buildCalls(nodes, keys, operation, {
     put: (key) => ({ path: KV.Put.path, message: KV.Put.requestSerialize({ key, value }) }),
     get: (key) => ({ path: KV.Get.path, message: KV.Get.requestSerialize({ key }) }),
     modify: (key) => ({
@@ -44,8 +44,8 @@ export function etcdCalls(
   leader: StoreNode,
   keys: Keys,
   value: Buffer,
-): readonly PlainCall[] | undefined {
-  return calls([leader], keys, operation, {
+): readonly H2loadCall[] | undefined {
+  return buildCalls([leader], keys, operation, {
     put: (key) => ({ path: etcd.Put.path, message: etcd.Put.requestSerialize({ key, value }) }),
     get: (key) => ({ path: etcd.Range.path, message: etcd.Range.requestSerialize({ key }) }),
   });
@@ -53,16 +53,16 @@ export function etcdCalls(
 
 type Call = (key: string) => { readonly path: string; readonly message: Uint8Array };
 
-function calls(
+function buildCalls(
   nodes: readonly StoreNode[],
   keys: Keys,
   operation: Operation,
   make: { readonly put: Call; readonly get: Call; readonly modify?: Call },
-): readonly PlainCall[] | undefined {
+): readonly H2loadCall[] | undefined {
   const isHot = operation === "hot";
-  const call = isPlain(operation) ? make[isHot ? "modify" : operation] : undefined;
+  const call = isSingleRequest(operation) ? make[isHot ? "modify" : operation] : undefined;
   if (call === undefined) return undefined;
-  return Array.from({ length: PLAIN_PROCESSES }, (_, index) => {
+  return Array.from({ length: H2LOAD_PROCESSES }, (_, index) => {
     const { path, message } = call(keyOf(keys, isHot ? 0 : index % keys.count));
     return { url: `${nodes[index % nodes.length]?.endpoint}${path}`, message };
   });

@@ -1,6 +1,6 @@
 import type { Cell } from "./cell.ts";
-import { contenders, keysOf } from "./contenders.ts";
-import { takeTurns } from "./throughput.ts";
+import { contenders, keyOwnerByContender } from "./contenders.ts";
+import { measureInterleaved } from "./throughput.ts";
 
 /** The concurrency levels to measure. */
 export const sharedInFlight: readonly number[] = [64, 256];
@@ -24,10 +24,10 @@ export function sharedCell(inFlight: number): Cell {
       const { etcdH2loadAlone, etcdUnary, quorateSession, quorateSessions, quorateUnary } = contenders;
       const theirs = tools.etcd === undefined ? [] : [etcdUnary];
       const best = tools.etcd === undefined || tools.h2load === undefined ? [] : [etcdH2loadAlone];
-      return takeTurns(
+      return measureInterleaved(
         context,
         { operation: "put", inFlight, valueBytes: VALUE_BYTES },
-        (contender) => testbed.keys(VALUE_BYTES, keysOf[contender]),
+        (contender) => testbed.keys(VALUE_BYTES, keyOwnerByContender[contender]),
         [quorateUnary, ...theirs, quorateSessions, ...best, quorateSession],
       );
     },

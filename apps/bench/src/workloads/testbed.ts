@@ -18,9 +18,9 @@ export interface Testbed {
    */
   readonly keys: (valueBytes: number, user: DriverKind) => Promise<Keys>;
   /** Like {@link keys}, with the given key names and only for puts and gets. */
-  readonly named: (keys: Keys, valueBytes: number, user: DriverKind) => Promise<Keys>;
+  readonly preloadNamedKeys: (keys: Keys, valueBytes: number, user: DriverKind) => Promise<Keys>;
   /** Whether this is the first call with this label since the testbed was created. */
-  readonly isFirst: (what: string) => boolean;
+  readonly isFirstUse: (what: string) => boolean;
   readonly close: () => Promise<void>;
 }
 
@@ -32,14 +32,14 @@ const FILL_IN_FLIGHT_BYTES_MAX = 4 * 1024 ** 2;
 const FILL_MS = 600_000;
 
 /** Creates an empty testbed, which will hold at most `keysMax` keys of each value size. */
-export function createTestbed(keysMax: number, say: (line: string) => void): Testbed {
+export function createTestbed(keysMax: number, log: (line: string) => void): Testbed {
   const clusters = new Map<string, Promise<StoreCluster>>();
   const generators = new Map<DriverKind, { readonly goal: string; readonly generator: Promise<Generator> }>();
   const filled = new Map<string, Promise<Keys>>();
-  const asked = new Set<string>();
+  const usedLabels = new Set<string>();
 
-  const quorate = () => once(clusters, "quorate", () => startQuorate({ members: MEMBERS }));
-  const etcd = () => once(clusters, "etcd", () => startEtcd({ members: MEMBERS }));
+  const quorate = () => getOrCreate(clusters, "quorate", () => startQuorate({ members: MEMBERS }));
+  const etcd = () => getOrCreate(clusters, "etcd", () => startEtcd({ members: MEMBERS }));
 
   const generator = async (kind: DriverKind): Promise<Generator> => {
     const cluster = await (kind === "etcd" || kind === "etcd3" ? etcd() : quorate());
@@ -62,15 +62,15 @@ export function createTestbed(keysMax: number, say: (line: string) => void): Tes
     await (await generator(user)).preload({ what, keys, valueBytes, inFlight, withinMs: FILL_MS });
   };
 
-  const fill = async (keys: Keys, valueBytes: number, user: DriverKind): Promise<Keys> => {
-    say(`writing ${keys.count} keys of ${valueBytes} B with ${user}`);
+  const preloadForPuts = async (keys: Keys, valueBytes: number, user: DriverKind): Promise<Keys> => {
+    log(`writing ${keys.count} keys of ${valueBytes} B with ${user}`);
     await write("put", keys, valueBytes, user);
     return keys;
   };
 
-  const fillForAll = async (valueBytes: number, user: DriverKind): Promise<Keys> => {
+  const preloadForAllWorkloads = async (valueBytes: number, user: DriverKind): Promise<Keys> => {
     const count = Math.min(keysMax, Math.floor(KEYS_BYTES_MAX / valueBytes));
-    const keys = await fill({ prefix: `${user}/${valueBytes}`, count }, valueBytes, user);
+    const keys = await preloadForPuts({ prefix: `${user}/${valueBytes}`, count }, valueBytes, user);
     if (user !== "etcd") await write("prepare", keys, valueBytes, user);
     return keys;
   };
@@ -79,12 +79,14 @@ export function createTestbed(keysMax: number, say: (line: string) => void): Tes
     quorate,
     etcd,
     generator,
-    keys: (valueBytes, user) => once(filled, `${user} ${valueBytes}`, () => fillForAll(valueBytes, user)),
-    named: (keys, valueBytes, user) => once(filled, `${user} ${keys.prefix}`, () => fill(keys, valueBytes, user)),
-    isFirst(what) {
-      const isFirst = !asked.has(what);
-      asked.add(what);
-      return isFirst;
+    keys: (valueBytes, user) =>
+      getOrCreate(filled, `${user} ${valueBytes}`, () => preloadForAllWorkloads(valueBytes, user)),
+    preloadNamedKeys: (keys, valueBytes, user) =>
+      getOrCreate(filled, `${user} ${keys.prefix}`, () => preloadForPuts(keys, valueBytes, user)),
+    isFirstUse(what) {
+      const isFirstUse = !usedLabels.has(what);
+      usedLabels.add(what);
+      return isFirstUse;
     },
     async close() {
       const running = await Promise.allSettled([...generators.values()].map(({ generator }) => generator));
@@ -99,7 +101,11 @@ export function endpointsOf({ nodes }: StoreCluster): readonly string[] {
   return nodes.map(({ endpoint }) => endpoint);
 }
 
-function once<Key, Value>(known: Map<Key, Promise<Value>>, key: Key, make: () => Promise<Value>): Promise<Value> {
+function getOrCreate<Key, Value>(
+  known: Map<Key, Promise<Value>>,
+  key: Key,
+  make: () => Promise<Value>,
+): Promise<Value> {
   const value = known.get(key) ?? make();
   known.set(key, value);
   return value;

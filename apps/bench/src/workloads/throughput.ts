@@ -1,7 +1,7 @@
 import type { Keys } from "../generators/load.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell, Context } from "./cell.ts";
-import { type Contender, contendersFor, keysOf, measure, type Task } from "./contenders.ts";
+import { type Contender, contendersFor, keyOwnerByContender, measure, type Task } from "./contenders.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 
 export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "list";
@@ -10,16 +10,16 @@ export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "
 export function throughputCell(operation: ThroughputOperation, inFlight: number, valueBytes: number): Cell {
   return {
     id: throughputId(operation, inFlight, valueBytes),
-    title: `${words[operation]}, ${inFlight} in flight, ${sizeInWords(valueBytes)}`,
+    title: `${operationTitles[operation]}, ${inFlight} in flight, ${formatSize(valueBytes)}`,
     run: (context) =>
-      takeTurns(context, { operation, inFlight, valueBytes }, (contender) =>
-        context.testbed.keys(valueBytes, keysOf[contender]),
+      measureInterleaved(context, { operation, inFlight, valueBytes }, (contender) =>
+        context.testbed.keys(valueBytes, keyOwnerByContender[contender]),
       ),
   };
 }
 
 /** Measures every contender once in each repetition, one after the other. */
-export async function takeTurns(
+export async function measureInterleaved(
   context: Context,
   task: Omit<Task, "keys" | "repetition">,
   keysFor: (contender: Contender) => Promise<Keys>,
@@ -39,15 +39,15 @@ export async function takeTurns(
 }
 
 function throughputId(operation: ThroughputOperation, inFlight: number, valueBytes: number): string {
-  return `${operation}/${inFlight}/${sizeInWords(valueBytes).replace(" ", "")}`;
+  return `${operation}/${inFlight}/${formatSize(valueBytes).replace(" ", "")}`;
 }
 
 /** Formats a size, such as 128 B or 4 KiB. */
-export function sizeInWords(bytes: number): string {
+export function formatSize(bytes: number): string {
   return bytes >= 1024 && bytes % 1024 === 0 ? `${bytes / 1024} KiB` : `${bytes} B`;
 }
 
-const words: Readonly<Record<ThroughputOperation, string>> = {
+const operationTitles: Readonly<Record<ThroughputOperation, string>> = {
   put: "put",
   get: "linearizable get",
   modify: "read-modify-write",

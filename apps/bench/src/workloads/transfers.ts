@@ -1,6 +1,6 @@
 import type { Cell } from "./cell.ts";
-import { keysOf } from "./contenders.ts";
-import { takeTurns } from "./throughput.ts";
+import { keyOwnerByContender } from "./contenders.ts";
+import { measureInterleaved } from "./throughput.ts";
 
 /** A workload of transfers, each in one transaction. */
 export interface Transfers {
@@ -27,13 +27,13 @@ export function transferCell({ id, accounts, accountsTotal }: Transfers): Cell {
     id,
     title: `transfers between ${accounts} of ${accountsTotal} accounts, ${IN_FLIGHT} in flight`,
     run: (context) =>
-      takeTurns(
+      measureInterleaved(
         context,
         { operation: "transfer", inFlight: IN_FLIGHT, valueBytes: VALUE_BYTES, accounts },
         // Each kind of client has its own keys, as in the put workloads.
         (contender) => {
-          const user = keysOf[contender];
-          return context.testbed.named({ prefix: `${user}/${id}`, count: accountsTotal }, VALUE_BYTES, user);
+          const user = keyOwnerByContender[contender];
+          return context.testbed.preloadNamedKeys({ prefix: `${user}/${id}`, count: accountsTotal }, VALUE_BYTES, user);
         },
       ),
   };

@@ -2,10 +2,10 @@ import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
-import { errorsIn } from "../samples/statistics.ts";
+import { sumErrors } from "../samples/statistics.ts";
 import { endpointsOf } from "./testbed.ts";
 import type { Cell, Context } from "./cell.ts";
-import { type Contender, contenders, keysOf, loadMetrics } from "./contenders.ts";
+import { type Contender, contenders, keyOwnerByContender, loadMetrics } from "./contenders.ts";
 
 /** The watcher counts to measure. */
 export const watcherCounts: readonly number[] = [1, 100, 10_000];
@@ -35,7 +35,7 @@ export function watchCell(watchers: number): Cell {
       const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         for (const contender of systems) {
-          const sample = await sampleOf(context, contender, watchers, repetition);
+          const sample = await measureSample(context, contender, watchers, repetition);
           note(sample);
           samples.push(sample);
         }
@@ -45,9 +45,14 @@ export function watchCell(watchers: number): Cell {
   };
 }
 
-async function sampleOf(context: Context, contender: Contender, watchers: number, repetition: number): Promise<Sample> {
+async function measureSample(
+  context: Context,
+  contender: Contender,
+  watchers: number,
+  repetition: number,
+): Promise<Sample> {
   const { testbed, warmUpMs, measureMs } = context;
-  const kind = keysOf[contender];
+  const kind = keyOwnerByContender[contender];
   const endpoints =
     kind === "etcd" ? [(await (await testbed.etcd()).leader()).endpoint] : endpointsOf(await testbed.quorate());
   const others = await testbed.generator(kind);
@@ -56,20 +61,25 @@ async function sampleOf(context: Context, contender: Contender, watchers: number
   const steady: Load = { ...base, operation: "dated", keys: KEYS, pace: { kind: "paced", perSecond: PER_SECOND } };
   const most: Load = { ...base, operation: "put", keys, pace: { kind: "closed", inFlight: OTHERS_IN_FLIGHT } };
   const watching = await startGenerator([{ kind, endpoints }]);
-  const beside = async (): Promise<readonly LoadReport[]> =>
+  const runBothLoads = async (): Promise<readonly LoadReport[]> =>
     (await Promise.all([others.run(most), watching.run(steady)])).flat();
   try {
-    const unwatched = await beside();
+    const unwatched = await runBothLoads();
     const startedAt = performance.now();
     await watching.watch({ keys: KEYS, watchers, withinMs: WATCH_MS });
     const beginMs = performance.now() - startedAt;
     const alone = await watching.run(steady);
-    const watched = await beside();
+    const watched = await runBothLoads();
     return {
       contender,
       repetition,
-      metrics: { ...metricsOf(alone), beginMs, putsPerSecond: rateOf(watched), unwatchedPerSecond: rateOf(unwatched) },
-      errors: errorsIn([...unwatched, ...alone, ...watched]),
+      metrics: {
+        ...watchMetrics(alone),
+        beginMs,
+        putsPerSecond: throughputOf(watched),
+        unwatchedPerSecond: throughputOf(unwatched),
+      },
+      errors: sumErrors([...unwatched, ...alone, ...watched]),
     };
   } finally {
     await watching.close();
@@ -77,13 +87,13 @@ async function sampleOf(context: Context, contender: Contender, watchers: number
 }
 
 /** The metrics of the watch events, and the latency of the puts that caused them. */
-function metricsOf([puts, events]: readonly LoadReport[]): Readonly<Record<string, number>> {
+function watchMetrics([puts, events]: readonly LoadReport[]): Readonly<Record<string, number>> {
   if (puts === undefined || events === undefined) throw new Error("the watchers returned no result");
   const { p50Ms: putP50Ms, p99Ms: putP99Ms } = latenciesOf(puts);
   return { ...loadMetrics(events), putP50Ms, putP99Ms };
 }
 
-function rateOf([first]: readonly LoadReport[]): number {
+function throughputOf([first]: readonly LoadReport[]): number {
   if (first === undefined) throw new Error("a load generator returned no result");
   return loadMetrics(first).perSecond;
 }

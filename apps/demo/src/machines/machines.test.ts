@@ -4,7 +4,7 @@ import counter, { type CounterState } from "./counter.ts";
 import icbm, { type LaunchState } from "./icbm.ts";
 
 /** Applies transitions to a register and returns the resulting state. */
-function play<State>(
+function applyTransitions<State>(
   machine: Parameters<typeof transitionChange>[0],
   steps: readonly (readonly [string, object])[],
 ): State {
@@ -23,9 +23,9 @@ describe("launch machine", () => {
   const ross = { general: "Ross" };
 
   it("launches at the second sign-off and records both generals", () => {
-    expect(play<LaunchState>(icbm, [["sign", lee]]).launchedBy).toBeNull();
+    expect(applyTransitions<LaunchState>(icbm, [["sign", lee]]).launchedBy).toBeNull();
     expect(
-      play<LaunchState>(icbm, [
+      applyTransitions<LaunchState>(icbm, [
         ["sign", lee],
         ["sign", ross],
       ]).launchedBy,
@@ -34,13 +34,13 @@ describe("launch machine", () => {
 
   it("does not launch if one general signs twice, or if the first sign-off was revoked", () => {
     expect(
-      play<LaunchState>(icbm, [
+      applyTransitions<LaunchState>(icbm, [
         ["sign", lee],
         ["sign", lee],
       ]).launchedBy,
     ).toBeNull();
     expect(
-      play<LaunchState>(icbm, [
+      applyTransitions<LaunchState>(icbm, [
         ["sign", lee],
         ["unsign", lee],
         ["sign", ross],
@@ -72,14 +72,16 @@ describe("launch machine", () => {
       ["sign", lee],
       ["sign", ross],
     ] as const;
-    expect(play(icbm, [...launched, ["unsign", lee], ["sign", { general: "Kong" }]])).toEqual(play(icbm, launched));
+    expect(applyTransitions(icbm, [...launched, ["unsign", lee], ["sign", { general: "Kong" }]])).toEqual(
+      applyTransitions(icbm, launched),
+    );
   });
 });
 
 describe("counter machine", () => {
   it("records the applied increments as intervals", () => {
     const steps = [1, 2, 3, 5].map((sequence) => ["increment", { client: "a", sequence }] as const);
-    expect(play<CounterState>(counter, steps)).toEqual({
+    expect(applyTransitions<CounterState>(counter, steps)).toEqual({
       value: 4,
       applied: {
         a: [
@@ -94,11 +96,18 @@ describe("counter machine", () => {
 
   it("applies a duplicate increment again and records it as a duplicate", () => {
     const twice = [1, 2, 2].map((sequence) => ["increment", { client: "a", sequence }] as const);
-    expect(play<CounterState>(counter, twice)).toMatchObject({ value: 3, doubled: 1, doubledFirst: ["a/2"] });
+    expect(applyTransitions<CounterState>(counter, twice)).toMatchObject({
+      value: 3,
+      doubled: 1,
+      doubledFirst: ["a/2"],
+    });
   });
 
   it("supports a client named like a property of Object.prototype", () => {
     const steps = [["increment", { client: "constructor", sequence: 1 }]] as const;
-    expect(play<CounterState>(counter, steps)).toMatchObject({ applied: { constructor: [[1, 1]] }, doubled: 0 });
+    expect(applyTransitions<CounterState>(counter, steps)).toMatchObject({
+      applied: { constructor: [[1, 1]] },
+      doubled: 0,
+    });
   });
 });
