@@ -36,3 +36,51 @@ export {
   unlockStep,
   lockStep,
 } from "./transactions/interventions.ts";
+
+// The names under which earlier releases exported these symbols.
+export {
+  /** @deprecated Use `hasTransactionState`. */
+  hasTransactionState as hasMarks,
+} from "./content/envelope.ts";
+export {
+  /** @deprecated Use `SecondaryUpdate`. */
+  type SecondaryUpdate as Finish,
+  /** @deprecated Use `Lock`. */
+  type Lock as Hold,
+  /** @deprecated Use `TransactionState`. */
+  type TransactionState as Marks,
+} from "./content/marks.ts";
+export {
+  /** @deprecated Use `ResponseBody`. */
+  type ResponseBody as AnswerBody,
+} from "./api/frame.ts";
+export {
+  /** @deprecated Use `TransactionStep`. */
+  type TransactionStep as Intervention,
+  /** @deprecated Use `OperationsInput`. */
+  type OperationsInput as ChainInput,
+  /** @deprecated Use `OperationsResult`. */
+  type OperationsResult as ChainResult,
+  /** @deprecated Use `InDoubtState`. */
+  type InDoubtState as Doubt,
+  /** @deprecated Use `QueuedOperation`. */
+  type QueuedOperation as Pending,
+  /** @deprecated Use `applyOperations`. */
+  applyOperations as applyChain,
+} from "./operations/operation.ts";
+export {
+  /** @deprecated Use `PendingBatch`. */
+  PendingBatch as Transaction,
+} from "./acceptor/transaction.ts";
+export {
+  /** @deprecated Use `commitStep`. */
+  commitStep as decide,
+  /** @deprecated Use `removeCommitRecord`. */
+  removeCommitRecord as dropNote,
+  /** @deprecated Use `abortUnlessCommitted`. */
+  abortUnlessCommitted as end,
+  /** @deprecated Use `unlockStep`. */
+  unlockStep as finish,
+  /** @deprecated Use `lockStep`. */
+  lockStep as holdFor,
+} from "./transactions/interventions.ts";

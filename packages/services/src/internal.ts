@@ -62,3 +62,63 @@ export { viewOf } from "./relay/view.ts";
 export { type Tag, parseTag } from "./transitions/tag.ts";
 export { machinePrefix } from "./base/instance-register.ts";
 export { randomUuid } from "./base/random.ts";
+
+// The names under which earlier releases exported these symbols.
+export {
+  /** @deprecated Use `toClientError`. */
+  toClientError as clientErrorOf,
+  /** @deprecated Use `toWireError`. */
+  toWireError as failureOf,
+} from "./api/failure.ts";
+export {
+  /** @deprecated Use `requestSizeOf`. */
+  requestSizeOf as bytesOf,
+} from "./api/operations/session.ts";
+export {
+  /** @deprecated Use `toStoredToken`. */
+  toStoredToken as storedToken,
+} from "./auth/caller.ts";
+export {
+  /** @deprecated Use `encodePeerKeys`. */
+  encodePeerKeys as credentialOf,
+  /** @deprecated Use `decodePeerKeys`. */
+  decodePeerKeys as keysIn,
+  /** @deprecated Use `peerKeysOfCluster`. */
+  peerKeysOfCluster as keysOf,
+} from "./auth/peer-keys.ts";
+export {
+  /** @deprecated Use `invalidArgument`. */
+  invalidArgument as invalid,
+} from "./base/error.ts";
+export {
+  /** @deprecated Use `checkFullyHealthy`. */
+  checkFullyHealthy as checkWhole,
+} from "./cluster/status.ts";
+export {
+  /** @deprecated Use `quoteForMessage`. */
+  quoteForMessage as shown,
+} from "./kv/kv.ts";
+export {
+  /** @deprecated Use `parseMachineVersion`. */
+  parseMachineVersion as versionIn,
+} from "./transitions/tag.ts";
+export {
+  /** @deprecated Use `TransitionResult`. */
+  type TransitionResult as Ran,
+} from "./transitions/transition-result.ts";
+export {
+  /** @deprecated Use `startAuthorizedWatch`. */
+  startAuthorizedWatch as watchFor,
+} from "./watch/authorized-watch.ts";
+export {
+  /** @deprecated Use `isProxied`. */
+  isProxied as isRelayed,
+} from "./api/relayed.ts";
+export {
+  /** @deprecated Use `ProxiedRequest`. */
+  type ProxiedRequest as RelayedRequest,
+} from "./relay/relay.ts";
+export {
+  /** @deprecated Use `queryRetirement`. */
+  queryRetirement as askAboutRetirement,
+} from "./relay/retirement.ts";

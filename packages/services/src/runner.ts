@@ -2,3 +2,13 @@
 
 export * from "./transitions/fingerprint.ts";
 export * from "./transitions/job.ts";
+
+// The names under which earlier releases exported these symbols.
+export {
+  /** @deprecated Use `operationIdOf`. */
+  operationIdOf as nameOf,
+  /** @deprecated Use `serializeCheckResult`. */
+  serializeCheckResult as checkedText,
+  /** @deprecated Use `describeMachine`. */
+  describeMachine as factsOf,
+} from "./transitions/job.ts";

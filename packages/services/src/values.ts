@@ -6,3 +6,13 @@ export { payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";
 export { type NodeUrl, UrlError, formatUrl, isLoopback, isWildcard, parseListenUrl, parsePeerUrl } from "./base/url.ts";
 export { validateZone } from "./directory/zone.ts";
+
+// The names under which earlier releases exported these symbols.
+export {
+  /** @deprecated Use `findLossyJson`. */
+  findLossyJson as lossyPart,
+} from "./base/json-text.ts";
+export {
+  /** @deprecated Use `validateZone`. */
+  validateZone as zoneProblem,
+} from "./directory/zone.ts";

@@ -8,3 +8,4 @@ export { type Situation, allSituations } from "./watching/sometimes.ts";
 export { type TraceEvent, renderTrace } from "./trace.ts";
 export { type Settle, settlePromises } from "./world/virtual-time.ts";
 export type { Violation } from "./watching/watch.ts";
+export { type Shrunken, merged, type Storm } from "./deprecated.ts";
