@@ -15,7 +15,10 @@ export const access: readonly Mutant[] = [
         to: "if (this.#seen?.users.isEnabled === true) return this.#known;",
       },
     ],
-    killer: byTest(accessTest, "is felt by what is open: a watch follows the rights, and ends with the token"),
+    killer: byTest(
+      accessTest,
+      "apply to an open watch, which follows the permissions and ends when its token is revoked",
+    ),
   },
   {
     name: "users-never-asked-for-again",
@@ -28,7 +31,10 @@ export const access: readonly Mutant[] = [
         to: "    if (this.#version >= 0) return undefined;",
       },
     ],
-    killer: byTest(accessTest, "allows nothing before a quorum has answered"),
+    killer: byTest(
+      accessTest,
+      "rejects data requests until a quorum confirms the users, but serves its status to cached users",
+    ),
   },
   {
     name: "comparisons-need-no-right",
@@ -41,7 +47,10 @@ export const access: readonly Mutant[] = [
         to: "...compare.slice(0, 0).map(",
       },
     ],
-    killer: byTest(accessTest, "does all of a transaction or nothing"),
+    killer: byTest(
+      accessTest,
+      "rejects a whole transaction if one key is forbidden, with the same error whether or not that key exists",
+    ),
   },
   {
     name: "list-tells-where-it-ends",
@@ -50,11 +59,11 @@ export const access: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/auth/readable-ranges.ts",
-        from: "  if (isAll(spans, room + prefix)) return await list({});",
+        from: "  if (coversPrefix(spans, namespace + prefix)) return await list({});",
         to: "  if (spans.length > 0) return await list({});",
       },
     ],
-    killer: byTest(accessTest, "sees of a list what it may read, and no place in between"),
+    killer: byTest(accessTest, "filters a list to the readable keys, without revealing others through page cursors"),
   },
   {
     name: "wait-outlives-right",
@@ -67,6 +76,6 @@ export const access: readonly Mutant[] = [
         to: "if (caller !== undefined && access.isOff) access.check",
       },
     ],
-    killer: byTest(accessTest, "gives nobody a lock who may not have it any more"),
+    killer: byTest(accessTest, "deny a lock to a waiter that lost the permission for it"),
   },
 ];

@@ -15,7 +15,10 @@ export const archive: readonly Mutant[] = [
         to: "erasing: false",
       },
     ],
-    killer: byTest("packages/store-level/src/copy.test.ts", "are gone when the store is opened before the last one"),
+    killer: byTest(
+      "packages/store-level/src/copy.test.ts",
+      "are discarded on reopen unless the final batch was written",
+    ),
   },
   {
     name: "undecided-restored",
@@ -24,11 +27,14 @@ export const archive: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}settling.ts`,
-        from: "if (write !== undefined) return keptOf(key, write.payload, write.assigned?.version ?? version + 1, write.tag);",
-        to: "if (write === marks?.hold) return undefined;",
+        from: "if (write !== undefined)\n      return toBackupEntry(key, write.payload, write.assigned?.version ?? version + 1, write.tag);",
+        to: "if (write === transactionState?.lock) return undefined;",
       },
     ],
-    killer: byTest(`${folder}settling.test.ts`, "has a decided transaction as a whole"),
+    killer: byTest(
+      `${folder}settling.test.ts`,
+      "applies a committed transaction's writes and deletes to locked keys, and keeps keys that it only read",
+    ),
   },
   {
     name: "stranger-rescued",
@@ -37,11 +43,14 @@ export const archive: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}survey.ts`,
-        from: "const member = memberWith(configuration, state.identity.store);",
-        to: "const member = memberWith(adoptedIn(state) ?? configuration, state.identity.store);",
+        from: "const member = findMember(configuration, state.identity.store);",
+        to: "const member = findMember(adoptedConfiguration(state) ?? configuration, state.identity.store);",
       },
     ],
-    killer: byTest("packages/replica/src/rescued.test.ts", "are left out where the newest members are others"),
+    killer: byTest(
+      "packages/replica/src/rescued.test.ts",
+      "ignores the store of a removed member, and detects an old copy from what the others saw",
+    ),
   },
   {
     name: "old-fences-restored",
@@ -50,10 +59,13 @@ export const archive: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/fencing-tokens.ts",
-        from: "const least = this.#above(fence);",
+        from: "const least = this.#tokenAbove(fence);",
         to: "const least = fence;",
       },
     ],
-    killer: byTest("apps/node/src/start/joining/restoring.long.test.ts", "all its locks give higher numbers"),
+    killer: byTest(
+      "apps/node/src/start/joining/restoring.long.test.ts",
+      "a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones",
+    ),
   },
 ];

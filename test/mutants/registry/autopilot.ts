@@ -16,7 +16,7 @@ export const autopilot: readonly Mutant[] = [
     rule: "G4",
     breaks: "a change is requested without the epoch of its decision, and undoes an operator's concurrent change",
     rewrites: [{ file: decide, from: "expectedEpoch: configuration.epoch,", to: "expectedEpoch: undefined," }],
-    killer: byTest(onReplicas, "does not undo an operator's change"),
+    killer: byTest(onReplicas, "autopilot does not undo an operator's membership change that races with its own"),
   },
   {
     name: "autopilot-allows-degraded",
@@ -36,7 +36,7 @@ export const autopilot: readonly Mutant[] = [
         to: 'next.remove ? { state: "ready", next } : { state: "blocked", reason: "no-standby", next }',
       },
     ],
-    killer: byTest(decisions, "has fewer voters only down to a lowered target"),
+    killer: byTest(decisions, "reduces the number of voters only if the target was lowered, and never below it"),
   },
   {
     name: "autopilot-trusts-one-observer",
@@ -50,7 +50,7 @@ export const autopilot: readonly Mutant[] = [
         to: '["unreachable", "reachable"] as const',
       },
     ],
-    killer: byTest(onReplicas, "that one other voter still reaches"),
+    killer: byTest(onReplicas, "autopilot does not replace a voter that another voter can still reach"),
   },
   {
     name: "autopilot-replaces-during-reboot",
@@ -64,14 +64,14 @@ export const autopilot: readonly Mutant[] = [
     rule: "G6",
     breaks: "the time that a voter has been unreachable is counted across the observer's restart",
     rewrites: [{ file: observations, from: " && each.process === process", to: "" }],
-    killer: byTest(`${folder}/observations.test.ts`, "after the observer's restart"),
+    killer: byTest(`${folder}/observations.test.ts`, "resets a store's downtime after the observer restarts"),
   },
   {
     name: "autopilot-moves-without-gain",
     rule: "G7",
     breaks: "a healthy voter is moved although the spread over zones stays the same",
-    rewrites: [{ file: placement, from: "add.zone) < countIn(", to: "add.zone) <= countIn(" }],
-    killer: byTest(decisions, "comes to rest without oscillating"),
+    rewrites: [{ file: placement, from: "add.zone) < countMembersInZone(", to: "add.zone) <= countMembersInZone(" }],
+    killer: byTest(decisions, "converges, leaving no zone with two more voters than a zone that has a standby"),
   },
   {
     name: "autopilot-strands-the-sole-voter",
@@ -84,7 +84,7 @@ export const autopilot: readonly Mutant[] = [
     name: "autopilot-ignores-zones",
     rule: "G7",
     breaks: "a standby is chosen regardless of its zone",
-    rewrites: [{ file: placement, from: "crowding(a) - crowding(b) || ", to: "" }],
-    killer: byTest(decisions, "comes to rest without oscillating"),
+    rewrites: [{ file: placement, from: "zoneSizeOf(a) - zoneSizeOf(b) || ", to: "" }],
+    killer: byTest(decisions, "converges, leaving no zone with two more voters than a zone that has a standby"),
   },
 ];

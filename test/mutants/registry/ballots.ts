@@ -62,8 +62,8 @@ export const ballots: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "rounds.accept(electorate, queue.key, proposal)",
-        to: "rounds.accept(this.#options.inForce.dataElectorate(), queue.key, proposal)",
+        from: "rounds.accept(quorumContext, queue.key, proposal)",
+        to: "rounds.accept(this.#options.currentConfiguration.dataQuorumContext(), queue.key, proposal)",
       },
     ],
     killer: byTest(
@@ -82,7 +82,10 @@ export const ballots: readonly Mutant[] = [
         to: "if (compareBallots(ballot, highest) < 0) return refuse(slot, highest);",
       },
     ],
-    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "at the promise: a ballot has one owner"),
+    killer: byTest(
+      "packages/synod/src/acceptor-rules.test.ts",
+      "rejects a ballot equal to the current promise, so that a ballot has one owner",
+    ),
   },
   {
     name: "prepare-at-any-ballot",
@@ -121,7 +124,7 @@ export const ballots: readonly Mutant[] = [
         to: "compareBallots(ballot, register.promised) >= 0 && compareBallots(ballot, register.accepted) >= 0",
       },
     ],
-    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "refuses another value at a ballot that carries one"),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "rejects a different value at the accepted ballot"),
   },
   {
     name: "repetition-lowers-the-promise",
@@ -147,7 +150,10 @@ export const ballots: readonly Mutant[] = [
         to: 'reply: { kind: "accepted", nextPromised: next !== undefined } };',
       },
     ],
-    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "says that a later promise stands"),
+    killer: byTest(
+      "packages/synod/src/acceptor-rules.test.ts",
+      "reports that the piggybacked ballot is not promised if a later one is",
+    ),
   },
   {
     name: "unconfirmed-promise-cached",
@@ -162,7 +168,7 @@ export const ballots: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/proposer/proposer.test.ts",
-      "prepares again when a quorum accepted but did not promise",
+      "prepares again if a quorum accepted but did not promise the next ballot",
     ),
   },
   {

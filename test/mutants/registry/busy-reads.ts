@@ -9,7 +9,7 @@ export const busyReads: readonly Mutant[] = [
     name: "partial-snapshot-trusted",
     rule: "R23",
     breaks: "a transaction function is not validated although only some of its reads belong to the snapshot",
-    rewrites: [{ file: `${transactions}/run.ts`, from: "return this.read.every(", to: "return this.read.some(" }],
+    rewrites: [{ file: `${transactions}/run.ts`, from: "return this.readSet.every(", to: "return this.readSet.some(" }],
     killer: byTest(test, "is validated again if it reads a key that the previous run did not read"),
   },
   {
@@ -23,6 +23,9 @@ export const busyReads: readonly Mutant[] = [
         to: "if (run.isSnapshot)",
       },
     ],
-    killer: byTest(test, "does not report a rejection by a state that is newer"),
+    killer: byTest(
+      test,
+      "a transaction retries instead of reporting a rejection by a state that is newer than its other reads",
+    ),
   },
 ];

@@ -9,8 +9,8 @@ export const chosenValues: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/transactions/settler.ts",
-        from: "await proposer.intervene(home, end(note.transaction), clock.now() + effortMs);",
-        to: '{ output: { kind: "decided", note, proposer, clock } };',
+        from: "await proposer.runStep(\n      primaryKey,\n      abortUnlessCommitted(commitRecord.transaction),\n      clock.now() + cleanupTimeoutMs,\n    );",
+        to: '{ output: { kind: "decided", commitRecord, proposer, clock } };',
       },
     ],
     killer: bySimulator(200),

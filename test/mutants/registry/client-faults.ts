@@ -54,7 +54,7 @@ export const clientFaults: readonly Mutant[] = [
       { file: proposer, from: "end, rounds.latencyMs)", to: "end, 0)" },
       {
         file: "packages/services/src/base/contention-window.ts",
-        from: "windowPhases * (relay?.phaseMs ?? 0)",
+        from: "windowPhases * (peers?.phaseMs ?? 0)",
         to: "0",
       },
     ],

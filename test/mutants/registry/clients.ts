@@ -27,7 +27,7 @@ export const clients: readonly Mutant[] = [
       {
         file: "packages/log/src/journal.ts",
         from: "const trimmedId = trimmedIds?.[at];",
-        to: 'const trimmedId = doubt === undefined ? "" : undefined;',
+        to: 'const trimmedId = inDoubtError === undefined ? "" : undefined;',
       },
     ],
     killer,
@@ -39,7 +39,7 @@ export const clients: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/idempotency/record.ts",
-        from: "writes: recording(contents, { rejection })",
+        from: "writes: recordWrites(contents, { rejection })",
         to: "writes: new Map()",
       },
     ],

@@ -142,7 +142,7 @@ export const collection: readonly Mutant[] = [
       {
         file: "packages/replica/src/collection/tombstone-round.ts",
         from: "{ ballot, value, next: undefined }, acceptances",
-        to: "{ ballot, value, next: ballots.draw(electorate.context.epoch) }, acceptances",
+        to: "{ ballot, value, next: ballots.draw(quorumContext.context.epoch) }, acceptances",
       },
     ],
     killer: bySimulator(100),
@@ -211,8 +211,8 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    if (ground.envelope === undefined && !chain.changed &&",
-        to: "    if (ground.envelope?.payload === undefined && !chain.changed &&",
+        from: "    if (base.envelope === undefined && !round.changed &&",
+        to: "    if (base.envelope?.payload === undefined && !round.changed &&",
       },
     ],
     killer: bySimulator(100),
@@ -228,7 +228,10 @@ export const collection: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/collection/collector-rivals.test.ts", "one that arrives in the"),
+    killer: byTest(
+      "packages/replica/src/collection/collector-rivals.test.ts",
+      "yields to a local operation that arrives during its",
+    ),
   },
   {
     name: "collectors-in-step",

@@ -14,13 +14,13 @@ export const configurations: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header) ??",
-        to: "    return this.#fenced(state, header, body) ??",
+        from: "    return this.#checkEpoch(state, header) ??",
+        to: "    return this.#checkEpoch(state, header, body) ??",
       },
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "  #fenced(state: DurableState, header: FrameHeader)",
-        to: "  #fenced(state: DurableState, header: FrameHeader, body: FencedBody | ControlBody)",
+        from: "  #checkEpoch(state: DurableState, header: FrameHeader)",
+        to: "  #checkEpoch(state: DurableState, header: FrameHeader, body: FencedBody | ControlBody)",
       },
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -42,8 +42,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header) ??",
-        to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
+        from: "    return this.#checkEpoch(state, header) ??",
+        to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
     killer: bySimulator(100),
@@ -55,8 +55,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header) ??",
-        to: '    if (body.kind === "list" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
+        from: "    return this.#checkEpoch(state, header) ??",
+        to: '    if (body.kind === "list" && header.epoch > (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
     killer: bySimulator(1000),
@@ -87,7 +87,7 @@ export const configurations: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/membership/src/coordinator/steps.test.ts",
-      "copies only as far as every page of the majority reaches",
+      "copies keys only up to the lowest end of the majority's pages",
     ),
   },
   {
@@ -123,7 +123,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/in-joint.ts",
-        from: '    return state.limits.catchUp === "copy" ? beginFilling(state, stage) : beginCatchUp(stage);',
+        from: '    return state.limits.catchUp === "copy" ? beginBulkCopy(state, stage) : beginCatchUp(stage);',
         to: '    return { ...beginCatchUp(stage), task: { kind: "commit" } };',
       },
     ],
@@ -149,7 +149,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/adoption.ts",
-        from: "  installLink(transaction, link);\n",
+        from: "  installConfiguration(pending, entry);\n",
         to: "",
       },
     ],
@@ -168,7 +168,7 @@ export const configurations: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/membership/register.test.ts",
-      "keeps one of the same epoch that another coordinator may have got chosen",
+      "completes another coordinator's possibly chosen proposal instead of overwriting it",
     ),
   },
   {
@@ -245,13 +245,13 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
-        from: "  if ((isInForce && request.dryRun) ||",
-        to: "  if (isInForce ||",
+        from: "  if ((isUnchanged && request.dryRun) ||",
+        to: "  if (isUnchanged ||",
       },
     ],
     killer: byTest(
       "packages/membership/src/coordinator/coordinator.test.ts",
-      "succeeds once a majority adopted it, whichever node made the change",
+      "succeeds only once a majority has adopted the current configuration",
     ),
   },
   {
@@ -261,11 +261,11 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: '    if (header.to !== identity.store && !(toAnyone && header.to === "")) {',
-        to: '    if (header.to === "" && !toAnyone) {',
+        from: '    if (header.to !== identity.store && !(allowsUnknownTarget && header.to === "")) {',
+        to: '    if (header.to === "" && !allowsUnknownTarget) {',
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "for another store is refused"),
+    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "for another store"),
   },
   {
     name: "retired-store-votes",
@@ -274,11 +274,11 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: '    if (stage === "retired") return refused',
-        to: '    if (stage === "blank") return refused',
+        from: '    if (stage === "retired")\n      return rejectionOf',
+        to: '    if (stage === "blank") return rejectionOf',
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "a retired store refuses"),
+    killer: byTest("packages/replica/src/acceptor/fence.test.ts", "a retired store rejects"),
   },
   {
     name: "old-disk-joins-again",
@@ -300,11 +300,14 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/adoption.ts",
-        from: "state.chain.length === 0 ? ownHistory(state, extended) : extended;",
+        from: "state.history.length === 0 ? dropAbortedAttempts(state, extended) : extended;",
         to: "extended;",
       },
     ],
-    killer: byTest("packages/replica/src/membership/aborted-newcomer.test.ts", "joins at the next try as it is"),
+    killer: byTest(
+      "packages/replica/src/membership/aborted-newcomer.test.ts",
+      "joins on the next attempt without being reformatted",
+    ),
   },
   {
     name: "install-unchecked",
@@ -313,7 +316,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/vote.ts",
-        from: "configuration.id !== adopted.id && !follows(adopted, configuration)",
+        from: "configuration.id !== adopted.id && !isValidSuccessor(adopted, configuration)",
         to: "configuration.epoch < 0",
       },
     ],

@@ -35,13 +35,13 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
-        from: "  return withRounds({ ...task, batches }, news);",
+        from: "  return withRounds({ ...task, batches }, newKeys);",
         to: "  return { ...task, batches };",
       },
     ],
     killer: byTest(
       "packages/membership/src/coordinator/filling.test.ts",
-      "gives what a store refused a round of its own",
+      "runs an identity round for a key whose copy a store rejected",
     ),
   },
   {
@@ -100,8 +100,8 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "    return this.#fenced(state, header) ??",
-        to: '    if (body.kind === "scan" && header.epoch > (adoptedIn(state)?.epoch ?? 0)) return undefined;\n    return this.#fenced(state, header) ??',
+        from: "    return this.#checkEpoch(state, header) ??",
+        to: '    if (body.kind === "scan" && header.epoch > (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
     killer: bySimulator(2000),
@@ -158,7 +158,7 @@ export const copies: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/membership/src/coordinator/filling.test.ts",
-      "takes no acknowledgement of the first one's copies for one of its own",
+      "ignores late acknowledgements of batches sent before the restart",
     ),
   },
   {
@@ -168,7 +168,7 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
-        from: "  if (!isQuorum(majorityOfVoters(votersIn(configuration.new)), [...batch.holders])) return false;\n  return whomToFill(state, stage, batch).every(({ store }) => batch.holders.has(store));",
+        from: "  if (!isQuorum(majorityOfVoters(votersIn(configuration.new)), [...batch.holders])) return false;\n  return batchRecipients(state, stage, batch).every(({ store }) => batch.holders.has(store));",
         to: "  return configuration.new.length > 0;",
       },
     ],
@@ -181,13 +181,13 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/running-reconfiguration.ts",
-        from: 'effect.kind !== "consult" && inForce',
-        to: 'effect.kind !== "consult" && effect.kind !== "copy" && inForce',
+        from: 'effect.kind !== "consult" && currentConfiguration',
+        to: 'effect.kind !== "consult" && effect.kind !== "copy" && currentConfiguration',
       },
     ],
     killer: byTest(
       "packages/replica/src/membership/running-reconfiguration.test.ts",
-      "begin only while this node has adopted the joint configuration",
+      "start only while this node is in the joint epoch, because they need the joint quorum",
     ),
   },
   {
@@ -197,8 +197,8 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
-        from: '        entry.kind === "asked" ? this.#step(transaction, entry) : entry.step(transaction),',
-        to: '        entry.kind !== "asked" ? entry.step(transaction) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.answer(vote) : vote)(this.#step(transaction, entry)),',
+        from: 'entry.kind === "asked" ? this.#step(pending, entry) : entry.step(pending)',
+        to: '        entry.kind !== "asked" ? entry.step(pending) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.respond(vote) : vote)(this.#step(pending, entry)),',
       },
     ],
     killer: bySimulator(100),
@@ -214,6 +214,9 @@ export const copies: readonly Mutant[] = [
         to: "  if (epoch < 1) {",
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/acceptor-filling.test.ts", "is refused in a stable configuration"),
+    killer: byTest(
+      "packages/replica/src/acceptor/acceptor-filling.test.ts",
+      "is rejected unless it is sent in the joint configuration that the store has adopted",
+    ),
   },
 ];

@@ -11,9 +11,13 @@ export const snapshots: readonly Mutant[] = [
     rule: "R25",
     breaks: "rounds start in the epoch of a snapshot before all snapshotting stores have adopted it",
     rewrites: [
-      { file: rules, from: "return cutOf(configuration).every((store) => adopted.has(store));", to: "return true;" },
+      {
+        file: rules,
+        from: "return snapshotStoresOf(configuration).every((store) => adopted.has(store));",
+        to: "return true;",
+      },
     ],
-    killer: byTest(modelTest, "has the cause of every effect"),
+    killer: byTest(modelTest, "is causally consistent and includes every write acknowledged before the snapshot"),
   },
   {
     name: "rounds-begin-by-hearsay",
@@ -22,11 +26,14 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/kept-cuts.ts",
-        from: "mayBegin: epoch() === asked && mayBegin()",
+        from: "mayBegin: epoch() === requestEpoch && mayBegin()",
         to: "mayBegin: mayBegin()",
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/kept-cuts.test.ts", "is told of the epoch that was asked for"),
+    killer: byTest(
+      "packages/replica/src/acceptor/kept-cuts.test.ts",
+      "is reported for the requested epoch, even if a later one was adopted in the same batch",
+    ),
   },
   {
     name: "cut-not-confirmed",
@@ -36,7 +43,10 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       { file: rules, from: 'return configuration.kind === "stable" && isQuorum(', to: "return true || isQuorum(" },
     ],
-    killer: byTest(modelTest, "does not count if members may have gone on"),
+    killer: byTest(
+      modelTest,
+      "finds no violation if members may advance to the next epoch before the snapshot is complete",
+    ),
   },
   {
     name: "snapshot-of-another-moment",
@@ -49,7 +59,7 @@ export const snapshots: readonly Mutant[] = [
         to: "snapshot: { list: (...range) => (store as never)['list'](...range), close: async () => {} },",
       },
     ],
-    killer: byTest(replicaTest, "nothing that is written later"),
+    killer: byTest(replicaTest, "contains all earlier writes and no later ones, while clients keep writing"),
   },
   {
     name: "cut-of-one-store",
@@ -58,11 +68,11 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/cuts/readable-cut.ts",
-        from: "merged([partOf(page), ...(await parts)])",
-        to: "merged([partOf(page)])",
+        from: "mergeSnapshotPages([toSnapshotPage(page), ...(await parts)])",
+        to: "mergeSnapshotPages([toSnapshotPage(page)])",
       },
     ],
-    killer: byTest(replicaTest, "has what the member that takes it has missed"),
+    killer: byTest(replicaTest, "includes writes that the coordinating member missed while it was down"),
   },
   {
     name: "silent-member-waited-for",
@@ -71,11 +81,14 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/cuts/gatekeeper.ts",
-        from: "    this.#cancelLeave = clock.after(timeoutMs, () => this.#leave(adopted));\n",
+        from: "    this.#cancelAbandonTimer = clock.after(timeoutMs, () => this.#abandonSnapshot(adopted));\n",
         to: "",
       },
     ],
-    killer: byTest(replicaTest, "is given up if a member is silent"),
+    killer: byTest(
+      replicaTest,
+      "is abandoned by the other members if its coordinator dies before taking its own store snapshot",
+    ),
   },
   {
     name: "change-lost-to-a-cut",
@@ -88,7 +101,7 @@ export const snapshots: readonly Mutant[] = [
         to: 'if (result.kind !== "done" ||',
       },
     ],
-    killer: byTest(replicaTest, "does not keep a change of members from going on"),
+    killer: byTest(replicaTest, "does not prevent a concurrent membership change from completing"),
   },
   {
     name: "cut-shared-with-later-request",
@@ -97,11 +110,14 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/cuts/cut-queue.ts",
-        from: "this.#share(await this.#options.attempt(), requests);",
-        to: "this.#share(await this.#options.attempt(), [...this.#waiting]);",
+        from: "this.#shareSnapshot(await this.#options.attempt(), requests);",
+        to: "this.#shareSnapshot(await this.#options.attempt(), [...this.#waiting]);",
       },
     ],
-    killer: byTest("packages/replica/src/cuts/concurrent-cuts.test.ts", "never shares a cut that was proposed before"),
+    killer: byTest(
+      "packages/replica/src/cuts/concurrent-cuts.test.ts",
+      "a request never shares a snapshot that was proposed before the request arrived",
+    ),
   },
   {
     name: "cut-confirmed-by-later-cut",
@@ -110,11 +126,14 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/cuts/cutter.ts",
-        from: "    if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();\n",
+        from: "    if (this.#options.currentConfiguration.configuration?.id !== next.id) throw preemptedError();\n",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/cuts/concurrent-cuts.test.ts", "is not confirmed by the snapshots of a later"),
+    killer: byTest(
+      "packages/replica/src/cuts/concurrent-cuts.test.ts",
+      "a snapshot is not confirmed by the store snapshots of a later epoch",
+    ),
   },
   {
     name: "chosen-by-other-members",
@@ -123,10 +142,13 @@ export const snapshots: readonly Mutant[] = [
     rewrites: [
       {
         file: rules,
-        from: 'while (chain[at]?.configuration.kind === "stable" && chain[at - 1]?.configuration.kind === "stable") at--;',
+        from: 'while (history[at]?.configuration.kind === "stable" && history[at - 1]?.configuration.kind === "stable") at--;',
         to: "at = 0;",
       },
     ],
-    killer: byTest("packages/membership/src/cut.test.ts", "since the members last changed"),
+    killer: byTest(
+      "packages/membership/src/cut.test.ts",
+      "does not change the epoch since which the members are unchanged",
+    ),
   },
 ];

@@ -33,13 +33,16 @@ export const deployments: readonly Mutant[] = [
     rule: "R30",
     breaks: "a message records the loaded version of its receiver instead of the one that its sender knew",
     rewrites: [{ file: commit, from: "version ?? hostOf(writer)", to: "hostOf(writer)" }],
-    killer: byTest(test, "version that its sender knew"),
+    killer: byTest(
+      test,
+      "migrates the input from the version that the sender knew, regardless of the version that the node has loaded",
+    ),
   },
   {
     name: "newer-effect-claimed-by-older-worker",
     rule: "R30",
     breaks: "a worker claims an effect that a higher version started",
-    rewrites: [{ file: poll, from: ".version <= share.version", to: ".version > 0" }],
+    rewrites: [{ file: poll, from: ".version <= quota.version", to: ".version > 0" }],
     killer: byTest(test, "worker with an older definition"),
   },
   {
@@ -54,7 +57,7 @@ export const deployments: readonly Mutant[] = [
     rule: "R30",
     breaks: "a retry marks an input as written for the current version",
     rewrites: [{ file: resolve, from: "version }, inputVersion)", to: "version }, receiver?.version)" }],
-    killer: byTest(test, "keeps its version when newer code retries"),
+    killer: byTest(test, "keeps a message's original version when newer code retries it"),
   },
   {
     name: "waiting-message-takes-locks",
@@ -89,13 +92,16 @@ export const deployments: readonly Mutant[] = [
     rule: "R35",
     breaks: "a rejection makes the failure of an earlier error expire",
     rewrites: [{ file: `${services}/failures/content.ts`, from: " && hadError !== true", to: "" }],
-    killer: byTest(alarms, "any occurrence was an error"),
+    killer: byTest(
+      alarms,
+      "expires a day after its last occurrence, and never if any occurrence was an unexpected error",
+    ),
   },
   {
     name: "retry-counts-new-origin",
     rule: "R35",
     breaks: "work that was accepted at a limit cannot be retried",
-    rewrites: [{ file: resolve, from: "alarmExcess(counted)", to: "alarmExcess(tag)" }],
+    rewrites: [{ file: resolve, from: "describeAlarmExcess(counted)", to: "describeAlarmExcess(tag)" }],
     killer: byTest(`${services}/failures/limits.test.ts`, "the largest alarm"),
   },
 ];

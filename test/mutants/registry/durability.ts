@@ -9,8 +9,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
-        from: "      await this.#commit(transaction, batch.length);\n      if (this.#stopped) return;\n      this.#batch = [];\n      answerAll(batch, votes);",
-        to: "      const committed = this.#commit(transaction, batch.length);\n      answerAll(batch, votes);\n      await committed;\n      if (this.#stopped) return;\n      this.#batch = [];",
+        from: "      await this.#commit(pending, batch.length);\n      if (this.#stopped) return;\n      this.#batch = [];\n      respondToBatch(batch, votes);",
+        to: "      const committed = this.#commit(pending, batch.length);\n      respondToBatch(batch, votes);\n      await committed;\n      if (this.#stopped) return;\n      this.#batch = [];",
       },
     ],
     killer: bySimulator(100),
@@ -61,8 +61,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
-        from: "durable > startHistory.limitOf(process)",
-        to: "durable > startHistory.limitOf(process) + 1e9",
+        from: "durable > startHistory.batchLimitOf(process)",
+        to: "durable > startHistory.batchLimitOf(process) + 1e9",
       },
     ],
     killer: bySimulator(1000),
@@ -75,11 +75,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
-        from: "durable > startHistory.limitOf(process)",
+        from: "durable > startHistory.batchLimitOf(process)",
         to: "process !== ballots.proposer && durable > host.durable",
       },
     ],
-    killer: byTest("packages/replica/src/lifecycle.test.ts", "however much was written since"),
+    killer: byTest(
+      "packages/replica/src/lifecycle.test.ts",
+      "stops the node if a peer saw a batch that was missing at startup, regardless of later writes",
+    ),
   },
   {
     name: "vote-before-witnesses",
@@ -88,11 +91,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/restart-check.ts",
-        from: "every(({ store }) => this.#isWaitedOut(store, now))) return false;",
-        to: "every(({ store }) => this.#isWaitedOut(store, now))) return true;",
+        from: "every(({ store }) => this.#hasTimedOut(store, now))) return false;",
+        to: "every(({ store }) => this.#hasTimedOut(store, now))) return true;",
       },
     ],
-    killer: byTest("packages/replica/src/membership/restart-check.test.ts", "hears every other member before it votes"),
+    killer: byTest(
+      "packages/replica/src/membership/restart-check.test.ts",
+      "does not vote until every other member has responded",
+    ),
   },
   {
     name: "seen-not-remembered",
@@ -101,11 +107,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
-        from: "  host.sees(frame.from.store, { process: frame.from.process, durable: frame.durable });\n",
+        from: "  host.recordSighting(frame.from.store, { process: frame.from.process, durable: frame.durable });\n",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/lifecycle.test.ts", "tells every peer how far its present process was seen"),
+    killer: byTest(
+      "packages/replica/src/lifecycle.test.ts",
+      "sends each peer the highest batches seen from its most advanced processes",
+    ),
   },
   {
     name: "poisoned-counter",
@@ -118,7 +127,10 @@ export const durability: readonly Mutant[] = [
         to: "    if (isAbsurdCounter(highest, -ballot.counter)) {",
       },
     ],
-    killer: byTest("packages/replica/src/rounds/rounds.test.ts", "in a question is refused and not followed"),
+    killer: byTest(
+      "packages/replica/src/rounds/rounds.test.ts",
+      "is rejected and not adopted when it appears in a request",
+    ),
   },
   {
     name: "opening-forgotten",
@@ -132,7 +144,10 @@ export const durability: readonly Mutant[] = [
         to: "    const before: readonly Start[] = [];",
       },
     ],
-    killer: byTest("packages/replica/src/lost-tail.test.ts", "is found out after it was started again"),
+    killer: byTest(
+      "packages/replica/src/lost-tail.test.ts",
+      "stops when that member returns, even after restarts and further writes",
+    ),
   },
   {
     name: "shown-bytes-shared",
@@ -141,11 +156,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/bounded-change.ts",
-        from: "current && new Shown(current)",
+        from: "current && new CopyOnReadCurrent(current)",
         to: "current",
       },
     ],
-    killer: byTest("packages/replica/src/operations/bounded-change.test.ts", "copies what it is shown"),
+    killer: byTest(
+      "packages/replica/src/operations/bounded-change.test.ts",
+      "passes a copy of the payload, so that the change cannot corrupt the cached value",
+    ),
   },
   {
     name: "displaced-store-acknowledges",
@@ -167,11 +185,11 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/records/page.ts",
-        from: "          await proveWhole(iterator, range);\n",
+        from: "          await assertNothingSkipped(iterator, range);\n",
         to: "",
       },
     ],
-    killer: byTest("packages/store-level/src/records/page.long.test.ts", "by their size"),
+    killer: byTest("packages/store-level/src/records/page.long.test.ts", "several size-limited pages"),
   },
   {
     name: "damage-unread",
@@ -180,11 +198,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/files/scrubber.ts",
-        from: "if (this.#whole.has(file)) throw error;",
+        from: "if (this.#verified.has(file)) throw error;",
         to: "",
       },
     ],
-    killer: byTest("packages/store-level/src/files/scrubber.test.ts", "is found damaged"),
+    killer: byTest(
+      "packages/store-level/src/files/scrubber.test.ts",
+      "detects corruption in a table that no client reads",
+    ),
   },
   {
     name: "full-disk-copies",
@@ -197,7 +218,10 @@ export const durability: readonly Mutant[] = [
         to: "rest.length > 0;",
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "copy what they missed"),
+    killer: byTest(
+      "packages/replica/src/acceptor/disk-space.test.ts",
+      "repair the keys they missed only after space is freed",
+    ),
   },
   {
     name: "full-disk-grows",
@@ -210,7 +234,10 @@ export const durability: readonly Mutant[] = [
         to: "return false;",
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "are no burden"),
+    killer: byTest(
+      "packages/replica/src/acceptor/disk-space.test.ts",
+      "do not block writes while the other members form a majority",
+    ),
   },
   {
     name: "no-space-unsettled",
@@ -219,11 +246,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/bounded-change.ts",
-        from: "if (!hasRoom()) return",
+        from: "if (!hasSpace()) return",
         to: "if (false as boolean) return",
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/disk-space.test.ts", "end a change that was under way"),
+    killer: byTest(
+      "packages/replica/src/acceptor/disk-space.test.ts",
+      "fail a write as not applied even if the proposer did not know that they were full",
+    ),
   },
   {
     name: "uncounted-failure",
@@ -232,11 +262,14 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/files/check.ts",
-        from: "expected + unwrittenIn(names) <= manifest.lastSequence",
+        from: "expected + failedOperationsIn(names) <= manifest.lastSequence",
         to: "expected <= manifest.lastSequence",
       },
     ],
-    killer: byTest("packages/store-level/src/files/check.test.ts", "before what the manifest knows"),
+    killer: byTest(
+      "packages/store-level/src/files/check.test.ts",
+      "rejects a log that ends before the manifest's last sequence number, unless a failed batch explains the gap",
+    ),
   },
   {
     name: "damage-survived",
@@ -249,7 +282,10 @@ export const durability: readonly Mutant[] = [
         to: "  if (damage !== undefined) return damage;",
       },
     ],
-    killer: byTest("apps/node/src/start/recovery/recovery.test.ts", "is put aside whole"),
+    killer: byTest(
+      "apps/node/src/start/recovery/recovery.test.ts",
+      "is moved aside completely when recovery resumes, and only once",
+    ),
   },
   {
     name: "endless-replacements",
@@ -262,6 +298,6 @@ export const durability: readonly Mutant[] = [
         to: "if (kept.length >= Number.POSITIVE_INFINITY)",
       },
     ],
-    killer: byTest("apps/node/src/start/recovery/recovery.test.ts", "it is the fourth"),
+    killer: byTest("apps/node/src/start/recovery/recovery.test.ts", "three stores were already replaced"),
   },
 ];

@@ -27,13 +27,13 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       { file: results, from: "unlessAlarmDue(change, dueBy(register))", to: "unlessAlarmDue(change, undefined)" },
     ],
-    killer: byTest(resultTests, "comes after a due alarm"),
+    killer: byTest(resultTests, "is processed after a due alarm, which may cancel the effect"),
   },
   {
     name: "waiting-result-not-stored",
     rule: "R34",
     breaks: "a result that cannot be applied yet is not stored, so its handler runs again",
-    rewrites: [{ file: results, from: "await finishOrStore(node,", to: "await finish(node," }],
+    rewrites: [{ file: results, from: "await applyOrStoreResult(node,", to: "await applyResult(node," }],
     killer: byTest(`${folder}/stored-result.long.test.ts`, "does not repeat the handler"),
   },
   {
@@ -62,7 +62,10 @@ export const effects: readonly Mutant[] = [
     rule: "R34",
     breaks: "a worker never gets an effect whose write its node has missed",
     rewrites: [{ file: `${folder}/effect-index.ts`, from: "if (waiting.length > 0)", to: "if (waiting.length < 0)" }],
-    killer: byTest(pollTests, "its node has missed"),
+    killer: byTest(
+      pollTests,
+      "returns an effect whose write the polled node has missed|reports a cancellation whose write the polled node has missed",
+    ),
   },
   {
     name: "lost-claim-uses-attempt",
@@ -89,14 +92,20 @@ export const effects: readonly Mutant[] = [
         to: 'machinePermission("execute", machine, id),\n  async run(context, { machine, id, effectId',
       },
     ],
-    killer: byTest(pollTests, "cannot report the result"),
+    killer: byTest(
+      pollTests,
+      "a user with only execute permission can neither poll nor report the result of an effect",
+    ),
   },
   {
     name: "suspect-effects-share-worker",
     rule: "R34",
     breaks: "an effect that crashes workers shares its last attempt with the effects that were claimed with it",
-    rewrites: [{ file: `${folder}/poll.ts`, from: "hasSuspect ? [] : queuesOf", to: "queuesOf" }],
-    killer: byTest(pollTests, "one last attempt at a time"),
+    rewrites: [{ file: `${folder}/poll.ts`, from: "hasSuspect ? [] : queuesForPoll", to: "queuesForPoll" }],
+    killer: byTest(
+      pollTests,
+      "gives a worker at most one effect that is suspected of crashing workers, alongside other effects",
+    ),
   },
   {
     name: "unstorable-output-calls-on-error",
@@ -125,7 +134,9 @@ export const effects: readonly Mutant[] = [
     name: "removed-invoke-drops-result",
     rule: "R30",
     breaks: "the result of an XState promise whose invoke was removed is dropped without a failure",
-    rewrites: [{ file: `${xstate}/system.ts`, from: '    this.#awaited(sessionId, "the result");\n', to: "" }],
+    rewrites: [
+      { file: `${xstate}/system.ts`, from: '    this.#requireRunningActor(sessionId, "the result");\n', to: "" },
+    ],
     killer: byTest(`${xstate}/edits.test.ts`, "the result of a removed invoke"),
   },
   {

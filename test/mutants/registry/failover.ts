@@ -21,8 +21,8 @@ export const failover: readonly Mutant[] = [
       },
       {
         file: fence,
-        from: "role === undefined || !isAboutData(body)",
-        to: 'role !== "suspended" || !isAboutData(body)',
+        from: "role === undefined || !isDataRequest(body)",
+        to: 'role !== "suspended" || !isDataRequest(body)',
       },
     ],
     killer: byExplorer("W failover", 200_000),
@@ -48,13 +48,7 @@ export const failover: readonly Mutant[] = [
       {
         file: "packages/replica/src/open-replica.ts",
         from: "    checkKey(key, limits.keyBytesMax);\n    return await this.#core.reader.read(",
-        to: `    const { host, inForce } = this.#core;
-    const value = host.heldOf(key)?.value;
-    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && inForce.dataElectorate().members.length === 2) {
-      const { currentOf, decodeContent } = envelope;
-      return currentOf(decodeContent(value));
-    }
-    return await this.#core.reader.read(`,
+        to: "    const { host, currentConfiguration } = this.#core;\n    const value = host.heldOf(key)?.value;\n    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && currentConfiguration.dataElectorate().members.length === 2) {\n      const { currentOf, decodeContent } = envelope;\n      return currentOf(decodeContent(value));\n    }\n    return await this.#core.reader.read(",
       },
       {
         file: "packages/replica/src/open-replica.ts",
@@ -90,8 +84,8 @@ export const failover: readonly Mutant[] = [
       { file: configuration, from: '"stable" && canFailOver(from.members), "a failover', to: '"stable", "a failover' },
       {
         file: configuration,
-        from: "memberIn(votersIn(from.members), survivor)",
-        to: "memberIn(from.members, survivor)",
+        from: "findMemberIn(votersIn(from.members), survivor)",
+        to: "findMemberIn(from.members, survivor)",
       },
       {
         file: configuration,
@@ -114,14 +108,12 @@ export const failover: readonly Mutant[] = [
       {
         file: fence,
         from: "    if (header.epoch < adopted.epoch) {\n",
-        to: `    if (header.epoch < adopted.epoch) {
-      const isFailedOver = adopted.kind === "stable" && adopted.members.some(({ role }) => role === "suspended");
-      if (isFailedOver && header.epoch === adopted.epoch - 1 && header.isAboutData) return undefined;\n`,
+        to: '    if (header.epoch < adopted.epoch) {\n      const isFailedOver = adopted.kind === "stable" && adopted.members.some(({ role }) => role === "suspended");\n      if (isFailedOver && header.epoch === adopted.epoch - 1 && header.isDataRequest) return undefined;\n',
       },
       {
         file: fence,
-        from: "this.#fenced(state, header) ??",
-        to: "this.#fenced(state, { ...header, isAboutData: isAboutData(body) }) ??",
+        from: "this.#checkEpoch(state, header) ??",
+        to: "this.#checkEpoch(state, { ...header, isDataRequest: isDataRequest(body) }) ??",
       },
     ],
     killer: bySimulator(400),
@@ -198,11 +190,11 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/listing/lister.ts",
-        from: '      if (inForce.role === "suspended") throw suspended();\n',
+        from: '      if (currentConfiguration.role === "suspended") throw suspendedError();\n',
         to: "",
       },
     ],
-    killer: byTest(nonVoters, "fail when it learns that it is suspended"),
+    killer: byTest(nonVoters, "fail on a voter once it learns that it is suspended"),
   },
   {
     name: "snapshot-on-removed-node",
@@ -211,7 +203,7 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/listing/snapshots.ts",
-        from: '    if (inForce.role !== "voter") return false;\n',
+        from: '    if (currentConfiguration.role !== "voter") return false;\n',
         to: "",
       },
     ],
@@ -237,8 +229,8 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/archive/survey.ts",
-        from: "isQuorum(dataQuorum(configuration), [...there])",
-        to: "isQuorum({ groups: [membersOf(configuration).map(({ store }) => store)] }, [...there])",
+        from: "isQuorum(dataQuorum(configuration), [...providedStores])",
+        to: "isQuorum({ groups: [membersOf(configuration).map(({ store }) => store)] }, [...providedStores])",
       },
     ],
     killer: byTest(nonVoters, "reports loss without it"),

@@ -15,7 +15,7 @@ export const failures: readonly Mutant[] = [
     name: "failed-alarm-cleared-first",
     rule: "R35",
     breaks: "a failed alarm is cleared before its failure is stored",
-    rewrites: [{ file: fire, from: "!keepsFailures && causeIn(output)", to: "causeIn(output)" }],
+    rewrites: [{ file: fire, from: "!keepsFailures && failureCauseOf(output)", to: "failureCauseOf(output)" }],
     killer: byTest(test, "stays set until its failure is stored"),
   },
   {
@@ -36,7 +36,7 @@ export const failures: readonly Mutant[] = [
     name: "retry-ignores-concurrent-retry",
     rule: "R35",
     breaks: "a retry relies on a failure that it read before its transaction",
-    rewrites: [{ file: resolve, from: "failureIn(contents.get(register), nonce)", to: "{ work }" }],
+    rewrites: [{ file: resolve, from: "decodeMatchingFailure(contents.get(register), nonce)", to: "{ work }" }],
     killer: byTest(test, "takes effect once"),
   },
   {
@@ -57,7 +57,7 @@ export const failures: readonly Mutant[] = [
     name: "failures-of-unreadable-instances",
     rule: "R35",
     breaks: "the list of failures includes instances that the user may not read",
-    rewrites: [{ file: list, from: ' || !rights.allows("read", place.instance)', to: "" }],
+    rewrites: [{ file: list, from: ' || !rights.allows("read", location.instance)', to: "" }],
     killer: byTest(test, "neither a page nor its cursor"),
   },
 ];

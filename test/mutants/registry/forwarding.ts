@@ -10,7 +10,7 @@ export const forwarding: readonly Mutant[] = [
       {
         file: "packages/replica/src/operations/operation.ts",
         from: "    if (doubt !== undefined) {\n",
-        to: "    if (doubt !== undefined && !doubt.hasTravelled) {\n",
+        to: "    if (doubt !== undefined && !doubt.wasForwarded) {\n",
       },
     ],
     killer: bySimulator(100),
@@ -22,13 +22,13 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
-        from: "      if (doubt?.hasTravelled === true) envelope = recorded(envelope, { origin, number: doubt.number, ballot });\n",
+        from: "      if (doubt?.wasForwarded === true) envelope = recordApplied(envelope, { origin, number: doubt.number, ballot });\n",
         to: "",
       },
     ],
     killer: byTest(
       "packages/replica/src/forwarding/forwarding-takeover.test.ts",
-      "records the number of what changes nothing now, so that a late copy finds itself covered",
+      "records the number of an operation that changes nothing, so that a delayed duplicate is ignored",
     ),
   },
   {
@@ -42,7 +42,10 @@ export const forwarding: readonly Mutant[] = [
         to: "  if (last === undefined || envelope === before) return",
       },
     ],
-    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are recorded though they change nothing"),
+    killer: byTest(
+      "packages/replica/src/forward-receiver.test.ts",
+      "are recorded for deduplication even if they change nothing",
+    ),
   },
   {
     name: "owner-ignores-birth",
@@ -51,11 +54,14 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",
-        from: "    if (compareBallots(ballot, batch.birth) <= 0) continue;\n",
+        from: "    if (compareBallots(ballot, batch.lowerBound) <= 0) continue;\n",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are carried by no ballot at or below their birth"),
+    killer: byTest(
+      "packages/replica/src/forward-receiver.test.ts",
+      "are only proposed at a ballot above their lower-bound ballot",
+    ),
   },
   {
     name: "covered-batch-applied",
@@ -82,8 +88,8 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/forward-receiver.ts",
-        from: "operations: made, configuration",
-        to: "operations: made.slice(0, Math.ceil(made.length / 2)), configuration",
+        from: "operations: decoded, configuration",
+        to: "operations: decoded.slice(0, Math.ceil(decoded.length / 2)), configuration",
       },
     ],
     killer: byTest("packages/replica/src/forward-receiver.test.ts", "are applied in one round under their origin"),
@@ -99,7 +105,10 @@ export const forwarding: readonly Mutant[] = [
         to: "  return ofLast;",
       },
     ],
-    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are declined where some are in already"),
+    killer: byTest(
+      "packages/replica/src/forward-receiver.test.ts",
+      "are all declined if only some of them were already applied",
+    ),
   },
   {
     name: "batch-recorded-under-the-owner",
@@ -108,8 +117,8 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",
-        from: "recorded(envelope, { origin: batch.origin, number: last.number, ballot })",
-        to: "recorded(envelope, { origin: ballot.proposer, number: last.number, ballot })",
+        from: "recordApplied(envelope, { origin: batch.origin, number: last.number, ballot })",
+        to: "recordApplied(envelope, { origin: ballot.proposer, number: last.number, ballot })",
       },
     ],
     killer: bySimulator(100),
@@ -127,7 +136,7 @@ export const forwarding: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/forwarding/forwarding.test.ts",
-      "lets nothing newer run before it is answered",
+      "block later operations until they resolve, after which those are forwarded",
     ),
   },
   {
@@ -137,8 +146,8 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
-        from: "        return this.#attempted(forwarded, reply);\n",
-        to: '        this.#attempted(forwarded, reply);\n        return forwarded.end({ kind: "chosen", answers: answersAt(forwarded, reply.ballot) ?? [] });\n',
+        from: "        return this.#recordAttempt(forwarded, reply);\n",
+        to: '        this.#recordAttempt(forwarded, reply);\n        return forwarded.end({ kind: "chosen", answers: resultsAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
     killer: bySimulator(100),
@@ -163,13 +172,13 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
-        from: "  const told = attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.answers;\n",
-        to: "  const told = attempts.at(-1)?.answers;\n",
+        from: "  const reported = attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.results;\n",
+        to: "  const reported = attempts.at(-1)?.results;\n",
       },
     ],
     killer: byTest(
       "packages/replica/src/forwarding/forwarding.test.ts",
-      "is answered with the attempt of the ballot that is chosen",
+      "resolve with the result of the chosen attempt, not that of a duplicate",
     ),
   },
   {
@@ -184,10 +193,13 @@ export const forwarding: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    this.#options.settlement.decline(queue, ({ configuration }) => configuration !== electorate.context.configuration);\n",
+        from: "    this.#options.settlement.decline(\n      queue,\n      ({ configuration }) => configuration !== quorumContext.context.configuration,\n    );\n",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/forward-receiver.test.ts", "in a frame of another configuration"),
+    killer: byTest(
+      "packages/replica/src/forward-receiver.test.ts",
+      "are declined if the frame is for another cluster, configuration or store",
+    ),
   },
 ];

@@ -33,8 +33,10 @@ export const groups: readonly Mutant[] = [
     name: "group-applies-withdrawn-member",
     rule: "R16, R23",
     breaks: "a group commits the writes of a transaction that has timed out as not applied",
-    rewrites: [{ file: `${folder}group.ts`, from: "isWriting && member.isDone()", to: "isWriting && !member" }],
-    killer: byTest(tests, "does not apply a member that timed out"),
+    rewrites: [
+      { file: `${folder}group.ts`, from: "isWriting && transaction.isDone()", to: "isWriting && !transaction" },
+    ],
+    killer: byTest(tests, "does not apply a transaction that timed out between its evaluation and the commit"),
   },
   {
     name: "group-withdraws-sent-member",
@@ -51,7 +53,7 @@ export const groups: readonly Mutant[] = [
       {
         file: `${folder}group.ts`,
         from: "    const { draft, results } = evaluation;\n",
-        to: "    const { draft, results } = evaluation;\n    for (const result of results) if (!result.isWriting) answer(result, true);\n",
+        to: "    const { draft, results } = evaluation;\n    for (const result of results) if (!result.isWriting) deliverResult(result, true);\n",
       },
     ],
     killer: byTest(tests, "returns no result or error that depends on an aborted write"),
@@ -60,7 +62,7 @@ export const groups: readonly Mutant[] = [
     name: "group-keeps-unlocked-member",
     rule: "R23",
     breaks: "a group evaluates a transaction although one of its keys could not be locked",
-    rewrites: [{ file: `${folder}group.ts`, from: "    this.#keep(isLocked);\n", to: "" }],
+    rewrites: [{ file: `${folder}group.ts`, from: "    this.#retainOnly(isLocked);\n", to: "" }],
     killer: bySimulator(400),
   },
   {
@@ -68,7 +70,11 @@ export const groups: readonly Mutant[] = [
     rule: "R23",
     breaks: "a secondary lock is proposed before a quorum has promised the ballot of the primary lock",
     rewrites: [
-      { file: `${folder}attempt.ts`, from: "gate.guard(holdFor(this.#hold, false))", to: "holdFor(this.#hold, false)" },
+      {
+        file: `${folder}attempt.ts`,
+        from: "gate.guard(lockStep(this.#ownLock, false))",
+        to: "lockStep(this.#ownLock, false)",
+      },
     ],
     killer: byTest(tests, "while the primary key's prepare is lost"),
   },
@@ -84,7 +90,7 @@ export const groups: readonly Mutant[] = [
     rule: "R23, R25",
     breaks: "a group admits a key below the one that it has locked as its primary key",
     rewrites: [
-      { file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], home) >= 0", to: "" },
+      { file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], primaryKey) >= 0", to: "" },
       { file: `${folder}group.ts`, from: ".slice(1)", to: ".filter((key) => !attempt.locked.has(key))" },
     ],
     killer: byTest(tests, "keeps its commit record on its lowest key"),
@@ -108,20 +114,26 @@ export const groups: readonly Mutant[] = [
     rule: "R15, R23",
     breaks: "the result of a slow transform is committed although its keys have changed since it read them",
     rewrites: [{ file: `${folder}member.ts`, from: "this.keys.every(", to: "[].every(" }],
-    killer: byTest(tests, "gives a slow transform the time it needs"),
+    killer: byTest(tests, "gives a slow transform enough time on its second run, although its keys stay busy"),
   },
   {
     name: "group-restored-as-one-write",
     rule: "R23, R25",
     breaks: "a backup counts a committed group's writes to a locked key as one",
     rewrites: [{ file: "packages/replica/src/archive/settling.ts", from: "write.assigned?.version ?? ", to: "" }],
-    killer: byTest("packages/replica/src/archive/settling.test.ts", "version that a group assigned"),
+    killer: byTest(
+      "packages/replica/src/archive/settling.test.ts",
+      "uses the version that a group commit assigned to a key that is still locked",
+    ),
   },
   {
     name: "turns-not-taken",
     rule: "R23",
     breaks: "a node immediately locks a hot key again, although other nodes wait for it",
     rewrites: [{ file: `${folder}turns.ts`, from: "return slots * this.#slotMs();", to: "return 0;" }],
-    killer: byTest(`${folder}turns.long.test.ts`, "are shared fairly"),
+    killer: byTest(
+      `${folder}turns.long.test.ts`,
+      "are served fairly for 64 clients on three nodes, with few lost ballots",
+    ),
   },
 ];

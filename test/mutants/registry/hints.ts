@@ -12,7 +12,7 @@ export const hints: readonly Mutant[] = [
     rewrites: [
       {
         file,
-        from: '    if ((await this.network.directory.prove(owner)).kind !== "alive") return;\n',
+        from: '    if ((await this.network.directory.checkLiveness(owner)).kind !== "alive") return;\n',
         to: "    owner.familiar = true;\n",
       },
     ],

@@ -10,8 +10,8 @@ export const idempotency: readonly Mutant[] = [
     name: "rejection-unrecorded",
     rule: "R16",
     breaks: "a rejected request leaves its idempotency key unused",
-    rewrites: [{ file: record, from: "writes: recording(contents, { rejection })", to: "writes: new Map()" }],
-    killer: byTest(recordTest, "that was rejected stays rejected"),
+    rewrites: [{ file: record, from: "writes: recordWrites(contents, { rejection })", to: "writes: new Map()" }],
+    killer: byTest(recordTest, "stays rejected on a retry, even if it would now succeed"),
   },
   {
     name: "canonical-digest-written-early",
@@ -39,28 +39,34 @@ export const idempotency: readonly Mutant[] = [
     rule: "R16",
     breaks: "a user's own record is missed once the first user's record has expired",
     rewrites: [{ file: record, from: "{ ...first, successor: marker }", to: "first" }],
-    killer: byTest(retentionTest, "a retention period of their own"),
+    killer: byTest(retentionTest, "R16: users who use the same idempotency key have independent retention periods"),
   },
   {
     name: "collision-marker-overwritten",
     rule: "R16",
     breaks: "a record that replaces the collision marker hides the records of other users",
     rewrites: [{ file: record, from: "{ ...record, successor: marker }", to: "record" }],
-    killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "after a request without a user has taken the key"),
+    killer: byTest(
+      "apps/node/src/grpc/idempotency-client.test.ts",
+      "still deduplicate for the second user after an unauthenticated request has used the same key",
+    ),
   },
   {
     name: "collision-extends-retention",
     rule: "R27",
     breaks: "a user keeps another user's idempotency key in use by reusing it",
     rewrites: [{ file: record, from: "if (level < recordsLevel) writes", to: "if (true) writes" }],
-    killer: byTest(retentionTest, "a retention period of their own"),
+    killer: byTest(retentionTest, "R16: users who use the same idempotency key have independent retention periods"),
   },
   {
     name: "embedded-key-unscoped",
     rule: "R27",
     breaks: "the idempotency keys of a program that embeds a node count for every user",
     rewrites: [{ file: "packages/services/src/idempotency/idempotency.ts", from: "caller === system || ", to: "" }],
-    killer: byTest("apps/node/src/grpc/idempotency-client.test.ts", "a scope of their own in programs that embed"),
+    killer: byTest(
+      "apps/node/src/grpc/idempotency-client.test.ts",
+      "have a separate scope for programs that embed a node",
+    ),
   },
   {
     name: "embedded-attach-unchecked",
@@ -73,14 +79,17 @@ export const idempotency: readonly Mutant[] = [
         to: "ownerFor(node) === undefined ||",
       },
     ],
-    killer: byTest("packages/services/src/leases/permissions.test.ts", "only the keys that the user may write"),
+    killer: byTest(
+      "packages/services/src/leases/permissions.test.ts",
+      "can attach to a user's lease only keys that the user may write, while authentication is enabled",
+    ),
   },
   {
     name: "records-unbounded",
     rule: "R24",
     breaks: "idempotency records ignore the memory limit of countdowns",
     rewrites: [{ file: record, from: "      checkLimit();\n", to: "" }],
-    killer: byTest("packages/services/src/leases/countdown-limit.test.ts", "a new idempotency key is rejected"),
+    killer: byTest("packages/services/src/leases/countdown-limit.test.ts", "rejects a new idempotency key"),
   },
   {
     name: "expiry-drops-condition",
@@ -93,7 +102,10 @@ export const idempotency: readonly Mutant[] = [
         to: "condition === null",
       },
     ],
-    killer: byTest("packages/services/src/writes/write.test.ts", "fails alone in a batch"),
+    killer: byTest(
+      "packages/services/src/writes/write.test.ts",
+      "fails without affecting the other puts of its batch, and does not attach its key",
+    ),
   },
   {
     name: "transaction-drops-lease",

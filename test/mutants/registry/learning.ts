@@ -12,36 +12,45 @@ export const learning: readonly Mutant[] = [
     name: "told-by-one-store",
     rule: "R22",
     breaks: "watchers receive a value that one member accepted, even if it is not chosen",
-    rewrites: [{ file: finder, from: " || !isQuorum(quorum, open.stores)", to: "" }],
+    rewrites: [{ file: finder, from: " || !isQuorum(quorum, unresolved.stores)", to: "" }],
     killer: bySimulator(400),
   },
   {
     name: "told-by-earlier-members",
     rule: "R22",
     breaks: "acceptances reported by a minority before the cluster shrank count as chosen",
-    rewrites: [{ file: finder, from: "open.ballot.epoch < since || ", to: "" }],
-    killer: byTest(`${folder}/finder.test.ts`, "is not chosen by the members of a later epoch"),
+    rewrites: [{ file: finder, from: "unresolved.ballot.epoch < since || ", to: "" }],
+    killer: byTest(
+      `${folder}/finder.test.ts`,
+      "does not count reports from before a membership change toward a quorum",
+    ),
   },
   {
     name: "looked-before-it-is-told",
     rule: "R22",
     breaks: "a pass scans members that are not yet reporting their acceptances",
     rewrites: [{ file, from: "runs && ((store: StoreId) => runs.has(store))", to: "undefined" }],
-    killer: byTest(`${folder}/follower.test.ts`, "at those members that tell already"),
+    killer: byTest(`${folder}/follower.test.ts`, "scans only the members that have acknowledged the subscription"),
   },
   {
     name: "untold-ballot-forgotten",
     rule: "R22",
     breaks: "a ballot that no quorum has reported is never read",
     rewrites: [{ file: finder, from: "if (dueMs <= now && !isReading)", to: "if (dueMs < 0 && !isReading)" }],
-    killer: byTest(`${folder}/finder.test.ts`, "read after a moment"),
+    killer: byTest(
+      `${folder}/finder.test.ts`,
+      "reads the key after a timeout if the local store lacks the reported value",
+    ),
   },
   {
     name: "doubt-forgotten",
     rule: "R22",
     breaks: "a ballot missing from one read is assumed never to be chosen",
     rewrites: [{ file: finder, from: "|| (isInDoubt && isSame));", to: "|| isSame);" }],
-    killer: byTest(`${folder}/finder.test.ts`, "settled by a round if a read does not show it"),
+    killer: byTest(
+      `${folder}/finder.test.ts`,
+      "runs a round if a read does not return the reported ballot, which could still be chosen",
+    ),
   },
   {
     name: "hole-overlooked",
@@ -54,7 +63,7 @@ export const learning: readonly Mutant[] = [
         to: "    this.#extend(last);",
       },
     ],
-    killer: byTest(`${folder}/gap-detector.test.ts`, "if a hole stays open"),
+    killer: byTest(`${folder}/gap-detector.test.ts`, "starts a new run if a gap is not filled in time"),
   },
   {
     name: "batch-told-in-part",
@@ -64,44 +73,67 @@ export const learning: readonly Mutant[] = [
     rewrites: [
       {
         file: host,
-        from: "    transaction.settle();\n    for",
-        to: "    transaction.settle();\n    transaction.tell();\n    for",
+        from: "    pending.applyToCache();\n    for",
+        to: "    pending.applyToCache();\n    pending.runDurableCallbacks();\n    for",
       },
-      { file: host, from: "(R22).\n    transaction.tell();\n", to: "(R22).\n" },
+      { file: host, from: "(R22).\n    pending.runDurableCallbacks();\n", to: "(R22).\n" },
     ],
-    killer: byTest(`${folder}/accept-publisher.test.ts`, "whatever is lost leaves a hole"),
+    killer: byTest(
+      `${folder}/accept-publisher.test.ts`,
+      "covers at least one batch with every non-empty notification, so that a lost one leaves a gap",
+    ),
   },
   {
     name: "late-question-obeyed",
     rule: "R22",
     breaks: "a late subscription request for a smaller range narrows a member's notifications",
     rewrites: [{ file: `${folder}/accept-publisher.ts`, from: "number < known.number", to: "number < 0" }],
-    killer: byTest(`${folder}/accept-publisher.test.ts`, "though an earlier question for less arrives late"),
+    killer: byTest(
+      `${folder}/accept-publisher.test.ts`,
+      "keeps the wider range if an older request for a narrower one arrives late",
+    ),
   },
   {
     name: "silence-overlooked",
     rule: "R22",
     breaks: "an unresponsive member is assumed to accept nothing",
     rewrites: [
-      { file: `${folder}/streams.ts`, from: "now - stream.heardAtMs > silentMs", to: "now < stream.heardAtMs" },
+      {
+        file: `${folder}/streams.ts`,
+        from: "now - stream.receivedAtMs > streamTimeoutMs",
+        to: "now < stream.receivedAtMs",
+      },
     ],
-    killer: byTest(`${folder}/streams.test.ts`, "is missed when it falls silent"),
+    killer: byTest(
+      `${folder}/streams.test.ts`,
+      "end a member's run when it times out, and start a new run at its next response",
+    ),
   },
   {
     name: "progress-without-an-echo",
     rule: "R22",
     breaks: "a watcher is reported as up to date before the members were asked",
-    rewrites: [{ file, from: "? await this.#echo() :", to: "? true :" }],
-    killer: byTest(`${folder}/follower.test.ts`, "once its members have answered"),
+    rewrites: [{ file, from: "? await this.#waitForCoverAcknowledgement() :", to: "? true :" }],
+    killer: byTest(
+      `${folder}/follower.test.ts`,
+      "grants a progress request once the members have responded and their reports are resolved",
+    ),
   },
   {
     name: "progress-before-the-reads",
     rule: "R22",
     breaks: "a watcher is reported as up to date while a reported change has not been read yet",
     rewrites: [
-      { file, from: "        await finder.settled((key) => isInRange(key, this.range), !isCovered);\n", to: "" },
+      {
+        file,
+        from: "        await commitDetector.waitUntilLearned((key) => isInRange(key, this.range), !isCovered);\n",
+        to: "",
+      },
     ],
-    killer: byTest(`${folder}/follower.test.ts`, "once its members have answered"),
+    killer: byTest(
+      `${folder}/follower.test.ts`,
+      "grants a progress request once the members have responded and their reports are resolved",
+    ),
   },
   {
     name: "shown-before-it-is-known",
@@ -115,15 +147,18 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "a key that a pass did not find counts as deleted, though it was created since",
     rewrites: [
-      { file: `${folder}/view.ts`, from: "known.isPresent && learnedAt(known) > askedAt", to: "known.at < 0" },
+      { file: `${folder}/view.ts`, from: "known.isPresent && learnedAt(known) > requestedAt", to: "known.at < 0" },
     ],
-    killer: byTest(`${folder}/view.test.ts`, "wants to know again where nothing was found"),
+    killer: byTest(
+      `${folder}/view.test.ts`,
+      "requires another read if a key was found absent by a request older than its last change",
+    ),
   },
   {
     name: "told-in-a-later-epoch",
     rule: "R22, R2",
     breaks: "a member keeps sending notifications for a configuration that it has left",
-    rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.forget();\n", to: "" }],
+    rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.dropSubscriptions();\n", to: "" }],
     killer: bySimulator(400),
   },
   {
@@ -133,10 +168,13 @@ export const learning: readonly Mutant[] = [
     rewrites: [
       {
         file: finder,
-        from: "if (holder === undefined) this.#close(key, open);",
-        to: "if (true) this.#close(key, open);",
+        from: "if (lockOwner === undefined) this.#resolveKey(key, unresolved);",
+        to: "if (true) this.#resolveKey(key, unresolved);",
       },
     ],
-    killer: byTest(`${folder}/finder.test.ts`, "is not settled while a transaction has locked it"),
+    killer: byTest(
+      `${folder}/finder.test.ts`,
+      "keeps a caller waiting while the key is locked, because the transaction may have committed",
+    ),
   },
 ];

@@ -14,11 +14,14 @@ export const levels: readonly Mutant[] = [
       },
       {
         file: "packages/membership/src/coordinator/upgrading.ts",
-        from: "const isNoted = before.task.kind",
-        to: "const isNoted = members.length > 0 || before.task.kind",
+        from: "const isRecorded = before.task.kind",
+        to: "const isRecorded = members.length > 0 || before.task.kind",
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/upgrading.test.ts", "before the last member has noted it"),
+    killer: byTest(
+      "packages/membership/src/coordinator/upgrading.test.ts",
+      "is not proposed until every member has recorded the level",
+    ),
   },
   {
     name: "level-not-stored",
@@ -27,11 +30,14 @@ export const levels: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/adoption.ts",
-        from: "  transaction.putLevel(level);\n",
+        from: "  pending.putLevel(level);\n",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/membership/upgrade.test.ts", "start again as before"),
+    killer: byTest(
+      "packages/replica/src/membership/upgrade.test.ts",
+      "raises all members to the newest level, after which restarts and membership changes still work",
+    ),
   },
   {
     name: "outdated-newcomer",
@@ -44,6 +50,9 @@ export const levels: readonly Mutant[] = [
         to: "if (known < 1) {",
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/upgrading.test.ts", "keeps a newcomer out"),
+    killer: byTest(
+      "packages/membership/src/coordinator/upgrading.test.ts",
+      "rejects joining nodes that do not support the level, and keeps the level across membership changes",
+    ),
   },
 ];

@@ -11,8 +11,11 @@ export const lifecycle: readonly Mutant[] = [
     name: "work-ids-from-moment",
     rule: "R33",
     breaks: "a replayed transition context produces the same message keys and effect ids",
-    rewrites: [{ file: commit, from: "randomId(hostOf(writer).random, 16)", to: "nameOf(writer.step)" }],
-    killer: byTest(commitTest, "when a client replays a moment"),
+    rewrites: [{ file: commit, from: "randomId(hostOf(writer).random, 16)", to: "operationIdOf(writer.step)" }],
+    killer: byTest(
+      commitTest,
+      "gets unique message keys and effect ids when a client replays the same time and seed, even after a deletion",
+    ),
   },
   {
     name: "work-below-level-4",
@@ -25,8 +28,10 @@ export const lifecycle: readonly Mutant[] = [
     name: "unbounded-outbox",
     rule: "R33",
     breaks: "only the messages of one transition count towards the limit of the outbox",
-    rewrites: [{ file: commit, from: "workExcess(tag, valueBytesMax", to: "workExcess(added, valueBytesMax" }],
-    killer: byTest(commitTest, "fits 1,000 messages"),
+    rewrites: [
+      { file: commit, from: "describeWorkExcess(tag, valueBytesMax", to: "describeWorkExcess(added, valueBytesMax" },
+    ],
+    killer: byTest(commitTest, "holds 1,000 messages, and then rejects as overloaded only transitions that add more"),
   },
   {
     name: "client-calls-internal",
@@ -35,14 +40,21 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       { file: `${services}/machines/execute.ts`, from: "machine.internal?.includes(transition) === true", to: "false" },
     ],
-    killer: byTest(lifecycleTest, "refuses an internal transition"),
+    killer: byTest(
+      lifecycleTest,
+      "rejects a client's call of an internal transition, and omits it from the known transitions",
+    ),
   },
   {
     name: "delete-drops-outbox",
     rule: "R33",
     breaks: "a client's delete discards the undelivered messages of the instance",
     rewrites: [
-      { file: `${services}/machines/delete-state.ts`, from: "deleted(parseTag(current.tag))", to: "deleted({})" },
+      {
+        file: `${services}/machines/delete-state.ts`,
+        from: "deletionWrite(parseTag(current.tag))",
+        to: "deletionWrite({})",
+      },
     ],
     killer: byTest(lifecycleTest, "keeps messages until they are delivered"),
   },
@@ -50,14 +62,16 @@ export const lifecycle: readonly Mutant[] = [
     name: "transaction-drops-outbox",
     rule: "R33",
     breaks: "a delete in a transaction discards the undelivered messages of the instance",
-    rewrites: [{ file: `${services}/txn/plan.ts`, from: "deleted(parseTag(current.tag))", to: "deleted({})" }],
+    rewrites: [
+      { file: `${services}/txn/plan.ts`, from: "deletionWrite(parseTag(current.tag))", to: "deletionWrite({})" },
+    ],
     killer: byTest(lifecycleTest, "keeps messages until they are delivered"),
   },
   {
     name: "deleted-instance-compares",
     rule: "R23",
     breaks: "a comparison finds a deleted instance while its messages are undelivered",
-    rewrites: [{ file: `${services}/txn/plan.ts`, from: "holds(withState(current))", to: "holds(current)" }],
+    rewrites: [{ file: `${services}/txn/plan.ts`, from: "holds(unlessStateless(current))", to: "holds(current)" }],
     killer: byTest(lifecycleTest, "is absent for comparisons"),
   },
   {
@@ -74,14 +88,21 @@ export const lifecycle: readonly Mutant[] = [
     rule: "R22",
     breaks: "a late response that reports a key as absent overrides a later write that caused no event",
     rewrites: [{ file: "packages/replica/src/learning/view.ts", from: "Math.max(at, repeatedAt)", to: "at" }],
-    killer: byTest("packages/replica/src/learning/view.test.ts", "reports no repeated content"),
+    killer: byTest(
+      "packages/replica/src/learning/view.test.ts",
+      "reports no change for repeated content, but still rejects an older result that the key is absent",
+    ),
   },
   {
     name: "restore-drops-outbox",
     rule: "R25",
     breaks: "restoring one instance discards its undelivered messages",
     rewrites: [
-      { file: `${services}/machines/put-state.ts`, from: "merged(parseTag(stored?.tag), restored)", to: "restored" },
+      {
+        file: `${services}/machines/put-state.ts`,
+        from: "mergePendingWork(parseTag(stored?.tag), restored)",
+        to: "restored",
+      },
     ],
     killer: byTest(`${services}/machines/put-state.test.ts`, "keeps the undelivered messages"),
   },
@@ -90,6 +111,9 @@ export const lifecycle: readonly Mutant[] = [
     rule: "R27",
     breaks: "a user restores a message to an instance that the user does not administer",
     rewrites: [{ file: `${services}/machines/put-state.ts`, from: "if (wanted.length > 0)", to: "if (false)" }],
-    killer: byTest("apps/node/src/integration/access.test.ts", "only to an instance that the user administers"),
+    killer: byTest(
+      "apps/node/src/integration/access.test.ts",
+      "limit restored messages to instances that the user administers, and attribute them to that user",
+    ),
   },
 ];

@@ -43,7 +43,9 @@ export const limits: readonly Mutant[] = [
     name: "lease-ends-before-its-keys",
     rule: "R24",
     breaks: "a lease with large values frees its locks with its first transaction",
-    rewrites: [{ file: `${leases}/ending.ts`, from: "if (left.length === 0) {", to: "if (left.length >= 0) {" }],
-    killer: byTest(endingTest, "is revoked while the disks are full"),
+    rewrites: [
+      { file: `${leases}/ending.ts`, from: "if (remaining.length === 0) {", to: "if (remaining.length >= 0) {" },
+    ],
+    killer: byTest(endingTest, "can be revoked while the disks are full"),
   },
 ];

@@ -13,8 +13,8 @@ export const listing: readonly Mutant[] = [
       { file, from: "compareBallots(ballotOf(each), ballot) > 0", to: "each === undefined" },
       {
         file,
-        from: "  return isChosen ? own.page.values?.[own.at] : undefined;",
-        to: "  return own.page.values?.[own.at];",
+        from: "  return isChosen ? local.page.values?.[local.at] : undefined;",
+        to: "  return local.page.values?.[local.at];",
       },
     ],
     killer: bySimulator(400),
@@ -30,7 +30,10 @@ export const listing: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/listing/pass.test.ts", "look no further than the shortest of them"),
+    killer: byTest(
+      "packages/replica/src/listing/pass.test.ts",
+      "stops at the lowest page end, because that store may have more keys",
+    ),
   },
   {
     name: "any-sum-will-do",
@@ -43,7 +46,10 @@ export const listing: readonly Mutant[] = [
         to: "sum !== undefined && page.keys.length === 0",
       },
     ],
-    killer: byTest("packages/replica/src/listing/page-requests.test.ts", "are not taken for the same by another sum"),
+    killer: byTest(
+      "packages/replica/src/listing/page-requests.test.ts",
+      "does not treat a peer's page as identical if its checksum differs or it ends early",
+    ),
   },
   {
     name: "range-read-before-a-write",
@@ -52,18 +58,21 @@ export const listing: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/ranges/range-cache.ts",
-        from: "    for (const { written } of this.#readings) written.set(key, register);\n",
+        from: "    for (const { written } of this.#pendingReads) written.set(key, register);\n",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/ranges/range-cache.test.ts", "is always what the store holds"),
+    killer: byTest(
+      "packages/replica/src/ranges/range-cache.test.ts",
+      "always matches the store under random writes and concurrent listings",
+    ),
   },
   {
     name: "snapshot-of-one-pass",
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "is what two passes show alike"),
+    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "retries until two consecutive passes agree"),
   },
   {
     name: "tombstones-not-compared",
@@ -76,7 +85,10 @@ export const listing: readonly Mutant[] = [
         to: 'current?.revision ?? ""',
       },
     ],
-    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "compares the tombstones of deleted keys"),
+    killer: byTest(
+      "packages/replica/src/listing/snapshots.test.ts",
+      "retries if a tombstone's revision changed or is unknown",
+    ),
   },
   {
     name: "collected-key-unseen",
@@ -85,7 +97,7 @@ export const listing: readonly Mutant[] = [
     rewrites: [{ file: snapshots, from: "deletions.count === since || ", to: "true || " }],
     killer: byTest(
       "packages/replica/src/listing/snapshots.test.ts",
-      "is not trusted where the own store accepted a tombstone",
+      "retries if the local store accepted a tombstone meanwhile, since a key may have been created and collected",
     ),
   },
   {
@@ -93,6 +105,6 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "the passes of a snapshot may span two epochs, in one of which other members collect keys",
     rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
-    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "is of one epoch"),
+    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "retries if the epoch changed between the passes"),
   },
 ];

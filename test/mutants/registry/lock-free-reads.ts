@@ -41,7 +41,7 @@ export const lockFreeReads: readonly Mutant[] = [
     rule: "R23",
     breaks: "a comparison that fails only on a lagging local store is acknowledged without its writes",
     rewrites: [{ file, from: " && isWanted?.(contents) !== false", to: "" }],
-    killer: byTest(comparisons, "is not reported because the local store lags"),
+    killer: byTest(comparisons, "succeeds instead if the comparison failed only on a lagging local store"),
   },
   {
     name: "failure-branch-not-applied",

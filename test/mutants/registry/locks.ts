@@ -42,7 +42,7 @@ export const locks: readonly Mutant[] = [
   lockQueueMutant(
     "lock-deleted-below-level",
     "free locks are deleted while a member may run release 0.2.0",
-    ["lock-maintenance.ts", "if (doAllMembersRecord(node)) {", "if (node !== undefined) {"],
+    ["lock-maintenance.ts", "if (allMembersRecordGrants(node)) {", "if (node !== undefined) {"],
     "only from format level 4",
   ),
   lockQueueMutant(

@@ -16,21 +16,27 @@ export const machines: readonly Mutant[] = [
         to: "machine !== undefined && fingerprint !== undefined ?",
       },
     ],
-    killer: byTest("packages/services/src/assembly/commands.test.ts", "where the machine of that name has other code"),
+    killer: byTest(
+      "packages/services/src/assembly/commands.test.ts",
+      "is declined by a node that has a different version of its state machine",
+    ),
   },
   {
     name: "first-one-is-guilty",
     rule: "R30",
     breaks: "when a machine process is killed, the first job sent to it is blamed",
     rewrites: [{ file: "apps/node/src/sandbox/job-queue.ts", from: ": all[index];", to: ": all[0];" }],
-    killer: byTest(runnerTest, "finds what never ends among others"),
+    killer: byTest(
+      runnerTest,
+      "kills an endless transition without failing the others in its batch, and blocks it for a while",
+    ),
   },
   {
     name: "unproven-code-travels",
     rule: "R30",
     breaks: "a transition that has never finished locally is forwarded to other nodes",
-    rewrites: [{ file: suspects, from: "return this.#proven.has(`${machine}/${transition}`) &&", to: "return" }],
-    killer: byTest(runnerTest, "asks other nodes only for what has ended here"),
+    rewrites: [{ file: suspects, from: "return this.#completed.has(`${machine}/${transition}`) &&", to: "return" }],
+    killer: byTest(runnerTest, "allows forwarding a transition only after it has completed locally"),
   },
   {
     name: "endless-again-and-again",
@@ -39,20 +45,26 @@ export const machines: readonly Mutant[] = [
     rewrites: [
       {
         file: suspects,
-        from: "if (this.#barred.size === 0) return false;",
-        to: "if (this.#barred.size >= 0) return false;",
+        from: "if (this.#blocked.size === 0) return false;",
+        to: "if (this.#blocked.size >= 0) return false;",
       },
     ],
-    killer: byTest(runnerTest, "tries no more of its kind"),
+    killer: byTest(
+      runnerTest,
+      "kills an endless transition without failing the others in its batch, and blocks it for a while",
+    ),
   },
   {
     name: "one-bad-input-bars-all",
     rule: "R30",
     breaks: "a transition is rejected for all inputs after failing to terminate on one",
     rewrites: [
-      { file: suspects, from: "if (!this.#proven.has(name)) return name;", to: 'if (name !== "") return name;' },
+      { file: suspects, from: "if (!this.#completed.has(name)) return name;", to: 'if (name !== "") return name;' },
     ],
-    killer: byTest("apps/node/src/sandbox/quarantine.test.ts", "is refused to nobody else"),
+    killer: byTest(
+      "apps/node/src/sandbox/quarantine.test.ts",
+      "is blocked only for the same input and state if it has completed before",
+    ),
   },
   {
     name: "made-for-another-state",
@@ -61,11 +73,14 @@ export const machines: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/transitions/evaluation.ts",
-        from: "(this.#made.isFinal || isSame(this.#made, content))",
-        to: "(this.#made.isFinal || content !== undefined)",
+        from: "(this.#cached.isFinal || isSameContent(this.#cached, content))",
+        to: "(this.#cached.isFinal || content !== undefined)",
       },
     ],
-    killer: byTest("packages/services/src/transitions/evaluation.test.ts", "is recomputed for any other"),
+    killer: byTest(
+      "packages/services/src/transitions/evaluation.test.ts",
+      "has its result reused only for the state that it was computed from",
+    ),
   },
   {
     name: "held-up-round-goes-on",
@@ -80,7 +95,7 @@ export const machines: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/operations/unready.test.ts",
-      "what promised its round was collected meanwhile",
+      "is applied after a long wait, even if its round's promise was collected meanwhile",
     ),
   },
   {
@@ -94,7 +109,7 @@ export const machines: readonly Mutant[] = [
         to: "if (length >= 0) return run;",
       },
     ],
-    killer: byTest(runnerTest, "keeps a text to itself"),
+    killer: byTest(runnerTest, "rejects an output above the length limit without sending it to the node"),
   },
   {
     name: "mistake-taken-for-a-refusal",
@@ -103,13 +118,13 @@ export const machines: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/machine/src/refusal.ts",
-        from: "return isMistake(thrown) ? { ...rejection, isMistake: true } : rejection;",
+        from: "return isBugError(thrown) ? { ...rejection, isMistake: true } : rejection;",
         to: "return rejection;",
       },
     ],
     killer: byTest(
       "packages/machine/src/transition.test.ts",
-      "tells a refusal, which the machine means, from a mistake",
+      "distinguishes a deliberate rejection from a bug in the machine's code",
     ),
   },
 ];

@@ -22,8 +22,8 @@ export const newcomers: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/change-state.ts",
-        from: "return allowDegraded ? [] : votersIn(newcomersIn(link.configuration));",
-        to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(newcomersIn(link.configuration));",
+        from: "return allowDegraded ? [] : votersIn(joiningMembersOf(link.configuration));",
+        to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(joiningMembersOf(link.configuration));",
       },
     ],
     killer: bySimulator(1000),
@@ -39,7 +39,10 @@ export const newcomers: readonly Mutant[] = [
         to: 'if (task.kind !== "commit" || phase === jointPhases.consult) return stage;',
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/steps.test.ts", "waits until the newcomer answers"),
+    killer: byTest(
+      "packages/membership/src/coordinator/steps.test.ts",
+      "waits until the joining member responds to a heartbeat sent after the catch-up",
+    ),
   },
   {
     name: "silent-newcomer-kept",
@@ -52,7 +55,10 @@ export const newcomers: readonly Mutant[] = [
         to: "if (lost.length > members.length) return",
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/filling.test.ts", "until it is given up with the change"),
+    killer: byTest(
+      "packages/membership/src/coordinator/filling.test.ts",
+      "waits for a joining member even if a majority has the batch, and aborts after reachMs",
+    ),
   },
   {
     name: "last-spare-taken",
@@ -61,11 +67,14 @@ export const newcomers: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/commit-rule.ts",
-        from: "return spare < 0 || leaving.length > newcomersIn(sets).length ? silent : [];",
-        to: "return spare < 0 && leaving.length > 0 ? silent : [];",
+        from: "return spare < 0 || leaving.length > joiningMembersOf(sets).length ? unresponsive : [];",
+        to: "return spare < 0 && leaving.length > 0 ? unresponsive : [];",
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/coordinator.test.ts", "no other is to spare"),
+    killer: byTest(
+      "packages/membership/src/coordinator/coordinator.test.ts",
+      "is rejected if removing a healthy member while another is down leaves no fault tolerance",
+    ),
   },
   {
     name: "round-passes-newcomers-by",
@@ -78,6 +87,6 @@ export const newcomers: readonly Mutant[] = [
         to: "return holders.length >= 0 ||",
       },
     ],
-    killer: byTest("packages/replica/src/membership/copy-rounds.test.ts", "is asked for again where the newcomer"),
+    killer: byTest("packages/replica/src/membership/copy-rounds.test.ts", "must be repeated if the new member"),
   },
 ];

@@ -22,8 +22,8 @@ export const outcomes: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    putDoubtedFirst(queue);\n",
-        to: '    if (verdict.kind === "lost") for (const operation of chain.operations) operation.doubt = undefined;\n    putDoubtedFirst(queue);\n',
+        from: "    moveInDoubtToFront(queue);\n",
+        to: '    if (verdict.kind === "lost") for (const operation of round.operations) operation.doubt = undefined;\n    moveInDoubtToFront(queue);\n',
       },
     ],
     killer: bySimulator(100),
@@ -65,7 +65,10 @@ export const outcomes: readonly Mutant[] = [
         to: "    forgotten: envelope.forgotten,",
       },
     ],
-    killer: byTest("packages/replica/src/content/envelope.test.ts", "the highest ballot it forgot"),
+    killer: byTest(
+      "packages/replica/src/content/envelope.test.ts",
+      "evicts the origins with the lowest ballots, and records the highest evicted ballot",
+    ),
   },
   {
     name: "result-of-another-attempt",
@@ -78,7 +81,10 @@ export const outcomes: readonly Mutant[] = [
         to: "doubt.attempts.at(-1)",
       },
     ],
-    killer: byTest("packages/replica/src/operations/operation.test.ts", "the first attempt where that one was applied"),
+    killer: byTest(
+      "packages/replica/src/operations/operation.test.ts",
+      "returns the result of the applied first attempt, even if a later attempt had another result",
+    ),
   },
   {
     name: "doubt-overtaken",
@@ -87,8 +93,8 @@ export const outcomes: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/key-queue.ts",
-        from: "  queue.operations = [...doubted, ...queue.operations.filter(({ doubt }) => doubt === undefined)];",
-        to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...doubted];",
+        from: "  queue.operations = [...inDoubt, ...queue.operations.filter(({ doubt }) => doubt === undefined)];",
+        to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...inDoubt];",
       },
     ],
     killer: bySimulator(100),
@@ -100,10 +106,13 @@ export const outcomes: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
-        from: "const before = doubt ?? { number, birth: ballotBefore(ballot), attempts: [], hasTravelled: false };",
-        to: "const before = { attempts: [], hasTravelled: false, ...doubt, number, birth: ballotBefore(ballot) };",
+        from: "const before = doubt ?? { number, lowerBound: ballotBefore(ballot), attempts: [], wasForwarded: false };",
+        to: "const before = { attempts: [], wasForwarded: false, ...doubt, number, lowerBound: ballotBefore(ballot) };",
       },
     ],
-    killer: byTest("packages/replica/src/operations/operation.test.ts", "keeps its birth through every attempt"),
+    killer: byTest(
+      "packages/replica/src/operations/operation.test.ts",
+      "keeps the first attempt's lower-bound ballot, because an evicted entry may belong to that attempt",
+    ),
   },
 ];

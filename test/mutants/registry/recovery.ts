@@ -20,7 +20,7 @@ export const recovery: readonly Mutant[] = [
     breaks:
       "a process on an old disk copy reports its batches to the peer that rejects it, so the intact disk is rejected",
     rewrites: [{ file: host, from: " && this.#checkedBy.has(peer as StoreId)", to: "" }],
-    killer: byTest(wrongDisk, "outwaited an unreachable witness"),
+    killer: byTest(wrongDisk, "serves from the intact disk even after the copy ran while the witness was unreachable"),
   },
   {
     name: "batch-never-reported",
@@ -36,14 +36,17 @@ export const recovery: readonly Mutant[] = [
     rewrites: [
       { file: "packages/membership/src/failover.ts", from: " || isCaughtUp(store) || isCaughtUp(self)", to: "" },
     ],
-    killer: byTest("packages/membership/src/failover.test.ts", "a whole timeout after a return"),
+    killer: byTest(
+      "packages/membership/src/failover.test.ts",
+      "a full timeout after a voter's return, despite missed heartbeats during the copy",
+    ),
   },
   {
     name: "full-member-counts-as-spare",
     rule: "R31",
     breaks: "a member with a full disk counts toward the failures tolerated",
     rewrites: [{ file: "packages/services/src/cluster/tolerance.ts", from: ", ...full]", to: "]" }],
-    killer: byTest(fullDisks, "counts as failed in every report"),
+    killer: byTest(fullDisks, "counts as failed in status, health check and autopilot until space is freed, if it is"),
   },
   {
     name: "full-member-ignored-by-change",
@@ -52,7 +55,7 @@ export const recovery: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/probing.ts",
-        from: "return whoIsFull(stage, sets, { answered, isOver });",
+        from: "return checkWritableFaultTolerance(stage, sets, { responded, hasTimedOut });",
         to: "return undefined;",
       },
     ],
@@ -69,7 +72,7 @@ export const recovery: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest(fullDisks, "is passed over"),
+    killer: byTest(fullDisks, "is not promoted by autopilot"),
   },
   {
     name: "leaving-mark-outlives-process",
@@ -78,11 +81,14 @@ export const recovery: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/autopilot/content.ts",
-        from: "observer !== store || process === marker",
+        from: "observer !== store || process === flaggingProcess",
         to: "true",
       },
     ],
-    killer: byTest("packages/services/src/autopilot/autopilot.long.test.ts", "the mark of its previous process"),
+    killer: byTest(
+      "packages/services/src/autopilot/autopilot.long.test.ts",
+      "is not removed because of a stale leaving flag after all nodes restart",
+    ),
   },
   {
     name: "directory-expires-by-own-clock",
@@ -125,7 +131,7 @@ export const recovery: readonly Mutant[] = [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
         from: "    if (onlyUpgrades) {",
-        to: "    if (isInForce) {",
+        to: "    if (isUnchanged) {",
       },
     ],
     killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "keeps a voter suspended"),

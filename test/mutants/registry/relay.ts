@@ -21,7 +21,11 @@ export const relay: readonly Mutant[] = [
     rule: "R17",
     breaks: "a sender takes over without closing the slot, so a delayed request is applied too",
     rewrites: [
-      { file: session, from: 'kind: "write", payload: filled(session, slot, null), tag,', to: 'kind: "keep",' },
+      {
+        file: session,
+        from: 'kind: "write", payload: encodeWithSlotResult(session, slot, null), tag,',
+        to: 'kind: "keep",',
+      },
     ],
     killer: byTest(routerTest, "is not applied again when its request arrives after the takeover"),
   },
@@ -39,8 +43,8 @@ export const relay: readonly Mutant[] = [
     rewrites: [
       {
         file: session,
-        from: "sessionIn(contents.get(slot.register));",
-        to: "sessionIn(contents.get(slot.register)) ?? [0];",
+        from: "decodeSession(contents.get(slot.register));",
+        to: "decodeSession(contents.get(slot.register)) ?? [0];",
       },
     ],
     killer: byTest(routerTest, "is not applied again after its session has expired"),
@@ -69,7 +73,7 @@ export const relay: readonly Mutant[] = [
         to: '.catch(() => "not-applied" as const)',
       },
     ],
-    killer: byTest(routerTest, "has an unknown outcome if its sender is cut off"),
+    killer: byTest(routerTest, "has an unknown outcome if its sender is partitioned after sending it"),
   },
   {
     name: "relayed-without-user",
@@ -96,6 +100,9 @@ export const relay: readonly Mutant[] = [
     rule: "R23",
     breaks: "transactions on one key bypass the coordinator's reservations, and starve a slow transaction function",
     rewrites: [{ file: `${services}/txn/txn.ts`, from: " && !node.router.meetsLocks(node, registers)", to: "" }],
-    killer: byTest("test/simulation/contention.long.test.ts", "while transactions on one key each"),
+    killer: byTest(
+      "test/simulation/contention.long.test.ts",
+      "commits a slow transaction while single-key transactions keep writing its keys",
+    ),
   },
 ];

@@ -39,14 +39,20 @@ export const repair: readonly Mutant[] = [
     rule: "R29, R1",
     breaks: "repair copies a value from an epoch that this store has not adopted",
     rewrites: [{ file: copiesFile, from: "ballot.epoch > epoch || ", to: "" }],
-    killer: byTest("packages/replica/src/acceptor/copies.test.ts", "of an epoch to come"),
+    killer: byTest(
+      "packages/replica/src/acceptor/copies.test.ts",
+      "is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch",
+    ),
   },
   {
     name: "repair-of-the-configuration",
     rule: "R29, R3",
     breaks: "repair copies the configuration register like a data register",
     rewrites: [{ file: copiesFile, from: "isReserved(key) || ", to: "" }],
-    killer: byTest("packages/replica/src/acceptor/copies.test.ts", "of the cluster's own keys"),
+    killer: byTest(
+      "packages/replica/src/acceptor/copies.test.ts",
+      "is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch",
+    ),
   },
   {
     name: "younger-question-repeated",
@@ -55,11 +61,14 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/requests.ts",
-        from: "if (needsDigests && !knowsDigests(member)) return giveUp();",
+        from: "if (needsDigests && !supportsDigests(member)) return giveUp();",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/repair/requests.test.ts", "runs an earlier release"),
+    killer: byTest(
+      "packages/replica/src/repair/requests.test.ts",
+      "is not retried if the member was downgraded to a release that would drop the frame",
+    ),
   },
   {
     name: "refused-repair-forgotten",
@@ -68,7 +77,7 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: "await this.#refresh(mended.refused, done);",
+        from: "await this.#runIdentityRounds(mended.refused, done);",
         to: "done(mended.refused.length);",
       },
     ],
@@ -82,11 +91,14 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: "clock.now() + roundMs, tries + 1 < triesMax)",
+        from: "clock.now() + roundMs, tries + 1 < attemptsMax)",
         to: "clock.now() + roundMs)",
       },
     ],
-    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "nobody but the slowest one holds"),
+    killer: byTest(
+      "packages/replica/src/repair/repair.long.test.ts",
+      "repairs a value that only the slowest member holds, which majority rounds would miss",
+    ),
   },
   {
     name: "repair-after-starts-only",
@@ -96,7 +108,7 @@ export const repair: readonly Mutant[] = [
       {
         file: "packages/replica/src/repair/repair.ts",
         from: "const pass = this.#urgent ?? this.#background;",
-        to: "const pass = this.#urgent;\n    if (pass === undefined) return tempo.everyMs;",
+        to: "const pass = this.#urgent;\n    if (pass === undefined) return rate.everyMs;",
       },
     ],
     killer: bySimulator(100),
@@ -121,11 +133,14 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/repair.ts",
-        from: "if (!this.#isMajority(electorate, this.#compared)) return;",
+        from: "if (!this.#isMajority(quorumContext, this.#compared)) return;",
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "until it has compared itself with a majority"),
+    killer: byTest(
+      "packages/replica/src/repair/repair.long.test.ts",
+      "reports being behind until it has compared its store with a majority",
+    ),
   },
   {
     name: "slow-is-silent",
@@ -134,8 +149,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/requests.ts",
-        from: "questions.length > repetitionsMax || ",
-        to: "questions.length > 0 || ",
+        from: "attempts.length > retriesMax || ",
+        to: "attempts.length > 0 || ",
       },
     ],
     killer: byTest("packages/replica/src/repair/repair.long.test.ts", "everybody takes 4000 ms"),

@@ -14,13 +14,13 @@ export const roles: readonly Mutant[] = [
     rule: "R12",
     breaks: "member lists are compared without roles, so the abort of a voter's return is mistaken for its commit",
     rewrites: [{ file: configuration, from: " && other.role === role", to: "" }],
-    killer: byTest(rolesTest, "tells its abort from its commit"),
+    killer: byTest(rolesTest, "distinguishes an aborted return from a committed one"),
   },
   {
     name: "role-changes-in-place",
     rule: "R12",
     breaks: "a store changes between voter and witness",
-    rewrites: [{ file: configuration, from: " ?? roleChangeProblem(configuration)", to: "" }],
+    rewrites: [{ file: configuration, from: " ?? validateRoleChanges(configuration)", to: "" }],
     killer: byTest(rolesTest, "cannot change from"),
   },
   {
@@ -44,7 +44,7 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/seen-batches.ts",
-        from: "    this.#hasNews ||= memberWith(configuration, store)?.role === undefined;\n",
+        from: "    this.#isDirty ||= findMember(configuration, store)?.role === undefined;\n",
         to: "",
       },
     ],
@@ -57,11 +57,14 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/restart-check.ts",
-        from: "    if (this.#lacksDeciders(configuration)) return false;\n",
+        from: "    if (this.#lacksConfigurationQuorum(configuration)) return false;\n",
         to: "",
       },
     ],
-    killer: byTest(failoverTest, "keeps a sole voter from serving"),
+    killer: byTest(
+      failoverTest,
+      "keeps a restarted sole voter from serving until a majority of the members has responded",
+    ),
   },
   {
     name: "witness-clock-ignored",
@@ -74,14 +77,17 @@ export const roles: readonly Mutant[] = [
         to: "membersOf(configuration).filter(({ role }) => role === undefined).filter(",
       },
     ],
-    killer: byTest("packages/replica/src/rounds/witness-clock.test.ts", "outvotes"),
+    killer: byTest(
+      "packages/replica/src/rounds/witness-clock.test.ts",
+      "forms a majority with one voter against another voter whose clock is off by",
+    ),
   },
   {
     name: "sole-voter-replaceable",
     rule: "R29",
     breaks: "a damaged sole voter may be set aside",
     rewrites: [{ file: configuration, from: "return canFailOver(deciders) || ", to: "return true || " }],
-    killer: byTest(rolesTest, "can replace any store but the sole voter"),
+    killer: byTest(rolesTest, "allow any store to be replaced except that of the sole voter"),
   },
   {
     name: "returning-voter-not-a-newcomer",
@@ -99,18 +105,25 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
-        from: "if (role === undefined || !isAboutData(body))",
-        to: "if (role !== null || !isAboutData(body))",
+        from: "if (role === undefined || !isDataRequest(body))",
+        to: "if (role !== null || !isDataRequest(body))",
       },
     ],
-    killer: byTest("packages/replica/src/acceptor/fence-roles.test.ts", "refuses every request for data"),
+    killer: byTest(
+      "packages/replica/src/acceptor/fence-roles.test.ts",
+      ", rejects all data requests and admits votes on the configuration",
+    ),
   },
   {
     name: "witness-coordinates",
     rule: "W7",
     breaks: "a witness takes over a membership change, and so reads the data",
     rewrites: [
-      { file: "packages/replica/src/membership/watcher.ts", from: 'else if (inForce.role === "voter")', to: "else" },
+      {
+        file: "packages/replica/src/membership/watcher.ts",
+        from: 'else if (currentConfiguration.role === "voter")',
+        to: "else",
+      },
     ],
     killer: byTest(changesTest, "is never taken over by the witness"),
   },
@@ -133,7 +146,7 @@ export const roles: readonly Mutant[] = [
     rule: "W9",
     breaks: "the delay before a return never grows, so a flapping voter stalls writes repeatedly",
     rewrites: [{ file: policy, from: "returns: returns + 1", to: "returns" }],
-    killer: byTest(failoverTest, "backs off until a flapping voter no longer qualifies"),
+    killer: byTest(failoverTest, "backs off until a flapping voter is no longer healthy for long enough to return"),
   },
   {
     name: "return-not-aborted",
@@ -153,7 +166,10 @@ export const roles: readonly Mutant[] = [
     rule: "W9",
     breaks: "heartbeats that wait behind copies abort every return over a slow link",
     rewrites: [{ file: policy, from: "const copyTimeouts = 5;", to: "const copyTimeouts = 1;" }],
-    killer: byTest("packages/replica/src/membership/slow-return.long.test.ts", "although a single value takes longer"),
+    killer: byTest(
+      "packages/replica/src/membership/slow-return.long.test.ts",
+      "restores a suspended voter even if one value takes longer than the failover timeout to transfer",
+    ),
   },
   {
     name: "outage-counts-after-return",

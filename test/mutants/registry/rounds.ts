@@ -36,7 +36,7 @@ export const rounds: readonly Mutant[] = [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
         from: "    // The ballot must not be reused (R15). The round's operations remain in doubt.\n    promises.drop(key);\n",
-        to: '    if (verdict.kind === "late") {\n      const configuration = electorate.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: ground.ballot, value: proposal.value }, true);\n      for (const operation of chain.operations) operation.doubt = undefined;\n    }\n',
+        to: '    if (verdict.kind === "late") {\n      const configuration = quorumContext.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: base.ballot, value: proposal.value }, true);\n      for (const operation of round.operations) operation.doubt = undefined;\n    }\n',
       },
     ],
     killer: bySimulator(100),
@@ -49,7 +49,7 @@ export const rounds: readonly Mutant[] = [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
         from: "    // The ballot must not be reused (R15). The round's operations remain in doubt.\n    promises.drop(key);\n",
-        to: "    const configuration = electorate.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
+        to: "    const configuration = quorumContext.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
     killer: bySimulator(100),
@@ -80,7 +80,7 @@ export const rounds: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/proposer/recall.test.ts",
-      "is recalled where the own store promised it later than the others",
+      "recovers an evicted promise once the local store has written it, even after the quorum",
     ),
   },
   {
@@ -95,8 +95,8 @@ export const rounds: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    const ballot = ballots.draw(epoch, leapAfter(queue.losses));\n    promises.drop(queue.key);\n",
-        to: "    promises.drop(queue.key);\n    const ballot = ballots.draw(epoch, leapAfter(queue.losses));\n",
+        from: "    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));\n    promises.drop(queue.key);\n",
+        to: "    promises.drop(queue.key);\n    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));\n",
       },
     ],
     killer: bySimulator(1000),
@@ -108,7 +108,7 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/promise-cache.ts",
-        from: "promised.epoch !== epoch || ",
+        from: "promisedBallot.epoch !== epoch || ",
         to: "",
       },
     ],
@@ -134,8 +134,8 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/rounds/exchange.ts",
-        from: "    const asked = this.#asked.get(attempt);\n    if (asked === undefined) return;\n    const { context, waiting } = asked;\n",
-        to: "    const latest = [...this.#asked.keys()].findLast((each) => this.#asked.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const asked = this.#asked.get(attempt);\n    if (asked === undefined) return;\n    const { context, waiting } = asked;\n",
+        from: "    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
+        to: "    const latest = [...this.#pending.keys()].findLast((each) => this.#pending.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
       },
     ],
     killer: bySimulator(100),
@@ -147,8 +147,8 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    if (ground.envelope === undefined && !chain.changed &&",
-        to: "    if (!chain.changed &&",
+        from: "    if (base.envelope === undefined && !round.changed &&",
+        to: "    if (!round.changed &&",
       },
     ],
     killer: bySimulator(100),
@@ -161,12 +161,12 @@ export const rounds: readonly Mutant[] = [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
         from: "arrived?.has(waiting) === true;",
-        to: "arrived?.has(waiting) === true || !batches.includes(waiting as Batch);",
+        to: "arrived?.has(waiting) === true || !batches.includes(waiting as ReceivedBatch);",
       },
     ],
     killer: byTest(
       "packages/replica/src/proposer/proposer.test.ts",
-      "what arrives after the promises were asked for is not answered by them",
+      "does not report a key as absent from promises that were requested before the operation arrived",
     ),
   },
   {

@@ -35,7 +35,11 @@ export const standbys: readonly Mutant[] = [
     rule: "G1",
     breaks: "a client registers a token, and gets the rights of a node",
     rewrites: [
-      { file: `${folder}/api/operations/standby.ts`, from: "if (!isKnown(context, request))", to: "if (false)" },
+      {
+        file: `${folder}/api/operations/standby.ts`,
+        from: "if (!isFromClusterNode(context, request))",
+        to: "if (false)",
+      },
     ],
     killer: byTest(directoryTest, "admits a new standby only for an administrator"),
   },
@@ -64,7 +68,10 @@ export const standbys: readonly Mutant[] = [
         to: '{ kind: "unsent" }',
       },
     ],
-    killer: byTest(relayTest, "repeats a read whose response is lost, but not a write"),
+    killer: byTest(
+      relayTest,
+      "retries a read whose response is lost but not a write, and moves away from a draining voter",
+    ),
   },
   {
     name: "relay-uses-its-own-token",
@@ -78,7 +85,10 @@ export const standbys: readonly Mutant[] = [
     rule: "G2",
     breaks: "a client claims the certificate of another user or of a node",
     rewrites: [{ file: identity, from: "this.hasTrustedRelay ? super.known : undefined", to: "super.known" }],
-    killer: byTest(relayTest, "loses its identity when its relay is no longer a node"),
+    killer: byTest(
+      relayTest,
+      "loses its identity when its proxy is no longer an authenticated node, even on an open stream",
+    ),
   },
   {
     name: "store-erased-on-one-confirmation",
@@ -87,28 +97,34 @@ export const standbys: readonly Mutant[] = [
     rewrites: [
       { file: retirement, from: "confirming.length >= majority(members.length)", to: "confirming.length > 0" },
     ],
-    killer: byTest(retirementTest, "is erased only after a majority"),
+    killer: byTest(retirementTest, "mayErase for a removed store returns"),
   },
   {
     name: "store-erased-during-the-joint-epoch",
     rule: "G8",
     breaks: "members that have not adopted a removal count as confirming it",
     rewrites: [{ file: retirement, from: " && view.epoch >= removal.epoch", to: "" }],
-    killer: byTest(retirementTest, "is erased only after a majority"),
+    killer: byTest(retirementTest, "mayErase for a removed store returns"),
   },
   {
     name: "standby-confirms-a-removal",
     rule: "G8",
     breaks: "a promoted standby that has not adopted a removal counts as confirming it",
     rewrites: [{ file: `${folder}/api/operations/standby.ts`, from: 'role.current === "standby" ? "" : ', to: "" }],
-    killer: byTest(retirementTest, "does not count a promoted standby"),
+    killer: byTest(
+      retirementTest,
+      "a promoted standby that knows of a removal only from a heartbeat does not count toward erasing the store",
+    ),
   },
   {
     name: "removed-member-registers-as-a-standby",
     rule: "G8",
     breaks: "a removed member regains the rights of a node, and loses its invitation to return",
     rewrites: [{ file: content, from: "if (isMember) throw", to: "if (false) throw" }],
-    killer: byTest(registrationTest, "keeps the invitation of a member"),
+    killer: byTest(
+      registrationTest,
+      "a proxying member that has not learned of its removal does not overwrite its invitation",
+    ),
   },
   {
     name: "voter-keeps-a-foreign-token",

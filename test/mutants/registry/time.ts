@@ -12,11 +12,14 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/expiry.ts",
-        from: "else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#see(register, countdown);",
-        to: "else if (this.ages.get(register) === undefined) this.#see(register, countdown);",
+        from: "else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#startCountdown(register, countdown);",
+        to: "else if (this.ages.get(register) === undefined) this.#startCountdown(register, countdown);",
       },
     ],
-    killer: byTest(keeperTest, "a lease ends once this node has seen one revision"),
+    killer: byTest(
+      keeperTest,
+      "R24: a lease expires only after this node has observed the same revision for the full TTL",
+    ),
   },
   {
     name: "renewal-overlooked",
@@ -38,13 +41,13 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/client/src/leases/lease.ts",
-        from: "if (!this.isOver) this.sentAt = sentAt;",
-        to: "if (!this.isOver) this.sentAt = { ...sentAt, ...moment(this.runner.platform) };",
+        from: "if (!this.isExpired) this.sentAt = sentAt;",
+        to: "if (!this.isExpired) this.sentAt = { ...sentAt, ...currentTimestamp(this.runner.platform) };",
       },
     ],
     killer: byTest(
       "packages/client/src/leases/lease.test.ts",
-      "from the sending of the last renewal that was answered",
+      "for 7/8 of the TTL after the last successful renewal was sent",
     ),
   },
   {
@@ -54,11 +57,14 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/client/src/leases/lease.ts",
-        from: "return Math.max(platform.now() - steadyMs, platform.wall() - wallMs);",
-        to: "return Math.max(platform.now() - steadyMs, 0 * wallMs);",
+        from: "return Math.max(platform.now() - monotonicMs, platform.wall() - wallMs);",
+        to: "return Math.max(platform.now() - monotonicMs, 0 * wallMs);",
       },
     ],
-    killer: byTest("packages/client/src/leases/lease.test.ts", "by whichever clock ran further"),
+    killer: byTest(
+      "packages/client/src/leases/lease.test.ts",
+      "only until either the wall clock or the monotonic clock shows that it has expired",
+    ),
   },
   {
     name: "fencing-tokens-restart",
@@ -84,7 +90,7 @@ export const time: readonly Mutant[] = [
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
     ],
-    killer: byTest(handlersTest, "deletes its keys, except those overwritten without the lease"),
+    killer: byTest(handlersTest, "deletes its keys when revoked, except those overwritten without the lease"),
   },
   {
     name: "one-clock-decides",
@@ -93,11 +99,14 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/rounds/wall-clocks.ts",
-        from: "return this.#agreedOr(passedBy);",
-        to: "return this.#clock.wall?.() ?? this.#agreedOr(passedBy);",
+        from: "return this.#clusterTime(majorityTime);",
+        to: "return this.#clock.wall?.() ?? this.#clusterTime(majorityTime);",
       },
     ],
-    killer: byTest("packages/replica/src/rounds/wall-clocks.test.ts", "a majority of the members' clocks have passed"),
+    killer: byTest(
+      "packages/replica/src/rounds/wall-clocks.test.ts",
+      "R24: the cluster time is the time that a majority of the members' clocks has reached",
+    ),
   },
   {
     name: "newcomer-guesses",
@@ -110,7 +119,10 @@ export const time: readonly Mutant[] = [
         to: "if (!isUnsure && this.#agreed !== undefined)",
       },
     ],
-    killer: byTest("packages/replica/src/rounds/wall-clocks.test.ts", "believes one who knows all clocks"),
+    killer: byTest(
+      "packages/replica/src/rounds/wall-clocks.test.ts",
+      "R24: a restarted node adopts the cluster time from a member that knows all clocks",
+    ),
   },
   {
     name: "set-by-the-earlier-clock",
@@ -123,7 +135,10 @@ export const time: readonly Mutant[] = [
         to: "replica().time?.();",
       },
     ],
-    killer: byTest("packages/services/src/machines/execute.test.ts", "the later of two clocks that differ"),
+    killer: byTest(
+      "packages/services/src/machines/execute.test.ts",
+      "R24: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early",
+    ),
   },
   {
     name: "ended-half-way",
@@ -149,7 +164,10 @@ export const time: readonly Mutant[] = [
         to: "return alarm !== undefined && expected !== undefined ?",
       },
     ],
-    killer: byTest("packages/services/src/alarms/fire.test.ts", "an alarm rings once"),
+    killer: byTest(
+      "packages/services/src/alarms/fire.test.ts",
+      "R24: an alarm fires once even if several nodes fire it concurrently",
+    ),
   },
   {
     name: "dead-request-releases",
@@ -158,8 +176,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/queue.ts",
-        from: "if (left.length === 0) return",
-        to: "if (left.length >= 0) return",
+        from: "if (remaining.length === 0) return",
+        to: "if (remaining.length >= 0) return",
       },
     ],
     killer: byTest("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
@@ -197,7 +215,7 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/content.ts",
-        from: "place.grant === grant;",
+        from: "entry.grant === grant;",
         to: "grant !== undefined;",
       },
     ],
@@ -240,7 +258,10 @@ export const time: readonly Mutant[] = [
         to: "atMs: nowMs",
       },
     ],
-    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
+    killer: byTest(
+      "apps/node/src/integration/lease-ages.test.ts",
+      "R24: the age of a lease accumulates across restarts, and is reset by a renewal",
+    ),
   },
   {
     name: "age-of-earlier-renewal",
@@ -253,7 +274,10 @@ export const time: readonly Mutant[] = [
         to: "known !== undefined ?",
       },
     ],
-    killer: byTest("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
+    killer: byTest(
+      "apps/node/src/integration/lease-ages.test.ts",
+      "R24: the age of a lease accumulates across restarts, and is reset by a renewal",
+    ),
   },
   {
     name: "transition-overtakes-alarm",
@@ -305,7 +329,10 @@ export const time: readonly Mutant[] = [
         to: '["set"]',
       },
     ],
-    killer: byTest("packages/services/src/alarms/fire.test.ts", "an attempt that was not chosen"),
+    killer: byTest(
+      "packages/services/src/alarms/fire.test.ts",
+      "R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm",
+    ),
   },
   {
     name: "lease-of-another-user",
@@ -327,13 +354,13 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/lease.ts",
-        from: "  await checkLocks(node, id, lease, deadline);\n",
+        from: "  await checkLockPermissions(node, id, lease, deadline);\n",
         to: "",
       },
     ],
     killer: byTest(
       "apps/node/src/integration/lease-permissions.test.ts",
-      "cannot renew a lease that holds such a lock",
+      "cannot renew a lease that holds a lock there",
     ),
   },
   {
@@ -349,7 +376,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/services/src/transitions/inline.test.ts",
-      "leaves a state alone that a newer version wrote",
+      "R30: migrates a state that an earlier version wrote, and does not change one that a newer version wrote",
     ),
   },
 ];

@@ -44,8 +44,8 @@ export const tls: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/transport-grpc/src/transport.ts",
-        from: "if (refusal !== undefined) link.revoke(refusal);",
-        to: 'if (refusal === "") link.revoke(refusal);',
+        from: "if (rejection !== undefined) link.revoke(rejection);",
+        to: 'if (rejection === "") link.revoke(rejection);',
       },
     ],
     killer: toggled,
@@ -61,7 +61,7 @@ export const tls: readonly Mutant[] = [
         to: "current: previous[0] ?? freshKey, previous",
       },
     ],
-    killer: byTest(peerRules, "creates a key only at level 4, and never reuses one"),
+    killer: byTest(peerRules, "withPeerKeys creates a key only from format level 4, and never reuses one"),
   },
   {
     name: "unchosen-peer-key-required",
@@ -70,8 +70,8 @@ export const tls: readonly Mutant[] = [
     rewrites: [
       {
         file: "apps/node/src/start/security/peer-authenticator.ts",
-        from: "access.isConfirmed && this.#adopt(",
-        to: "this.#adopt(",
+        from: "access.isConfirmed && this.#adoptKeys(",
+        to: "this.#adoptKeys(",
       },
     ],
     killer: byTest(peerRules, "requires a key only once a quorum has confirmed it"),

@@ -12,12 +12,12 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
-        from: "return hold === undefined ?",
-        to: "return hold === undefined || hold.home !== undefined ?",
+        from: "return lock === undefined ?",
+        to: "return lock === undefined || lock.home !== undefined ?",
       },
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
+        from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
     ],
@@ -30,12 +30,12 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}interventions.ts`,
-        from: 'if (marks?.hold !== undefined) return { kind: "keep", output: { kind: "refused", hold: marks.hold } };',
+        from: 'if (transactionState?.lock !== undefined)\n      return { kind: "keep", output: { kind: "refused", lock: transactionState.lock } };',
         to: "",
       },
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
+        from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
     ],
@@ -48,8 +48,8 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}interventions.ts`,
-        from: "if (isHome && note !== undefined)",
-        to: "if (isHome && note?.transaction === hold.transaction)",
+        from: "if (isPrimary && commitRecord !== undefined)",
+        to: "if (isPrimary && commitRecord?.transaction === lock.transaction)",
       },
     ],
     killer: bySimulator(400),
@@ -61,7 +61,7 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}interventions.ts`,
-        from: '    if (!isHeldBy(envelope, transaction)) return { kind: "keep", output: "lost" };\n',
+        from: '    if (!isLockedBy(envelope, transaction)) return { kind: "keep", output: "lost" };\n',
         to: "    void envelope;\n",
       },
     ],
@@ -74,13 +74,13 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}settler.ts`,
-        from: "    await Promise.all(rest.map(finishOne));\n",
+        from: "    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
         to: "",
       },
       {
         file: `${folder}settler.ts`,
         from: "    await dropped;\n",
-        to: "    await dropped;\n    await Promise.all(rest.map(finishOne));\n",
+        to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
     ],
     killer: bySimulator(400),
@@ -92,8 +92,8 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}settler.ts`,
-        from: 'fate.kind === "decided" ?',
-        to: 'fate.kind === "decided" && fate.note.rest.length === 0 ?',
+        from: 'status.kind === "decided" ?',
+        to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
     killer: bySimulator(400),
@@ -105,8 +105,8 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}attempt.ts`,
-        from: 'if (fate === undefined || fate.output.kind === "over") throw unanswered;',
-        to: "if (fate === undefined) throw unanswered;",
+        from: 'if (status === undefined || status.output.kind === "over") throw error;',
+        to: "if (status === undefined) throw error;",
       },
     ],
     killer: bySimulator(2_000),
@@ -131,11 +131,14 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/copy-rounds.ts",
-        from: "payload === undefined && marks === undefined",
-        to: "payload === undefined || marks === null",
+        from: "payload === undefined && transactionState === undefined",
+        to: "payload === undefined || transactionState === null",
       },
     ],
-    killer: byTest("packages/replica/src/membership/copy-rounds.test.ts", "asks for the note"),
+    killer: byTest(
+      "packages/replica/src/membership/copy-rounds.test.ts",
+      "does not complete for a deleted key whose commit record the new member lacks",
+    ),
   },
   {
     name: "decision-cached-by-revision",
@@ -148,7 +151,10 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/transactions/one-key.test.ts", "keeps every acknowledged write"),
+    killer: byTest(
+      "packages/replica/src/transactions/one-key.test.ts",
+      "no acknowledged write is lost if an operation times out while its round waits for a transaction",
+    ),
   },
   {
     name: "list-shows-held",
@@ -157,12 +163,12 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/listing/lister.ts",
-        from: "    if (content.marks?.hold !== undefined) return undefined;\n",
+        from: "    if (content.transactionState?.lock !== undefined) return undefined;\n",
         to: "",
       },
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
+        from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
     ],

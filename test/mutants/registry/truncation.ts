@@ -48,7 +48,7 @@ export const truncation: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest(steps, "outlasts the link that caused it"),
+    killer: byTest(steps, "persists across a restart after the configuration that caused it is truncated"),
   },
   {
     name: "jump-ignores-joined",
@@ -61,23 +61,26 @@ export const truncation: readonly Mutant[] = [
     name: "no-jump",
     rule: "T3",
     breaks: "a member that missed more configuration entries than are retained never catches up",
-    rewrites: [{ file: chain, from: "ahead > 1 && !allowsJump(link)", to: "ahead > 1" }],
-    killer: byTest(absence, "forms a majority with a newcomer after 300 backups"),
+    rewrites: [{ file: chain, from: "ahead > 1 && !allowsJump(entry)", to: "ahead > 1" }],
+    killer: byTest(
+      absence,
+      "forms a majority with a new member after 300 backups, while no history exceeds 256 entries",
+    ),
   },
   {
     name: "rescue-ignores-joined",
     rule: "T3",
     breaks: "a rescue reads a store that was removed and added again",
     rewrites: [
-      { file: "packages/replica/src/archive/survey.ts", from: " || wasLeftOut(state, configuration)", to: "" },
+      { file: "packages/replica/src/archive/survey.ts", from: " || wasRemoved(state, configuration)", to: "" },
     ],
-    killer: byTest(steps, "is anticipated by a rescue"),
+    killer: byTest(steps, "is simulated by disaster recovery, which excludes a store that the jump would retire"),
   },
   {
     name: "old-links-not-deleted",
     rule: "T4",
     breaks: "old configuration entries stay on disk, so that the history grows and skipping epochs leaves a gap",
-    rewrites: [{ file: adoption, from: "link.configuration.epoch < retainedFrom", to: "false" }],
+    rewrites: [{ file: adoption, from: "entry.configuration.epoch < retainedFrom", to: "false" }],
     killer: bySimulator(20),
   },
   {
@@ -91,7 +94,10 @@ export const truncation: readonly Mutant[] = [
         to: ";",
       },
     ],
-    killer: byTest("packages/membership/src/coordinator/steps.test.ts", "is a lost race after any number of epochs"),
+    killer: byTest(
+      "packages/membership/src/coordinator/steps.test.ts",
+      "rejects with EPOCH_MISMATCH many epochs later if the members are unchanged, else reports unknown",
+    ),
   },
   {
     name: "truncation-at-any-level",
@@ -105,7 +111,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T5",
     breaks: "members count as joined in the epoch of the upgrade, so that one that only recorded the level retires",
     rewrites: [{ file: configuration, from: "store) ?? parent.epoch)", to: "store) ?? child.epoch)" }],
-    killer: byTest(absence, "keeps a member that noted the level"),
+    killer: byTest(absence, "lets a member catch up that recorded the level but crashed before adopting the new epoch"),
   },
   {
     name: "short-history-for-newcomers",
@@ -118,6 +124,6 @@ export const truncation: readonly Mutant[] = [
         to: "before.slice(-256)",
       },
     ],
-    killer: byTest(absence, "does so at level 3 too"),
+    killer: byTest(absence, "forms a majority with a new member at format level 3, where the history is not truncated"),
   },
 ];

@@ -16,7 +16,7 @@ export const ttl: readonly Mutant[] = [
         to: "current !== undefined",
       },
     ],
-    killer: byTest(keyTtlTest, "spares a value that the expiring member has missed"),
+    killer: byTest(keyTtlTest, "does not delete a newer value that the expiring member has missed"),
   },
   {
     name: "ttl-halved",
@@ -57,7 +57,10 @@ export const ttl: readonly Mutant[] = [
     rule: "R24",
     breaks: "the response to an expiry cancels the TTL of a later write",
     rewrites: [{ file: `${services}/leases/expiry.ts`, from: "if (this.ages.get(register) !== seen) return;", to: "" }],
-    killer: byTest(`${services}/leases/expiry.test.ts`, "written again before its deletion is acknowledged"),
+    killer: byTest(
+      `${services}/leases/expiry.test.ts`,
+      "R24: a key that is rewritten before its deletion is acknowledged still expires",
+    ),
   },
   {
     name: "scan-reports-overwritten-register",

@@ -40,7 +40,7 @@ export const atomicVisibility: readonly Mutant[] = [
     name: "published-beside-held-gap",
     rule: "R32",
     breaks: "a transaction is published although missed states of a held key may include it",
-    rewrites: [{ file: closure, from: "      if (isGap) holdSince(exact, from);\n", to: "" }],
+    rewrites: [{ file: closure, from: "      if (isGap) holdBackSince(exact, from);\n", to: "" }],
     killer: byStaging("may be among missed states"),
   },
   {
@@ -61,8 +61,8 @@ export const atomicVisibility: readonly Mutant[] = [
     name: "resumed-group-ended-early",
     rule: "R32",
     breaks: "a resumed watch ends an interrupted group at the next single-key write",
-    rewrites: [{ file: watcher, from: "this.#at > 0 && options.follower.view.hasTransactions", to: "false" }],
-    killer: byStaging("continue a group after a resumption"),
+    rewrites: [{ file: watcher, from: "this.#at > 0 && options.rangeLearner.view.hasTransactions", to: "false" }],
+    killer: byStaging("completes a transaction's group after a watch is resumed in the middle of it"),
   },
   {
     name: "group-ends-at-hidden-key",
@@ -102,7 +102,7 @@ export const atomicVisibility: readonly Mutant[] = [
     name: "skipped-deletion-lost",
     rule: "R22",
     breaks: "a watch never reports a deletion if a batch ends between two deletions of the key",
-    rewrites: [{ file: watcher, from: " || hasTurnedIn(known, this.#prunedAt, before)", to: "" }],
+    rewrites: [{ file: watcher, from: " || wasCreatedOrDeletedIn(known, this.#prunedAt, before)", to: "" }],
     killer: byTest(`${folder}/skipped-deletion.test.ts`, "if a batch ended after the first deletion"),
   },
   {
@@ -116,7 +116,9 @@ export const atomicVisibility: readonly Mutant[] = [
     name: "locked-snapshot-misses-collected-key",
     rule: "R21, R14",
     breaks: "a snapshot by transaction omits a key that was created, deleted and garbage-collected between its scans",
-    rewrites: [{ file: snapshots, from: " && this.#isUntouched(before.begun, without(query, locked))", to: "" }],
+    rewrites: [
+      { file: snapshots, from: " && this.#hasNoHiddenChanges(before.token, rangesExcluding(query, locked))", to: "" },
+    ],
     killer: bySnapshots("repeats the transaction"),
   },
 ];

@@ -46,7 +46,7 @@ export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets
 
 /**
  * Decodes a run from a link. Throws a descriptive RunLinkError if the link is invalid. Impossible actions are detected
- * only on replay: see `Film`.
+ * only on replay: see `ReplayCache`.
  */
 export async function decodeRun(text: string, presets: readonly Texts[] = allPresets): Promise<Run> {
   const fields = parsePayload(await unpackLink(text));

@@ -13,7 +13,7 @@ interface EncodedEntry {
 let last: { readonly payload: Buffer; readonly lock: Lock } | undefined;
 const entries = new WeakMap<QueueEntry, EncodedEntry>();
 
-/** Like {@link lockIn}, but reuses the last encoded lock if it has this payload. */
+/** Like {@link parseLock}, but reuses the last encoded lock if it has this payload. */
 export function decodeLock(current: Pick<Current, "payload"> | undefined): Lock {
   return current !== undefined && last?.payload.equals(current.payload) === true ? last.lock : parseLock(current);
 }
