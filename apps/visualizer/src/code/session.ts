@@ -97,7 +97,7 @@ export class Session {
     if (compileResult.kind === "problems")
       throw new RangeError(compileResult.problems.map(({ message }) => message).join("; "));
     const { compiled } = compileResult;
-    this.loaded = signal({ run: newRun(scenario), stage: compiled, film: new ReplayCache(compiled) });
+    this.loaded = signal({ run: newRun(scenario), compiled, replayCache: new ReplayCache(compiled) });
     this.drafts = signal(scenario.texts);
   }
 

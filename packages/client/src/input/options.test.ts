@@ -109,8 +109,8 @@ describe("R28: a harmless unknown option", () => {
   it("causes at most 100 warnings per process", async () => {
     const warnings = spyOnWarnings();
     vi.resetModules();
-    const { optionsProblem: findOptionsProblem } = await import("./options.ts");
-    for (let index = 0; index < 200; index++) optionsProblem({ [`field${index}`]: 1 }, [], []);
+    const { findOptionsProblem } = await import("./options.ts");
+    for (let index = 0; index < 200; index++) findOptionsProblem({ [`field${index}`]: 1 }, [], []);
     expect(warnings()).toHaveLength(100);
   });
 });

@@ -91,12 +91,12 @@ describe("the envelope codec", () => {
       { key: "c", write: { payload: undefined } },
       { key: "d", write: undefined },
     ];
-    const commitRecord = { transaction: "p.6", secondaryUpdates: rest };
+    const commitRecord = { transaction: "p.6", secondaryUpdates };
     const deleted: Envelope = { ...withEntry(5, 12), payload: undefined, version: 0 };
     for (const transactionState of [
-      { lock: hold, commitRecord: undefined },
-      { lock: undefined, commitRecord: note },
-      { lock: hold, commitRecord: note },
+      { lock, commitRecord: undefined },
+      { lock: undefined, commitRecord },
+      { lock, commitRecord },
     ]) {
       const bytes = encodeEnvelope({ ...deleted, transactionState });
       expect(decodeEnvelope(bytes)).toEqual({ ...deleted, marks: transactionState });
@@ -109,8 +109,8 @@ describe("the envelope codec", () => {
   it("round-trips a tag, with or without transaction state", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3, tag: "a lease" };
     const secondaryUpdates = [{ key: "b", write: { payload: Uint8Array.of(1), tag: "another" } }];
-    const transactionState = { lock: undefined, commitRecord: { transaction: "p.6", secondaryUpdates: rest } };
-    for (const envelope of [live, { ...live, transactionState: marks }]) {
+    const transactionState = { lock: undefined, commitRecord: { transaction: "p.6", secondaryUpdates } };
+    for (const envelope of [live, { ...live, transactionState }]) {
       const bytes = encodeEnvelope(envelope);
       expect(decodeEnvelope(bytes)).toEqual(envelope);
       expect(decodeContent(bytes)).toMatchObject({ tag: "a lease", version: 1 });

@@ -153,7 +153,7 @@ export class RangeLearner {
     const { last } = this.view;
     const oldest = this.staging.endBarrier(barrier);
     if (this.view.last !== last) this.#options.onChange();
-    this.#held = [...this.#held, { barrier, marks: progressRequests }].filter((held) => {
+    this.#held = [...this.#held, { barrier, progressRequests }].filter((held) => {
       for (const [grant, isWanted] of held.progressRequests) {
         if (held.barrier < oldest) grant();
         else if (!isWanted()) held.progressRequests.delete(grant);

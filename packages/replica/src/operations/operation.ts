@@ -232,6 +232,6 @@ export function withAttempt(
   result: Applied<unknown>,
 ): NonNullable<InDoubtState> {
   const { number, lowerBound, attempts, wasForwarded } = doubt;
-  const attempt = { ballot, result: answer };
+  const attempt = { ballot, result };
   return { number, lowerBound, attempts: attempts.length === 0 ? [attempt] : [...attempts, attempt], wasForwarded };
 }

@@ -98,7 +98,7 @@ export class Proposer {
     this.#settlement = new Settlement(options);
     this.#dominantOwner = new DominantOwner(options.clock);
     const resultsBytesMax = options.limits.frameBytesMax / resultsShare;
-    const shared = { settlement: this.#settlement, numbers: this.#numbers, resultsBytesMax: answersBytesMax };
+    const shared = { settlement: this.#settlement, numbers: this.#numbers, resultsBytesMax };
     this.#rounds = new KeyRounds({ ...options, ...shared, dominantOwner: this.#dominantOwner });
   }
 

@@ -99,8 +99,8 @@ export class Reader {
     const cached = host.cachedRegisterOf(key);
     const options =
       onResponse === undefined
-        ? { deadline, cached: held }
-        : { deadline, cached: held, needsAllMembers: true, onResponse };
+        ? { deadline, cached }
+        : { deadline, cached, needsAllMembers: true, onResponse };
     return rounds.read(currentConfiguration.dataQuorumContext(), key, options);
   }
 

@@ -120,7 +120,7 @@ export async function startScripted(
       sent = [];
       return frames.flatMap(({ frame, to }) =>
         frame.messages.flatMap((message) =>
-          message.kind === "question" && kinds.includes(message.body.kind) ? [{ to, frame, question: message }] : [],
+          message.kind === "question" && kinds.includes(message.body.kind) ? [{ to, frame, request: message }] : [],
         ),
       );
     },

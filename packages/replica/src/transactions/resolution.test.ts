@@ -41,7 +41,7 @@ describe("the size limit of a transaction's writes", () => {
       key,
       write: { payload: key === written ? new Uint8Array(allowed.at(-1) ?? 0) : undefined, assigned },
     }));
-    const transactionState = { lock: undefined, commitRecord: { transaction: "t", secondaryUpdates: rest } };
+    const transactionState = { lock: undefined, commitRecord: { transaction: "t", secondaryUpdates } };
     const primary = encodeEnvelope({
       ...emptyEnvelope,
       ballot: { epoch: 1, counter: 1, proposer: "p" as never },

@@ -139,15 +139,15 @@ async function checkBeforeStart(
   given: Readonly<Record<string, unknown>>,
 ): Promise<readonly Finding[]> {
   const {
-    findingsBeforeStart: runPreflightChecks,
-    neighboursOf: initialPeerUrlsOf,
+    runPreflightChecks,
+    initialPeerUrlsOf,
     tlsOfNode,
   } = await import("../preflight.ts");
   const { readOptions } = await import("../../start/settings/options.ts");
   try {
     const options = readOptions(mergeFlagSources(given, session.shell.env));
-    const found = await findingsBeforeStart(options, session.timeoutMs);
-    const neighbours = neighboursOf(options);
+    const found = await runPreflightChecks(options, session.timeoutMs);
+    const neighbours = initialPeerUrlsOf(options);
     const tls = session.tls ?? tlsOfNode(options);
     const others = neighbours.length === 0 ? [] : await examineNeighbours(session, neighbours, tls, options);
     return [...found, ...(options.bootstrapMode.kind === "initial-cluster" ? others.map(allowNotStarted) : others)];

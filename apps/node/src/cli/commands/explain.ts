@@ -56,7 +56,7 @@ async function printExplanation(
     ),
   );
   // Imported lazily, because no other command needs the Paxos code.
-  const { explainRegister, registerName: formatRegisterName } = await import("../../diagnostics/explanation.ts");
+  const { explainRegister, formatRegisterName } = await import("../../diagnostics/explanation.ts");
   const { epoch, joint, members, joining } = newest;
   const responses = buildMemberRows(members, joining, joint).map(({ status, ...member }): MemberObservation => {
     const answer = answers.find(({ answer: { storeId } }) => storeId === member.storeId)?.answer;
@@ -85,7 +85,7 @@ async function printExplanation(
     ...(chosen === undefined
       ? []
       : [`accepted by a quorum: ${ballot(chosen.ballot)}, by ${chosen.members.join(", ")}`]),
-    ...describeRegisterMetadata(register, registerName),
+    ...describeRegisterMetadata(register, formatRegisterName),
     `next: ${next}`,
   ];
   shell.stdout.write(lines.map((line) => `${escapeControlCharacters(line)}\n`).join(""));

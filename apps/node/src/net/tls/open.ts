@@ -11,8 +11,8 @@ export async function openCertificates(
   let made: Pair | undefined;
   if (tls.clients.auto || tls.peers.auto) {
     // Loaded lazily, because generating a certificate needs a large library.
-    const { ownCertificate: createSelfSignedCertificate } = await import("./certificate-authority.ts");
-    made = await ownCertificate(name);
+    const { createSelfSignedCertificate } = await import("./certificate-authority.ts");
+    made = await createSelfSignedCertificate(name);
   }
   return new Certificates(tls, made, log);
 }

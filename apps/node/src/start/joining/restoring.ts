@@ -45,18 +45,18 @@ export async function restoreIfRequested({ options, failpoint, log }: RestoreOpt
   const before = await listDirectory(dataDirectory);
   const hasNoStore = before?.includes("CURRENT") === false;
   // Loaded lazily, because few starts need it.
-  const { checkFiles: verifyBackupFiles } = await import("../../backup/backup-set.ts");
+  const { verifyBackupFiles } = await import("../../backup/backup-set.ts");
   let ownsStore = false;
   const begin = async (): Promise<void> => {
     // An existing store may turn out to be a member's, which needs no backup, so the files are verified only once it is
     // open.
-    if (!hasNoStore) await checkFiles(restore);
+    if (!hasNoStore) await verifyBackupFiles(restore);
     ownsStore = true;
   };
   try {
     if (hasNoStore) {
       refuseLeftovers(dataDirectory, before);
-      await checkFiles(restore);
+      await verifyBackupFiles(restore);
     }
     const { cluster, registers } = await runRestore(restore, begin, { options, failpoint, log });
     log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
@@ -85,10 +85,10 @@ async function runRestore(
   begin: () => Promise<void>,
   { options, failpoint, log }: RestoreOptions,
 ): Promise<RestoredCluster> {
-  const { openTogether: openMergedBackup } = await import("../../backup/backup-set.ts");
+  const { openMergedBackup } = await import("../../backup/backup-set.ts");
   const pages = async function* (): AsyncGenerator<readonly BackupEntry[], void, void> {
     await begin();
-    const { metadata, entries } = await openTogether(restore);
+    const { metadata, entries } = await openMergedBackup(restore);
     const facts = { clusterId: metadata.cluster, takenAt: metadata.takenAt, epoch: metadata.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
     yield* withProgressLog(restoredPages(entries, log), log);

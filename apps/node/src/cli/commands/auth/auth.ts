@@ -35,8 +35,8 @@ function disableCommand(shell: Shell): Command {
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await setAuthEnabled(command, shell, false);
       // Imported lazily, because it loads the storage engine.
-      const { leaveNote: queueUsersChange } = await import("../../../start/security/auth-recovery-file.ts");
-      return await saveRecoveryRequest(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
+      const { queueUsersChange } = await import("../../../start/security/auth-recovery-file.ts");
+      return await saveRecoveryRequest(shell, dataDir, () => queueUsersChange(dataDir, { kind: "disable" }));
     });
 }
 

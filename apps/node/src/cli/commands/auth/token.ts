@@ -50,13 +50,13 @@ function addCommand(shell: Shell): Command {
 /** The token is generated locally, and only its stored form is written to the data directory. */
 async function addTokenOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
   // Imported lazily, because they load the replica and the storage engine.
-  const { newToken, storedToken: toStoredToken } = await import("@quorate/services/internal");
+  const { newToken, toStoredToken } = await import("@quorate/services/internal");
   const { systemRandom } = await import("@quorate/transport-grpc/system");
-  const { leaveNote: queueUsersChange } = await import("../../../start/security/auth-recovery-file.ts");
+  const { queueUsersChange } = await import("../../../start/security/auth-recovery-file.ts");
   const token = newToken(systemRandom);
   await saveRecoveryRequest(shell, directory, async () => {
     const saveRequest = async (): Promise<string> => {
-      await leaveNote(directory, { kind: "addToken", user, token: storedToken(token, Date.now()) });
+      await queueUsersChange(directory, { kind: "addToken", user, token: toStoredToken(token, Date.now()) });
       return token;
     };
     if (out === undefined) shell.stdout.write(`${await saveRequest()}\n`);

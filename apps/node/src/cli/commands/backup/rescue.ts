@@ -40,7 +40,7 @@ export function rescueCommand(shell: Shell): Command {
     if (flags.out === undefined) return failWithUsageError(command, "--out is required: the backup file to write");
     let { out } = flags;
     await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
-      const [{ passphraseIn: readPassphrase }, { rescue }, { StoreError }] = await Promise.all([
+      const [{ readPassphrase }, { rescue }, { StoreError }] = await Promise.all([
         import("../../../backup/files.ts"),
         import("../../../backup/rescue.ts"),
         import("@quorate/store-level"),
@@ -48,7 +48,7 @@ export function rescueCommand(shell: Shell): Command {
       out = await checkOutput(shell, out, flags);
       const line = createCountLine(shell, "rescued");
       const onProgress = (registers: number): void => line.show(registers, undefined);
-      const passphrase = await passphraseIn(passphraseFile);
+      const passphrase = await readPassphrase(passphraseFile);
       const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
       let fileBytes = 0;
       const rescued = await writeOutput(shell, out, flags, (target) =>

@@ -133,8 +133,8 @@ async function findBackupEntry(
   key: string,
   { machine, passphraseFile }: EntryFlags,
 ): Promise<Entry | undefined> {
-  const { findIn: findEntryInBackup } = await import("../../../backup/backup-set.ts");
-  return await findIn(
+  const { findEntryInBackup } = await import("../../../backup/backup-set.ts");
+  return await findEntryInBackup(
     { files: file.split(","), passphraseFile },
     machine === undefined ? `kv/${key}` : `machine/${machine}/${key}`,
   );

@@ -86,13 +86,13 @@ async function writeBackupFile(
   backup: Backup,
   { target, passphrase, since, onProgress }: WriteOptions,
 ): Promise<{ about: BackupMetadata; totals: BackupTotals; isEncrypted: boolean; fileBytes: number }> {
-  const [{ BackupWriter }, { differencesFrom: diffAgainstFullBackup }] = await Promise.all([
+  const [{ BackupWriter }, { diffAgainstFullBackup }] = await Promise.all([
     import("../../../backup/format/writer.ts"),
     import("../../../backup/backup-set.ts"),
   ]);
   const { clusterId: cluster, takenAt, epoch, members } = backup;
   const present = entryPagesOf(backup);
-  const differential = since === undefined ? undefined : await differencesFrom(since, passphrase, { cluster, present });
+  const differential = since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present });
   const about: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: takenAt.toISOString(),

@@ -111,8 +111,8 @@ async function* generateExportLines(
   flags: ExportFlags,
 ): AsyncGenerator<string, void> {
   const { prefix = "", snapshot, ttl: withTtl } = flags;
-  const { keyPermissions: fetchKeyPermissions } = await import("./permissions.ts");
-  if (!(await keyPermissions(client)).allowsPrefix("read", prefix)) {
+  const { fetchKeyPermissions } = await import("./permissions.ts");
+  if (!(await fetchKeyPermissions(client)).allowsPrefix("read", prefix)) {
     shell.stderr.write(`warning: no read permission on all of prefix "${prefix}"; only readable keys are exported\n`);
   }
   for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {
