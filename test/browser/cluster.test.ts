@@ -1,9 +1,9 @@
 /// <reference lib="dom" />
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { button, dropdown, press, region, panelText, panelTexts } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
+import { button, dropdown, press, region, panelText, panelTexts } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 /** More events than a membership change takes. */

@@ -1,9 +1,9 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { button, press, region, panelText } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
+import { button, press, region, panelText } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
 import { measureLayout } from "./support/layout.ts";
 import { isGoalReached, mainButton } from "./support/lesson.ts";
 

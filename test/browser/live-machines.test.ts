@@ -8,9 +8,9 @@ import { type Client, connect } from "@quorate/client";
 import { quorateScript, withTimeout } from "@quorate/demo";
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { region } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
+import { region } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
 
 // Tests the instances and failures on the Live page of `quorate dev`, with authentication enabled.
 

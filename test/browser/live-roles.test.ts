@@ -4,9 +4,9 @@ import { type Cluster, createCluster, machineFiles } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { quorate } from "../cluster/support/cli.ts";
-import { region } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
+import { region } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
 
 // What the Live page, doctor and the metrics report about one cluster with TLS and authentication: the voters n1 and n2,
 // the witness w1 and the standby s1. The tests run in order.

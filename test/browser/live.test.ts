@@ -2,9 +2,9 @@ import { connect } from "@quorate/client";
 import { type Cluster, freePort, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vitest";
-import { region, panelText } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
+import { region, panelText } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 let cluster: Cluster;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { press } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectEventually } from "./support/expecting.ts";
-import { type LoadedFile, recordLoadedFiles } from "./support/loaded.ts";
+import { press } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectEventually } from "./support/assertions.ts";
+import { type LoadedFile, recordLoadedFiles } from "./support/loaded-files.ts";
 
 const browserFixture = useBrowser();
 const FIRST_LOAD_MAX = 300_000;

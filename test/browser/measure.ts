@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
-import { dropdown, press, region, panelText } from "./support/acting.ts";
+import { dropdown, press, region, panelText } from "./support/page-actions.ts";
 import { launchChromium } from "./support/chromium.ts";
-import { recordLoadedFiles } from "./support/loaded.ts";
+import { recordLoadedFiles } from "./support/loaded-files.ts";
 import { startSite } from "./support/site.ts";
 
 // Prints the visualizer's performance on this machine: the size of the first load, steps per second, and search times.

@@ -4,7 +4,7 @@ import { connect } from "@quorate/client";
 import { reject } from "@quorate/machine";
 import { type Cluster, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
-import { button, deliver, deliverRoundTrips, press, region } from "./support/acting.ts";
+import { button, deliver, deliverRoundTrips, press, region } from "./support/page-actions.ts";
 import { launchChromium } from "./support/chromium.ts";
 import { isGoalReached, mainButton } from "./support/lesson.ts";
 import { recompressPng } from "./support/png.ts";

@@ -10,9 +10,9 @@ import {
   messagesInFlight,
   press,
   panelText,
-} from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText } from "./support/expecting.ts";
+} from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText } from "./support/assertions.ts";
 import { type Highlight, readHighlight } from "./support/highlight.ts";
 
 const browserFixture = useBrowser();

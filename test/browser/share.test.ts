@@ -9,10 +9,10 @@ import {
   press,
   statePanels,
   panelTexts,
-} from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
-import { editor, editorText, typeAfter } from "./support/typing.ts";
+} from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
+import { editor, editorText, typeAfter } from "./support/editors.ts";
 
 const browserFixture = useBrowser();
 /** Tall enough to show both code editors in full. */

@@ -1,9 +1,9 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { dropdown, press, region, panelText } from "./support/acting.ts";
-import { useBrowser } from "./support/bed.ts";
-import { expectText, expectEventually } from "./support/expecting.ts";
-import { typeAfter } from "./support/typing.ts";
+import { dropdown, press, region, panelText } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
+import { typeAfter } from "./support/editors.ts";
 
 const browserFixture = useBrowser();
 /** The time within which the page promises to find a violation. */

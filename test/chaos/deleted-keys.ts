@@ -2,7 +2,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
 import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
-import { inParallel } from "../cluster/support/bed.ts";
+import { inParallel } from "../cluster/support/cluster-fixture.ts";
 
 /** The options of the deleted-keys test. */
 export interface DeletedKeysOptions {

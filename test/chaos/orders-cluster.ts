@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
 import type { EffectRun } from "../actors/handlers.ts";
-import { eventually } from "../cluster/support/bed.ts";
+import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { quorate } from "../cluster/support/cli.ts";
 import type { Random } from "./random.ts";
 

@@ -3,7 +3,7 @@ import { type Client, QuorateError } from "@quorate/client";
 import { Audit } from "../actors/audit.ts";
 import { type Placement, order, workKinds } from "../actors/machines.ts";
 import { randomPlacement, retryFailures, readSnapshot } from "../actors/operations.ts";
-import { eventually, inParallel } from "../cluster/support/bed.ts";
+import { eventually, inParallel } from "../cluster/support/cluster-fixture.ts";
 import { ShopCluster } from "./orders-cluster.ts";
 import { type Random, createSeededRandom } from "./random.ts";
 

@@ -1,6 +1,6 @@
 import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { eventually, withCluster } from "./support/bed.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 
 const timeoutMs = 20_000;
 

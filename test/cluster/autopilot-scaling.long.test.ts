@@ -10,7 +10,7 @@ import type { OpenOptions } from "@quorate/node";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { collect } from "../chaos/load/collect.ts";
 import { readSeed, createSeededRandom } from "../chaos/random.ts";
-import { eventually } from "./support/bed.ts";
+import { eventually } from "./support/cluster-fixture.ts";
 
 const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
 const seed = readSeed(process.env["SEED"]);

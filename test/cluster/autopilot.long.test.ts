@@ -5,8 +5,8 @@ import type { AutopilotStatus, Client } from "@quorate/client";
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { collect } from "../chaos/load/collect.ts";
 import { noImpairment } from "../chaos/network/fault.ts";
-import { eventually, inParallel } from "./support/bed.ts";
-import { SecureCluster, withinMs } from "./witness/bed.ts";
+import { eventually, inParallel } from "./support/cluster-fixture.ts";
+import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
 import { startWorkload } from "./witness/workload.ts";
 
 const keys = Number(process.env["AUTOPILOT_KEYS"] ?? 1_000);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { expect, it, onTestFinished } from "vitest";
-import { inParallel, withCluster } from "./support/bed.ts";
+import { inParallel, withCluster } from "./support/cluster-fixture.ts";
 import { expectIdle } from "./support/resources.ts";
 
 const names = ["n1", "n2", "n3"];

@@ -7,7 +7,7 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, quorateScript, startCluster } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
-import { inParallel } from "./support/bed.ts";
+import { inParallel } from "./support/cluster-fixture.ts";
 import { expectIdle, readGauges } from "./support/resources.ts";
 
 const seed = readSeed(process.env["SEED"] ?? "1");

@@ -3,7 +3,7 @@ import { openLevelStore } from "@quorate/store-level";
 import type { Cluster } from "@quorate/demo";
 import { decodeEnvelope } from "@quorate/replica/steps";
 import { expect, it } from "vitest";
-import { inParallel, withCluster } from "./support/bed.ts";
+import { inParallel, withCluster } from "./support/cluster-fixture.ts";
 
 const KEYS = 20_000;
 const SEEDERS = 256;

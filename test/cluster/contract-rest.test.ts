@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { connect } from "@quorate/client";
 import { type Cluster, machineFiles, startCluster } from "@quorate/demo";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "./support/bed.ts";
+import { eventually } from "./support/cluster-fixture.ts";
 import { rawNode } from "./support/raw.ts";
 
 const READY_MS = 20_000;

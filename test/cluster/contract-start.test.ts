@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect, QuorateError } from "@quorate/client";
 import { type Cluster, freePort, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually, withEmptyCluster } from "./support/bed.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 import { fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";

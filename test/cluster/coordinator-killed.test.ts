@@ -2,7 +2,7 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, withTimeout } from "@quorate/demo";
 import { type ChangeProgressReceived, services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
+import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { clientWrite, roundRobin, Ledger, paced, rawRead, readBack, startWriter } from "./support/load.ts";
 import { type RawNode, rawNode, fetchView } from "./support/raw.ts";
 

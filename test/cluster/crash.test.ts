@@ -1,7 +1,7 @@
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, freePort } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually, withEmptyCluster } from "./support/bed.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { clientWrite, Ledger, rawRead, readBack, startWriter, type Writer, type WriterReport } from "./support/load.ts";
 import { rawNode } from "./support/raw.ts";
 

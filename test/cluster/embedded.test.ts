@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { freePort, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually } from "./support/bed.ts";
+import { eventually } from "./support/cluster-fixture.ts";
 
 const NAMES = ["a", "b", "c"];
 const WORKERS = 4;

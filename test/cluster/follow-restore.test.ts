@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { expect, it, onTestFinished } from "vitest";
-import { withCluster } from "./support/bed.ts";
+import { withCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 it("a followed map shows that it is stale during an outage, and closes after a restore at the same address", async () => {

@@ -1,6 +1,6 @@
 import { type Client, type Entry, QuorateError, connect } from "@quorate/client";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { eventually, withCluster } from "./support/bed.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 
 const names = ["n1", "n2", "n3"];
 const accounts = Array.from({ length: 10 }, (_, index) => `bank/${index}`);

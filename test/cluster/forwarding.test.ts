@@ -1,7 +1,7 @@
 import { type Cluster, machineFiles, withTimeout } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
-import { eventually, withCluster } from "./support/bed.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 import { type RawNode, rawNode } from "./support/raw.ts";
 
 const NODES = ["n1", "n2", "n3"];

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { QuorateError, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
+import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 const DISK_MEBIBYTES = 32;

@@ -8,7 +8,7 @@ import { connect } from "@quorate/client";
 import { freePort, quorateScript } from "@quorate/demo";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { requireProgram } from "../support/programs.ts";
-import { eventually, withCluster } from "./support/bed.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 
 const startMs = 60_000;
 let folder: string;

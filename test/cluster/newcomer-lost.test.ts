@@ -3,7 +3,7 @@ import { type Cluster, freePort } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
 import { Network } from "../chaos/network/network.ts";
 import { createSeededRandom } from "../chaos/random.ts";
-import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
+import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "./support/cli.ts";
 import { fetchView } from "./support/raw.ts";
 

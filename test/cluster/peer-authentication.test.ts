@@ -4,7 +4,7 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, type ReadyNode, quorateScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { createProject } from "../released/support/release.ts";
-import { eventually, withCluster, withEmptyCluster } from "./support/bed.ts";
+import { eventually, withCluster, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
 

@@ -1,7 +1,7 @@
 import { connect } from "@quorate/client";
 import { type Cluster, withTimeout } from "@quorate/demo";
 import { expect, it } from "vitest";
-import { inParallel, withCluster } from "./support/bed.ts";
+import { inParallel, withCluster } from "./support/cluster-fixture.ts";
 
 const CONCURRENT = 256;
 const PUTS = 4_096;

@@ -8,7 +8,7 @@ import { freePort, quorateScript } from "@quorate/demo";
 import { expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
-import { eventually, withEmptyCluster } from "./support/bed.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 
 const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [quorateScript(), ...args]);
 

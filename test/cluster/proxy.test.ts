@@ -11,7 +11,7 @@ import { type Cluster, createCluster, freePort, quorateScript } from "@quorate/d
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestContext } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
-import { eventually } from "./support/bed.ts";
+import { eventually } from "./support/cluster-fixture.ts";
 
 const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [quorateScript(), ...args]);
 

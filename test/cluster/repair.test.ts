@@ -1,7 +1,7 @@
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, freePort, type ReadyNode } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
+import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 // Tests repair (R29) with real processes, disks and sockets.

@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { connect } from "@quorate/client";
 import { type Cluster, withTimeout } from "@quorate/demo";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withCluster } from "./support/bed.ts";
+import { eventually, inParallel, withCluster } from "./support/cluster-fixture.ts";
 import {
   type KeyChooser,
   clientRead,

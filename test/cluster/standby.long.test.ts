@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { withTimeout } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
-import { eventually } from "./support/bed.ts";
-import { SecureCluster, withinMs } from "./witness/bed.ts";
+import { eventually } from "./support/cluster-fixture.ts";
+import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
 
 it("serves through a standby while its voters restart, die and are replaced, with TLS and authentication", {
   timeout: 4 * withinMs,

@@ -3,7 +3,7 @@ import { withTimeout } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { transactionFailpoints } from "@quorate/replica";
 import { expect, it } from "vitest";
-import { withEmptyCluster } from "./support/bed.ts";
+import { withEmptyCluster } from "./support/cluster-fixture.ts";
 import { rawNode } from "./support/raw.ts";
 
 const STEP_MS = 20_000;

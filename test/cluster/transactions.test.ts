@@ -1,7 +1,7 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
 import { type Cluster, machineFiles, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually, withCluster } from "./support/bed.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 const NODES = ["n1", "n2", "n3"];

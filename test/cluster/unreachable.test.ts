@@ -2,7 +2,7 @@ import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
-import { eventually, withEmptyCluster } from "./support/bed.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { clientRead, clientWrite, roundRobin, Ledger, readBack, startWriter } from "./support/load.ts";
 import { rawNode, fetchView } from "./support/raw.ts";
 

@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos";
 import { describe, expect, it } from "vitest";
-import { withCluster } from "./support/bed.ts";
+import { withCluster } from "./support/cluster-fixture.ts";
 import { requestAsFirstRelease } from "./support/peer-stream.ts";
 
 const wire = services.Peer.Exchange;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type Client, type KeyEvent, type Watching, connect } from "@quorate/client";
 import { type Cluster, quorateScript, withTimeout } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually, withCluster } from "./support/bed.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const KEYS = 20;

@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, freePort, withTimeout } from "@quorate/demo";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/bed.ts";
+import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { Ledger, rawRead, readBack } from "./support/load.ts";
 import { rawNode, fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";

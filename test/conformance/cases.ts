@@ -1,5 +1,5 @@
 import { createSeededRandom } from "../chaos/random.ts";
-import { randomRequests } from "./drawn-cases.ts";
+import { randomRequests } from "./random-cases.ts";
 import { type User, leaseTtlMs, valueBytesMax } from "./model.ts";
 import type { Comparison, Request, Step, Subject } from "./request.ts";
 

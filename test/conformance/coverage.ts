@@ -51,7 +51,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   "apps/node/src/grpc/backup.test.ts": ["Maintenance/Backup", "Maintenance/PutState"],
   // They administer or describe a node and do not touch keys.
   "test/cluster/access.test.ts": ["Auth/Change", "Auth/List", "Auth/Status", "Auth/WhoAmI"],
-  "apps/node/src/integration/table.test.ts": [
+  "apps/node/src/integration/permission-table.test.ts": [
     "Maintenance/Status",
     "Maintenance/Examine",
     "Maintenance/Inspect",

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { SecureCluster, withinMs } from "../cluster/witness/bed.ts";
+import { SecureCluster, withinMs } from "../cluster/witness/secure-cluster.ts";
 import { task } from "./task.ts";
 
 const flags = ["--machines", join(import.meta.dirname, "task.ts")];

@@ -3,7 +3,7 @@ import { type Cluster, machineFiles } from "@quorate/demo";
 import { logMachine, openLog } from "@quorate/log";
 import { describe, expect, it } from "vitest";
 import icbm from "../../apps/demo/src/machines/icbm.ts";
-import { eventually, withCluster } from "../cluster/support/bed.ts";
+import { eventually, withCluster } from "../cluster/support/cluster-fixture.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const EVENT_MS = 30_000;

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
-import { eventually } from "../cluster/support/bed.ts";
-import { Sandbox } from "./support/apart.ts";
+import { eventually } from "../cluster/support/cluster-fixture.ts";
+import { Sandbox } from "./support/sandbox.ts";
 import { ensureCondaPrograms, ensureDebianPrograms } from "./support/programs.ts";
 import { readmeCommands } from "./support/readme.ts";
 

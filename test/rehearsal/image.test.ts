@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RunResult, run } from "../../tools/run.ts";
-import { eventually } from "../cluster/support/bed.ts";
+import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { prepareBuildContext } from "./support/image.ts";
 import { ensureDebianPrograms } from "./support/programs.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
-import { eventually } from "../cluster/support/bed.ts";
+import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { type Credentials, Kubernetes, type LoadResult } from "./support/cluster.ts";
 import { findReadmeBlock, readmeCommands } from "./support/readme.ts";
 

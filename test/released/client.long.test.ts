@@ -2,7 +2,7 @@ import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
-import { withEmptyCluster } from "../cluster/support/bed.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { unpack } from "./support/archive.ts";
 import { createProject, dataArchivePath, releases } from "./support/release.ts";
 

@@ -6,7 +6,7 @@ import { isReserved } from "@quorate/replica";
 import { decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
 import { openLevelStore } from "@quorate/store-level";
 import { describe, expect, it } from "vitest";
-import { withEmptyCluster } from "../cluster/support/bed.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { unpack } from "./support/archive.ts";
 import { type Contents, readContents, type Stored } from "./support/contents.ts";
 import {

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { packAll } from "../../tools/pack/pack.ts";
 import { readManifest } from "../../tools/workspace.ts";
-import { inParallel, withEmptyCluster } from "../cluster/support/bed.ts";
+import { inParallel, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { readContents, type Stored } from "./support/contents.ts";
 import { saveBackup, writeFeatures } from "./support/features.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
+import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];

@@ -2,7 +2,7 @@ import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { expect, it, onTestFinished } from "vitest";
-import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
+import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import parcel from "./support/parcel.ts";
 import { createProject } from "./support/release.ts";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Client, type ListOptions, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
+import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { clientWrite, Ledger, paced, rawRead, readBack, startWriter, type Writer } from "../cluster/support/load.ts";
 import { rawNode } from "../cluster/support/raw.ts";
 import { createProject, releases } from "./support/release.ts";

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { withEmptyCluster } from "../cluster/support/bed.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];

@@ -4,7 +4,7 @@ import { connect } from "@quorate/client";
 import { quorateScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { run } from "../../tools/run.ts";
-import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
+import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];

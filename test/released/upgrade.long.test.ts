@@ -4,7 +4,7 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, quorateScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
-import { withEmptyCluster } from "../cluster/support/bed.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { createProject, releases } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];

@@ -1,4 +1,4 @@
-import { BackupError, type BackupReason } from "../../apps/node/src/backup/format/problem.ts";
+import { BackupError, type BackupReason } from "../../apps/node/src/backup/format/backup-error.ts";
 import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
 import { explainError } from "../../apps/node/src/cli/failure.ts";
 import { type ErrorReason, wireStatus } from "../../packages/services/src/base/error.ts";

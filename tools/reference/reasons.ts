@@ -1,4 +1,4 @@
-import type { BackupReason } from "../../apps/node/src/backup/format/problem.ts";
+import type { BackupReason } from "../../apps/node/src/backup/format/backup-error.ts";
 import type { HttpError } from "../../apps/node/src/http/problem.ts";
 import type { StoreErrorCode } from "../../packages/store-level/src/index.ts";
 import type { ErrorReason } from "../../packages/services/src/base/error.ts";

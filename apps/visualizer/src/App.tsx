@@ -3,7 +3,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Sharing } from "./cluster/index.tsx";
 import { CodePage } from "./code/CodePage.tsx";
 import { LessonList } from "./code/lesson/LessonList.tsx";
-import { LandingPage } from "./code/panels/Opening.tsx";
+import { LandingPage } from "./code/panels/LandingPage.tsx";
 import { Page } from "./code/page.ts";
 import { witnessLesson } from "./lessons/index.ts";
 import { Lazy } from "./ui/Lazy.tsx";
@@ -11,7 +11,7 @@ import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
 import { type Route, hashOf, parseRoute, replaceHash } from "./ui/routes.ts";
 import { share } from "./ui/share.ts";
-import { labels } from "./ui/words.ts";
+import { labels } from "./ui/labels.ts";
 
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
 const loadWitnessLesson = async () => (await import("./cluster/index.tsx")).WitnessLesson;

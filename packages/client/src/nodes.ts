@@ -3,7 +3,7 @@ import { type MemberRole, placementOf } from "./cluster.ts";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
 import { QuorateError } from "./error.ts";
-import { classifyFailure } from "./failure.ts";
+import { classifyFailure } from "./classify-failure.ts";
 import { type Health, healthCheck } from "./connection/health.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";

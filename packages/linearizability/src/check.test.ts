@@ -7,7 +7,7 @@ import { type CounterInput, counterModel } from "./models/counter.ts";
 import { machineModel } from "./models/machine.ts";
 import { type RegisterInput, registerModel } from "./models/register.ts";
 import type { Operation } from "./operation.ts";
-import { list } from "./real-objects.test-support.ts";
+import { list } from "./reference-objects.test-support.ts";
 
 type Register = Operation<RegisterInput<number>, number | null>;
 

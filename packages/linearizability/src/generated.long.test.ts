@@ -13,7 +13,7 @@ import {
   injectDuplicateTotal,
   injectStaleRead,
   injectDoubleCompareAndSet,
-} from "./planted.test-support.ts";
+} from "./inject-violation.test-support.ts";
 import {
   type RandomSource,
   seededRandom,
@@ -21,8 +21,8 @@ import {
   type ReferenceObject,
   generateLinearizableHistory,
   type HistoryShape,
-} from "./real-object.test-support.ts";
-import { list, referenceCounter, referenceList, referenceRegister } from "./real-objects.test-support.ts";
+} from "./history-generator.test-support.ts";
+import { list, referenceCounter, referenceList, referenceRegister } from "./reference-objects.test-support.ts";
 
 // SEED replays a run; history i of a run has the seed SEED + i.
 const firstSeed = Number(process.env["SEED"]);

@@ -1,7 +1,7 @@
 import { defineMachine, message } from "@quorate/machine";
 import { expect, it } from "vitest";
 import { logMachine } from "./machine.ts";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 const order = defineMachine({
   name: "order",

@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import type { ListOptions } from "@quorate/client";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Log, type LogEntry, openLog, type ReadOptions } from "./log.ts";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 type Note = string;
 

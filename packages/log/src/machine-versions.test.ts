@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { logMachine } from "./machine.ts";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 const v1 = defineMachine({
   name: "tally",

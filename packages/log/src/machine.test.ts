@@ -3,7 +3,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { logMachine } from "./machine.ts";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",

@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { logMachine } from "./machine.ts";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 it("replays a stored event whose result has a misspelt field, and rejects a new one", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);

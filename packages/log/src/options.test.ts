@@ -2,7 +2,7 @@ import type { CallOptions } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type LogMachineOptions, logMachine, openLog, writeOnce } from "./index.ts";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 
 const counter = defineMachine({
   name: "counter",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FakeCluster } from "./memory.test-support.ts";
+import { FakeCluster } from "./fake-cluster.test-support.ts";
 import { writeOnce } from "./write-once.ts";
 
 it("writeOnce keeps the first value and returns it to every writer", async () => {

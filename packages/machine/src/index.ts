@@ -33,8 +33,8 @@ export type {
   TransitionStep,
 } from "./machine.ts";
 export { type FromReducer, type FromReducerOptions, fromReducer } from "./reducer.ts";
-export { reject } from "./refusal.ts";
-export type { Rejection } from "./refusal.ts";
+export { reject } from "./rejection.ts";
+export type { Rejection } from "./rejection.ts";
 export { typed } from "./typed.ts";
 export type { StandardIssue, StandardResult, StandardSchema } from "./schema.ts";
 export {

@@ -1,7 +1,7 @@
 import { expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import { type InputOf, type MachineOptions, type OutputOf, type StateOf, defineMachine } from "./machine.ts";
-import { reject } from "./refusal.ts";
+import { reject } from "./rejection.ts";
 import { runTransition } from "./transition.ts";
 
 // The type check of the tests is what verifies this file.

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { defineMachine } from "./machine.ts";
-import { reject } from "./refusal.ts";
+import { reject } from "./rejection.ts";
 import { migrated, runTransition, versionOf } from "./transition.ts";
 
 const add = {

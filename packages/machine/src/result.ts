@@ -5,7 +5,7 @@ import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import { type AnyMachine, findTransition } from "./machine.ts";
 import { type SentMessage, resemblesMessages, parseMessages } from "./send.ts";
-import { type Rejection, bugRejection } from "./refusal.ts";
+import { type Rejection, bugRejection } from "./rejection.ts";
 import { describeThrown } from "./text.ts";
 
 /** What a transition requests besides its state and output. Each field is absent if there is nothing to do. */

@@ -6,7 +6,7 @@ import icbm from "../examples/icbm.ts";
 import type { Current } from "./change.ts";
 import { defineMachine } from "./machine.ts";
 import type { AnyMachine, AnyTransitions } from "./machine.ts";
-import { reject } from "./refusal.ts";
+import { reject } from "./rejection.ts";
 import type { StandardSchema } from "./schema.ts";
 import { checkTransition, decodeState, runTransition, transitionChange } from "./transition.ts";
 

@@ -5,7 +5,7 @@ import { encodeJson, encodeJsonOrThrow } from "./json.ts";
 import type { Json } from "./json.ts";
 import { findTransition } from "./machine.ts";
 import type { AnyMachine, AnyTransition } from "./machine.ts";
-import { type Rejection, bugRejectionOf, bugRejection, rejectionOf } from "./refusal.ts";
+import { type Rejection, bugRejectionOf, bugRejection, rejectionOf } from "./rejection.ts";
 import { type Source, type TransitionRun, actorWorkIn, encodeResult } from "./result.ts";
 import { checkInput } from "./schema.ts";
 import { decodeText, describeThrown, encodeText } from "./text.ts";

@@ -1,7 +1,7 @@
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { membersBlockingCommit } from "./commit-rule.ts";
-import { member, members } from "./coordinator/world.test-support.ts";
+import { member, members } from "./coordinator/fake-cluster.test-support.ts";
 
 /**
  * Returns the stores that block the commit if only `responding` have responded. By default, the others have timed out.

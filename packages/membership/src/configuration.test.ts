@@ -18,7 +18,7 @@ import {
   storesIn,
 } from "./configuration.ts";
 import { newestLevel } from "./level.ts";
-import { member, members, stableEntry } from "./coordinator/world.test-support.ts";
+import { member, members, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
 
 const id = (name: string): ConfigurationId => name as ConfigurationId;
 const base = stableEntry("1 2 3").configuration;

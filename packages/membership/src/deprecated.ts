@@ -15,7 +15,7 @@ export {
   entriesFrom as linksFrom,
   /** @deprecated Use `truncateHistory`. */
   truncateHistory as truncateChain,
-} from "./chain.ts";
+} from "./history.ts";
 export {
   /** @deprecated Use `joiningMembersOf`. */
   joiningMembersOf as newcomersIn,
@@ -59,7 +59,7 @@ export {
   membersUnchangedSince as unchangedSince,
   /** @deprecated Use `withSnapshot`. */
   withSnapshot as withCut,
-} from "./cut.ts";
+} from "./backup-snapshot.ts";
 export {
   /** @deprecated Use `unreachableMembersOf`. */
   unreachableMembersOf as unreachableIn,

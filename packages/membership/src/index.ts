@@ -9,7 +9,7 @@ export {
   entriesFrom,
   rejoinedAfter,
   truncateHistory,
-} from "./chain.ts";
+} from "./history.ts";
 export { copyKeysMax } from "./coordinator/catch-up.ts";
 export { joiningMembersOf } from "./commit-rule.ts";
 export type {
@@ -65,7 +65,7 @@ export {
   storesIn,
   votersOf,
 } from "./configuration.ts";
-export { isValidSnapshot, snapshotStoresOf, mayStartRounds, membersUnchangedSince, withSnapshot } from "./cut.ts";
+export { isValidSnapshot, snapshotStoresOf, mayStartRounds, membersUnchangedSince, withSnapshot } from "./backup-snapshot.ts";
 export {
   type BeginChange,
   type ChangeStep,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isValidSuccessor, entriesFrom } from "./chain.ts";
+import { isValidSuccessor, entriesFrom } from "./history.ts";
 import {
   type Configuration,
   type ConfigurationId,
@@ -11,8 +11,8 @@ import {
   leaveJoint,
   withLevel,
 } from "./configuration.ts";
-import { ballot, member, members, stableEntry } from "./coordinator/world.test-support.ts";
-import { withSnapshot } from "./cut.ts";
+import { ballot, member, members, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
+import { withSnapshot } from "./backup-snapshot.ts";
 
 const id = (name: string): ConfigurationId => name as ConfigurationId;
 const entryOf = (configuration: Configuration): ConfigurationEntry => ({

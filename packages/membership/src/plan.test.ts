@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { ChangeRequest, ProbeResponse, ChangeRejection } from "./change.ts";
 import { type ConfigurationId, type NodeId, enterJoint } from "./configuration.ts";
 import { type PlanEntry, validateProbeResponse, planChange } from "./plan.ts";
-import { member, members, changeRequest, stableEntry } from "./coordinator/world.test-support.ts";
+import { member, members, changeRequest, stableEntry } from "./coordinator/fake-cluster.test-support.ts";
 
 const current = stableEntry("1 2 3").configuration;
 const nodeId = (name: string): NodeId => name as NodeId;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isValidSuccessor, isAbort, isFailover } from "./chain.ts";
+import { isValidSuccessor, isAbort, isFailover } from "./history.ts";
 import type { ChangeRequest, Target } from "./change.ts";
 import { joiningMembersOf } from "./commit-rule.ts";
 import {
@@ -16,7 +16,7 @@ import {
   registerQuorum,
   votersOf,
 } from "./configuration.ts";
-import { isValidSnapshot, withSnapshot } from "./cut.ts";
+import { isValidSnapshot, withSnapshot } from "./backup-snapshot.ts";
 import { planChange } from "./plan.ts";
 import { failuresTolerated, roleIn } from "./roles.ts";
 import { id, parseMembers, stableWith, storeOf } from "./roles.test-support.ts";

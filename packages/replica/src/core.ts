@@ -11,10 +11,10 @@ import type { Register, StoreId } from "@quorate/synod";
 import { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { Ballots } from "./acceptor/ballots.ts";
 import type { Bounds } from "./operations/bounded-change.ts";
-import { SnapshotCoordinator } from "./cuts/cutter.ts";
-import { WriteBarrier } from "./cuts/gatekeeper.ts";
+import { SnapshotCoordinator } from "./cuts/snapshot-coordinator.ts";
+import { WriteBarrier } from "./cuts/write-barrier.ts";
 import { Reconfigurations } from "./membership/reconfigurations.ts";
-import { GarbageCollector } from "./collection/collection.ts";
+import { GarbageCollector } from "./collection/garbage-collector.ts";
 import {
   type DurableState,
   adoptedConfiguration,
@@ -26,10 +26,10 @@ import {
 import { newId } from "./content/ids.ts";
 import { Exchange } from "./rounds/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
-import { PeerChannelReceiver } from "./forwarding/relay-receiver.ts";
-import { PeerChannelSender } from "./forwarding/relay-sender.ts";
+import { PeerChannelReceiver } from "./forwarding/peer-channel-receiver.ts";
+import { PeerChannelSender } from "./forwarding/peer-channel-sender.ts";
 import type { Frame, FrameHeader } from "./api/frame.ts";
-import { CurrentConfiguration } from "./membership/configuration-in-force.ts";
+import { CurrentConfiguration } from "./membership/current-configuration.ts";
 import { StartHistory } from "./acceptor/start-history.ts";
 import { Outbox } from "./rounds/outbox.ts";
 import { Peers } from "./rounds/peers.ts";
@@ -40,7 +40,7 @@ import { Learner } from "./learning/learner.ts";
 import { AcceptPublisher } from "./learning/accept-publisher.ts";
 import { Lister } from "./listing/lister.ts";
 import { createLockedReader } from "./listing/locked-reader.ts";
-import { SnapshotReads } from "./listing/snapshots.ts";
+import { SnapshotReads } from "./listing/snapshot-reads.ts";
 import { startOfLastKeys as lastPartOf } from "./ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
 import { Reader } from "./proposer/reader.ts";
@@ -55,7 +55,7 @@ import { hasQuorumWithFreeSpace } from "./acceptor/disk-space.ts";
 import { Rounds } from "./rounds/rounds.ts";
 import { WallClocks } from "./rounds/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
-import { MembershipMonitor } from "./membership/watcher.ts";
+import { MembershipMonitor } from "./membership/membership-monitor.ts";
 import { RestartCheck } from "./membership/restart-check.ts";
 import { checkServing, notReady } from "./serving.ts";
 import { Transactions } from "./transactions/transactions.ts";

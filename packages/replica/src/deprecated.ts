@@ -5,13 +5,13 @@ export {
   type BackupSnapshot as Cut,
   /** @deprecated Use `BackupSnapshotEntry`. */
   type BackupSnapshotEntry as CutEntry,
-} from "./api/cut.ts";
+} from "./api/backup-snapshot.ts";
 export {
   /** @deprecated Use `PeerChannel`. */
   type PeerChannel as Relay,
   /** @deprecated Use `PeerChannelHandler`. */
   type PeerChannelHandler as RelayHandler,
-} from "./api/relay.ts";
+} from "./api/peer-channel.ts";
 export {
   /** @deprecated Use `RestoredCluster`. */
   type RestoredCluster as Founded,
@@ -19,15 +19,15 @@ export {
   type RestoreClusterOptions as FoundingOptions,
   /** @deprecated Use `restoreCluster`. */
   restoreCluster as foundCluster,
-} from "./archive/founding.ts";
+} from "./archive/restore.ts";
 export {
   /** @deprecated Use `BackupEntry`. */
   type BackupEntry as Kept,
-} from "./archive/kept.ts";
+} from "./archive/backup-entry.ts";
 export {
   /** @deprecated Use `mergeStoreRegisters`. */
   mergeStoreRegisters as mergedRegisters,
-} from "./archive/merging.ts";
+} from "./archive/merge-stores.ts";
 export {
   /** @deprecated Use `MemberStore`. */
   type MemberStore as Found,
@@ -39,7 +39,7 @@ export {
 export {
   /** @deprecated Use `BackupResolver`. */
   BackupResolver as Settling,
-} from "./archive/settling.ts";
+} from "./archive/backup-resolver.ts";
 export {
   /** @deprecated Use `findFirstIndex`. */
   findFirstIndex as firstPlace,
@@ -47,7 +47,7 @@ export {
 export {
   /** @deprecated Use `PendingDecision`. */
   PendingDecision as Unready,
-} from "./api/unready.ts";
+} from "./api/pending-decision.ts";
 export {
   /** @deprecated Use `ResponseBody`. */
   type ResponseBody as AnswerBody,
@@ -69,13 +69,13 @@ export {
 export {
   /** @deprecated Use `snapshotFailpoints`. */
   snapshotFailpoints as cutFailpoints,
-} from "./cuts/cutter.ts";
+} from "./cuts/snapshot-coordinator.ts";
 export {
   /** @deprecated Use `MemberReplicationLag`. */
   type MemberReplicationLag as MemberStanding,
   /** @deprecated Use `ReplicationLag`. */
   type ReplicationLag as Standing,
-} from "./api/standing.ts";
+} from "./api/replication-lag.ts";
 export {
   /** @deprecated Use `RepairRate`. */
   type RepairRate as Tempo,

@@ -2,14 +2,14 @@ import type { ConfigurationId } from "@quorate/membership";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import type { Ballots } from "./acceptor/ballots.ts";
-import { type ReceivedBatch, type BatchOperation, batchMax } from "./operations/batch.ts";
+import { type ReceivedBatch, type BatchOperation, batchMax } from "./operations/received-batch.ts";
 import { type Bounded, type Bounds, boundChange, valueLimitOf } from "./operations/bounded-change.ts";
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
 import type { Clock } from "./api/ports.ts";
 import { stageOf } from "./content/durable-state.ts";
 import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
-import type { CurrentConfiguration } from "./membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 import { checkKey } from "./content/keys.ts";
 import type { Proposer } from "./proposer/proposer.ts";
 

@@ -1,4 +1,4 @@
-import type { GarbageCollector } from "./collection/collection.ts";
+import type { GarbageCollector } from "./collection/garbage-collector.ts";
 import { type Envelope, decodeEnvelope, revisionOf } from "./content/envelope.ts";
 import { OperationError } from "./api/error.ts";
 import { compareKeys, isReserved, reservedEnd } from "./content/keys.ts";

@@ -20,8 +20,8 @@ import {
 import { probeAddress } from "./membership/probe.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
 import type { Command } from "./api/command.ts";
-import type { PeerChannel } from "./api/relay.ts";
-import type { BackupSnapshot } from "./api/cut.ts";
+import type { PeerChannel } from "./api/peer-channel.ts";
+import type { BackupSnapshot } from "./api/backup-snapshot.ts";
 import { reportSlowOperation } from "./api/delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
 import { type Core, type OpenedStore, createCore, currentProgress, readStore } from "./core.ts";
@@ -32,8 +32,8 @@ import { checkQuery, describePage, readPage } from "./inspection.ts";
 import { forwardingCodecOf } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./content/keys.ts";
 import { withDeadline } from "./transactions/with-deadline.ts";
-import type { OnKey } from "./transactions/settler.ts";
-import { transformToChange, unwrapTransformed } from "./transactions/one-key.ts";
+import type { OnKey } from "./transactions/lock-resolver.ts";
+import { transformToChange, unwrapTransformed } from "./transactions/single-key.ts";
 import type {
   InitialCluster,
   ReconfigureRequest,
@@ -46,7 +46,7 @@ import type {
 import type { Contents, Transform } from "./api/transaction.ts";
 import type { Watch, WatchQuery } from "./api/watching.ts";
 import { checkServing, notReady } from "./serving.ts";
-import { PendingDecision } from "./api/unready.ts";
+import { PendingDecision } from "./api/pending-decision.ts";
 
 /** How often a drain checks for pending operations. */
 const drainPollMs = 10;

@@ -2,7 +2,7 @@ import { votersOf } from "@quorate/membership";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
-import type { CurrentConfiguration } from "./membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 
 /** Returns the error of a node that is not serving yet, or has stopped. The operation was not applied. */
 export function notReady(detail: string): OperationError {

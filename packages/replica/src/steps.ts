@@ -12,7 +12,7 @@ export {
   hasTransactionState,
   isTombstone,
 } from "./content/envelope.ts";
-export type { SecondaryUpdate, Lock, TransactionState, Position } from "./content/marks.ts";
+export type { SecondaryUpdate, Lock, TransactionState, Position } from "./content/transaction-state.ts";
 export { Fence } from "./acceptor/fence.ts";
 export type { ResponseBody, ControlBody, FencedBody } from "./api/frame.ts";
 export { configurationKey } from "./content/keys.ts";
@@ -25,7 +25,7 @@ export {
   applyOperations,
 } from "./operations/operation.ts";
 export { RegisterCache } from "./cache/register-cache.ts";
-export { PendingBatch } from "./acceptor/transaction.ts";
+export { PendingBatch } from "./acceptor/pending-batch.ts";
 export { vote } from "./acceptor/vote.ts";
 export { Draft } from "./transactions/draft.ts";
 export {
@@ -35,7 +35,7 @@ export {
   abortUnlessCommitted,
   unlockStep,
   lockStep,
-} from "./transactions/interventions.ts";
+} from "./transactions/steps.ts";
 
 // The names under which earlier releases exported these symbols.
 export {
@@ -49,7 +49,7 @@ export {
   type Lock as Hold,
   /** @deprecated Use `TransactionState`. */
   type TransactionState as Marks,
-} from "./content/marks.ts";
+} from "./content/transaction-state.ts";
 export {
   /** @deprecated Use `ResponseBody`. */
   type ResponseBody as AnswerBody,
@@ -71,7 +71,7 @@ export {
 export {
   /** @deprecated Use `PendingBatch`. */
   PendingBatch as Transaction,
-} from "./acceptor/transaction.ts";
+} from "./acceptor/pending-batch.ts";
 export {
   /** @deprecated Use `commitStep`. */
   commitStep as decide,
@@ -83,4 +83,4 @@ export {
   unlockStep as finish,
   /** @deprecated Use `lockStep`. */
   lockStep as holdFor,
-} from "./transactions/interventions.ts";
+} from "./transactions/steps.ts";

@@ -48,15 +48,15 @@ export type { TransitionHost } from "./transitions/hosted-machine.ts";
 export { parseMachineVersion } from "./transitions/tag.ts";
 export { FailureLog } from "./transitions/failure-log.ts";
 export type { TransitionResult, RunnerRejection, RunnerResult, Start } from "./transitions/transition-result.ts";
-export { decodeRequest } from "./txn/relay-messages.ts";
+export { decodeRequest } from "./txn/forwarding-messages.ts";
 export { startAuthorizedWatch } from "./watch/authorized-watch.ts";
 export { type Subscription, type WatchNotification, type WatchRequest, beginWatch } from "./watch/watch.ts";
 export { Watchers } from "./watch/watchers.ts";
-export { type ReceivedOperation, isProxied } from "./api/relayed.ts";
+export { type ReceivedOperation, isProxied } from "./api/proxied.ts";
 export { presentsKey } from "./auth/peer-keys.ts";
 export type { ClusterView, NodeRole } from "./directory/local-role.ts";
 export type { Connect } from "./relay/port.ts";
-export type { ProxiedRequest } from "./relay/relay.ts";
+export type { ProxiedRequest } from "./relay/voter-proxy.ts";
 export { type Retirement, queryRetirement } from "./relay/retirement.ts";
 export { viewOf } from "./relay/view.ts";
 export { type Tag, parseTag } from "./transitions/tag.ts";
@@ -113,11 +113,11 @@ export {
 export {
   /** @deprecated Use `isProxied`. */
   isProxied as isRelayed,
-} from "./api/relayed.ts";
+} from "./api/proxied.ts";
 export {
   /** @deprecated Use `ProxiedRequest`. */
   type ProxiedRequest as RelayedRequest,
-} from "./relay/relay.ts";
+} from "./relay/voter-proxy.ts";
 export {
   /** @deprecated Use `queryRetirement`. */
   queryRetirement as askAboutRetirement,

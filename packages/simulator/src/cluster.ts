@@ -1,17 +1,17 @@
 import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
 import { leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { decodeChange } from "./asking.ts";
+import { decodeChange } from "./operations.ts";
 import { Disk, DiskStore, type Loss, copyImage } from "./world/disk.ts";
 import type { GuestOf } from "./world/guest.ts";
 import { type Carry, Network } from "./world/network.ts";
 import { ProcessDied, SimNode } from "./world/node.ts";
-import { traceReplicaEvent } from "./narration.ts";
+import { traceReplicaEvent } from "./replica-events.ts";
 import { type Faults, type CompletePlan, noFaults } from "./plan.ts";
 import type { Stream } from "./random.ts";
 import type { Trace } from "./trace.ts";
 import { Owner, type VirtualTime } from "./world/virtual-time.ts";
-import type { InvariantMonitor } from "./watching/watch.ts";
+import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
 
 export interface ClusterOptions {
   readonly plan: CompletePlan;

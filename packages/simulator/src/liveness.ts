@@ -8,8 +8,8 @@ import type { CompletePlan } from "./plan.ts";
 import { heldDeliveryMsMax } from "./world/network.ts";
 import type { SimNode } from "./world/node.ts";
 import type { VirtualTime } from "./world/virtual-time.ts";
-import type { WatchChecker } from "./spectator.ts";
-import type { InvariantMonitor } from "./watching/watch.ts";
+import type { WatchChecker } from "./watch-checker.ts";
+import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
 import type { Bank } from "./bank.ts";
 import type { Workload } from "./workload.ts";
 

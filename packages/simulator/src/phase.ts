@@ -1,4 +1,4 @@
-import type { InvariantMonitor } from "./watching/watch.ts";
+import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
 import type { VirtualTime } from "./world/virtual-time.ts";
 
 export interface PhaseOptions {

@@ -1,25 +1,25 @@
 import { isAbort } from "@quorate/membership";
 import type { Outcome } from "@quorate/replica";
 import { Administrator } from "./administrator.ts";
-import { BackupChecker } from "./archivist.ts";
+import { BackupChecker } from "./backup-checker.ts";
 import { Bank } from "./bank.ts";
 import { bootstrapCluster } from "./bootstrap.ts";
 import { type ActorOptions, Cluster } from "./cluster.ts";
-import { FailoverDrill } from "./drill.ts";
+import { FailoverDrill } from "./failover-drill.ts";
 import { Isolation } from "./isolation.ts";
 import { LargeTransactions } from "./large-transactions.ts";
-import { checkKeyHistory, checkBankHistory } from "./watching/judge.ts";
+import { checkKeyHistory, checkBankHistory } from "./watching/history-check.ts";
 import { checkLiveness } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
 import { type Plan, type CompletePlan, generatePlan, withExtremes, withWitness } from "./plan.ts";
 import { streamOf } from "./random.ts";
-import type { Situation } from "./watching/sometimes.ts";
-import { WatchChecker } from "./spectator.ts";
-import { FaultInjector } from "./storm.ts";
+import type { Situation } from "./watching/situations.ts";
+import { WatchChecker } from "./watch-checker.ts";
+import { FaultInjector } from "./fault-injector.ts";
 import { Trace, type TraceEvent } from "./trace.ts";
 import { type Settle, VirtualTime, settlePromises } from "./world/virtual-time.ts";
-import { type Violation, InvariantMonitor } from "./watching/watch.ts";
+import { type Violation, InvariantMonitor } from "./watching/invariant-monitor.ts";
 import { Workload } from "./workload.ts";
 
 /** The result of simulating one seed. Plain, serializable data. */

@@ -1,5 +1,5 @@
 import type { SeedResult } from "./run-seed.ts";
-import type { Violation } from "./watching/watch.ts";
+import type { Violation } from "./watching/invariant-monitor.ts";
 
 /** An invariant violation and the seed that produced it. */
 export interface Finding {

@@ -9,11 +9,11 @@ import {
   type SnapshotQuery,
   compareKeys,
 } from "@quorate/replica";
-import { type OperationResult, type KeyState, runOperation } from "./asking.ts";
+import { type OperationResult, type KeyState, runOperation } from "./operations.ts";
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
-import { compareRevisions } from "./invariants/revisions-grow.ts";
-import type { ObservedRevision } from "./watching/cut-judge.ts";
+import { compareRevisions } from "./invariants/revisions-increase.ts";
+import type { ObservedRevision } from "./watching/snapshot-check.ts";
 import { Frontiers } from "./watching/frontiers.ts";
 import { type Input, type Output, describeOutput, describeInput } from "./watching/model.ts";
 import type { Stream } from "./random.ts";

@@ -7,7 +7,7 @@ import { type Database, readHead } from "./records/head.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
 import type { RecordCodec } from "./records/record.ts";
 import type { DiskPlan } from "./disk-space/reserve.ts";
-import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/unwritten.ts";
+import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";
 
 /** A key and its new record, or undefined to delete the key. */
 export type Change = readonly [key: Buffer, record: Buffer | undefined];

@@ -1,4 +1,4 @@
-export { asidePrefix, setAsideStore } from "./aside.ts";
+export { asidePrefix, setAsideStore } from "./set-aside.ts";
 export { type StoreCopy, openStoreCopy } from "./copy.ts";
 export { refuseLeftovers, syncDirectory } from "./directory.ts";
 export { StoreError, type StoreErrorCode } from "./error.ts";

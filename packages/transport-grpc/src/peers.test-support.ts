@@ -4,7 +4,7 @@ import type { ClientDuplexStream, ServerDuplexStream, sendUnaryData } from "@grp
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
-import { GrpcTestbed, type GrpcPeer, listen } from "./bed.test-support.ts";
+import { GrpcTestbed, type GrpcPeer, listen } from "./testbed.test-support.ts";
 import { type Hello, helloMetadata } from "./hello.ts";
 
 export const hello: Hello = {

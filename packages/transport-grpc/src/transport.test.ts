@@ -4,7 +4,7 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import { type PeerConnection, leastPeerProtocol, peerProtocol } from "@quorate/replica";
 import { frameWith, transportSuite } from "@quorate/replica/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { GrpcTestbed } from "./bed.test-support.ts";
+import { GrpcTestbed } from "./testbed.test-support.ts";
 import { encodeFrame } from "./codec/encode.ts";
 import { helloMetadata } from "./hello.ts";
 import {

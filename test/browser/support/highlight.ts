@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
-import { waitForRepaint, panelText } from "./acting.ts";
-import { eventually } from "../../cluster/support/bed.ts";
+import { waitForRepaint, panelText } from "./page-actions.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 
 /** A line in one of the two code editors, numbered from 1. */
 export interface SourcePosition {

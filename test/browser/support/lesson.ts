@@ -1,5 +1,5 @@
 import type { Locator, Page } from "playwright-core";
-import { region, panelText } from "./acting.ts";
+import { region, panelText } from "./page-actions.ts";
 
 /** The button that performs the next action of the lesson. */
 export function mainButton(page: Page): Locator {

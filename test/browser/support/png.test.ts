@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { useBrowser } from "./bed.ts";
+import { useBrowser } from "./browser-fixture.ts";
 import { recompressPng } from "./png.ts";
 
 const browserFixture = useBrowser();

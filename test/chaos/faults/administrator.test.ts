@@ -5,7 +5,7 @@ import { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
 import { createSeededRandom } from "../random.ts";
 import { Administrator } from "./administrator.ts";
-import { FaultLog } from "./tally.ts";
+import { FaultLog } from "./fault-log.ts";
 
 const seed = Number(process.env["SEED"]);
 const DEADLINE = { timeout: 20_000, interval: 20 };

@@ -1,11 +1,11 @@
 import { type ChangeOptions, type Client, connect, QuorateError } from "@quorate/client";
-import { eventually } from "../../cluster/support/bed.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
 import type { Random } from "../random.ts";
 import { sleepUnlessStopped } from "./processes.ts";
-import type { FaultLog } from "./tally.ts";
+import type { FaultLog } from "./fault-log.ts";
 import { type ChangePlan, randomWitnessPlan } from "./witness-plans.ts";
 
 /** The options of an {@link Administrator}. */

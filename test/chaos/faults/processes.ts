@@ -1,7 +1,7 @@
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { Random } from "../random.ts";
-import type { FaultLog } from "./tally.ts";
+import type { FaultLog } from "./fault-log.ts";
 
 /** The options of a fault injector. */
 export interface FaultOptions {

@@ -2,7 +2,7 @@ import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { type Cluster, createCluster, freePort, type ReadyNode } from "@quorate/demo";
-import { inParallel } from "../../cluster/support/bed.ts";
+import { inParallel } from "../../cluster/support/cluster-fixture.ts";
 import type { Random } from "../random.ts";
 
 /** The data directories of a crashed three-node cluster, and the writes acknowledged before the crash. */

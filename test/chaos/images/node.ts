@@ -2,7 +2,7 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { services } from "@quorate/protos";
 import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
-import { eventually, inParallel } from "../../cluster/support/bed.ts";
+import { eventually, inParallel } from "../../cluster/support/cluster-fixture.ts";
 import { rawNode } from "../../cluster/support/raw.ts";
 import type { Random } from "../random.ts";
 import { applyDamage, damageKinds, randomDamage } from "./damage.ts";

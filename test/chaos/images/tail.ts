@@ -2,7 +2,7 @@ import { rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { services } from "@quorate/protos";
 import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
-import { eventually } from "../../cluster/support/bed.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { type RawNode, rawNode } from "../../cluster/support/raw.ts";
 import { copyDataDirectory, type Images, newestLog } from "./image.ts";
 

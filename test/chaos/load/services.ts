@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, QuorateError, connect } from "@quorate/client";
-import { eventually, inParallel } from "../../cluster/support/bed.ts";
+import { eventually, inParallel } from "../../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "../faults/processes.ts";
 import type { Random } from "../random.ts";
 import { bankPrefix, checkBankTotal } from "./bank.ts";

@@ -1,6 +1,6 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventually } from "../../cluster/support/bed.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { createSeededRandom } from "../random.ts";
 import { type Fault, type Impairment, noImpairment } from "./fault.ts";
 import type { Link } from "./link.ts";

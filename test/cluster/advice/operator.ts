@@ -1,4 +1,4 @@
-import { eventually } from "../support/bed.ts";
+import { eventually } from "../support/cluster-fixture.ts";
 import { type Host, type Site, withinMs } from "./site.ts";
 
 interface Finding {

@@ -5,7 +5,7 @@ import { createConnection } from "node:net";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, type NodeProcess, freePort, withTimeout } from "@quorate/demo";
-import { eventually } from "../support/bed.ts";
+import { eventually } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** What can happen to a host. `dead` is permanent. A `reimaged` host restarts its node on an empty directory. */

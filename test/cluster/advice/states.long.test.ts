@@ -1,7 +1,7 @@
 import type { Client } from "@quorate/client";
 import { expect, it } from "vitest";
 import { readSeed, createSeededRandom } from "../../chaos/random.ts";
-import { eventually, withEmptyCluster } from "../support/bed.ts";
+import { eventually, withEmptyCluster } from "../support/cluster-fixture.ts";
 import { Operator } from "./operator.ts";
 import { type Fault, Site, canMount, faults, withinMs } from "./site.ts";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { eventually, withEmptyCluster } from "../support/bed.ts";
+import { eventually, withEmptyCluster } from "../support/cluster-fixture.ts";
 import reminder from "./reminder.ts";
 
 const flags = ["--machines", join(import.meta.dirname, "reminder.ts")];

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@quorate/client";
 import { type Cluster, quorateScript } from "@quorate/demo";
 import { expect, it } from "vitest";
-import { eventually, withCluster } from "../support/bed.ts";
-import { GuardedNumbers } from "./guarded.ts";
+import { eventually, withCluster } from "../support/cluster-fixture.ts";
+import { GuardedNumbers } from "./guarded-numbers.ts";
 
 const names = ["n1", "n2", "n3"];
 const ttlMs = 1_000;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { eventually, withCluster } from "../support/bed.ts";
+import { eventually, withCluster } from "../support/cluster-fixture.ts";
 import { donutMachine, todos, todosMachine } from "./borrowed.ts";
 
 it("XState machines and Redux reducers run on three nodes, survive kill -9, and fire their delayed transitions", async () => {

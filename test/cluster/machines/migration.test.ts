@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { withEmptyCluster } from "../support/bed.ts";
+import { withEmptyCluster } from "../support/cluster-fixture.ts";
 
 const first = `import { defineMachine } from "@quorate/machine";
 export default defineMachine({

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/client";
 import type { EffectContext } from "@quorate/machine";
 import { expect, it } from "vitest";
-import { withCluster } from "../support/bed.ts";
+import { withCluster } from "../support/cluster-fixture.ts";
 import { charges, journal, rentalMachine } from "./rental.ts";
 
 it("a worker runs an XState machine's promises and actions while a node and another worker are lost", async () => {

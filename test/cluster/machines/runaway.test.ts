@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { type QuorateError, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { describe, expect, it } from "vitest";
-import { eventually, withCluster } from "../support/bed.ts";
+import { eventually, withCluster } from "../support/cluster-fixture.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const MACHINE = fileURLToPath(new URL("./runaway.ts", import.meta.url));

@@ -4,7 +4,7 @@ import type { Cluster } from "@quorate/demo";
 import type { AnyMachine, EffectContext } from "@quorate/machine";
 import { expect, it } from "vitest";
 import * as first from "../../../examples/shop/src/shop.ts";
-import { eventually, withEmptyCluster } from "../support/bed.ts";
+import { eventually, withEmptyCluster } from "../support/cluster-fixture.ts";
 import * as second from "./shop-2.ts";
 
 const [oldCode, newCode] = ["../../../examples/shop/src/shop.ts", "shop-2.ts"].map((path) => [

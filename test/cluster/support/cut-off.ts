@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type NodeProcess, spawnNode } from "@quorate/demo";
 import { services } from "@quorate/protos";
-import { eventually } from "./bed.ts";
+import { eventually } from "./cluster-fixture.ts";
 import { type RawNode, rawNode } from "./raw.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { type Client, QuorateError } from "@quorate/client";
 import { services } from "@quorate/protos";
-import { inParallel } from "./bed.ts";
+import { inParallel } from "./cluster-fixture.ts";
 import type { RawNode } from "./raw.ts";
 
 /** The outcome of one write. */

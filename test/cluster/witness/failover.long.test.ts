@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { collect } from "../../chaos/load/collect.ts";
-import { eventually, inParallel } from "../support/bed.ts";
-import { SecureCluster, withinMs } from "./bed.ts";
+import { eventually, inParallel } from "../support/cluster-fixture.ts";
+import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
 
 const faults = Number(process.env["WITNESS_FAULTS"] ?? 6);

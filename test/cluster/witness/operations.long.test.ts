@@ -2,9 +2,9 @@ import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { collect } from "../../chaos/load/collect.ts";
-import { eventually, inParallel } from "../support/bed.ts";
+import { eventually, inParallel } from "../support/cluster-fixture.ts";
 import { quorate } from "../support/cli.ts";
-import { SecureCluster, withinMs } from "./bed.ts";
+import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
 
 const keys = Number(process.env["WITNESS_KEYS"] ?? 1_000);

@@ -1,8 +1,8 @@
 import { Bank } from "../../chaos/load/bank.ts";
 import { Load } from "../../chaos/load/load.ts";
 import { ServiceLoad } from "../../chaos/load/services.ts";
-import { eventually } from "../support/bed.ts";
-import { type SecureCluster, withinMs } from "./bed.ts";
+import { eventually } from "../support/cluster-fixture.ts";
+import { type SecureCluster, withinMs } from "./secure-cluster.ts";
 
 /** Running clients of every service. */
 export interface Workload {

@@ -48,7 +48,7 @@ export const archive: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/rescued.test.ts",
+      "packages/replica/src/disaster-recovery.test.ts",
       "ignores the store of a removed member, and detects an old copy from what the others saw",
     ),
   },
@@ -64,7 +64,7 @@ export const archive: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "apps/node/src/start/joining/restoring.long.test.ts",
+      "apps/node/src/start/joining/restore.long.test.ts",
       "a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones",
     ),
   },

@@ -8,7 +8,7 @@ export const chosenValues: readonly Mutant[] = [
     breaks: "a commit record in the local store is applied without a round on its primary key",
     rewrites: [
       {
-        file: "packages/replica/src/transactions/settler.ts",
+        file: "packages/replica/src/transactions/lock-resolver.ts",
         from: "await proposer.runStep(\n      primaryKey,\n      abortUnlessCommitted(commitRecord.transaction),\n      clock.now() + cleanupTimeoutMs,\n    );",
         to: '{ output: { kind: "decided", commitRecord, proposer, clock } };',
       },
@@ -21,11 +21,11 @@ export const chosenValues: readonly Mutant[] = [
     breaks: "a node that reads the commit of a membership change adopts it before the new members have stored it",
     rewrites: [
       {
-        file: "packages/replica/src/membership/watcher.ts",
+        file: "packages/replica/src/membership/membership-monitor.ts",
         from: '    if (configuration?.kind === "joint") return true;\n',
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/membership/watcher.test.ts", "does not adopt the commit"),
+    killer: byTest("packages/replica/src/membership/membership-monitor.test.ts", "does not adopt the commit"),
   },
 ];

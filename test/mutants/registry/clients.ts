@@ -12,7 +12,7 @@ export const clients: readonly Mutant[] = [
       "a single-key transaction caches its decision by a tentative revision, and overwrites another write with it",
     rewrites: [
       {
-        file: "packages/replica/src/transactions/one-key.ts",
+        file: "packages/replica/src/transactions/single-key.ts",
         from: " && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload)",
         to: "",
       },

@@ -96,7 +96,7 @@ export const collection: readonly Mutant[] = [
     breaks: "the floor is not written with the removal",
     rewrites: [
       {
-        file: "packages/replica/src/acceptor/transaction.ts",
+        file: "packages/replica/src/acceptor/pending-batch.ts",
         from: "meta: [...this.#meta, ...floor], ...level };",
         to: "meta: floor.length < 0 ? [] : [...this.#meta], ...level };",
       },
@@ -122,7 +122,7 @@ export const collection: readonly Mutant[] = [
     breaks: "keys are garbage collected in a joint configuration",
     rewrites: [
       {
-        file: "packages/replica/src/membership/configuration-in-force.ts",
+        file: "packages/replica/src/membership/current-configuration.ts",
         from: '    if (configuration?.kind !== "stable") return undefined;\n    if (suspendedIn(',
         to: "    if (configuration === undefined) return undefined;\n    if (suspendedIn(",
       },
@@ -229,7 +229,7 @@ export const collection: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/collection/collector-rivals.test.ts",
+      "packages/replica/src/collection/collector-contention.test.ts",
       "yields to a local operation that arrives during its",
     ),
   },

@@ -320,6 +320,6 @@ export const configurations: readonly Mutant[] = [
         to: "configuration.epoch < 0",
       },
     ],
-    killer: byTest("packages/replica/src/membership/unfit-links.test.ts", "is not installed, and is reported"),
+    killer: byTest("packages/replica/src/membership/invalid-successor.test.ts", "is not installed, and is reported"),
   },
 ];

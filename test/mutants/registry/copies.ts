@@ -34,13 +34,13 @@ export const copies: readonly Mutant[] = [
     breaks: "a key whose copy was rejected counts as caught up",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "  return withRounds({ ...task, batches }, newKeys);",
         to: "  return { ...task, batches };",
       },
     ],
     killer: byTest(
-      "packages/membership/src/coordinator/filling.test.ts",
+      "packages/membership/src/coordinator/bulk-copy.test.ts",
       "runs an identity round for a key whose copy a store rejected",
     ),
   },
@@ -50,7 +50,7 @@ export const copies: readonly Mutant[] = [
     breaks: "a member of both sets counts as caught up regardless of its page",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "    else if (lacks.keys.length === 0) holders.add(store);",
         to: "    else if (lacks.keys.length >= 0) holders.add(store);",
       },
@@ -112,7 +112,7 @@ export const copies: readonly Mutant[] = [
     breaks: "the page of a single store of the old set counts as the scan",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "  return hasValues && isQuorum(majorityOfVoters(votersIn(link.configuration.old)), [...pages.keys()]);",
         to: "  return hasValues;",
       },
@@ -138,7 +138,7 @@ export const copies: readonly Mutant[] = [
     breaks: "a change is committed while its last copies are in flight",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "    return task.batches.length === 0 && task.rounds.size === 0 ?",
         to: "    return task.rounds.size === 0 ?",
       },
@@ -151,13 +151,13 @@ export const copies: readonly Mutant[] = [
     breaks: "a restarted catch-up counts late acknowledgements from the previous one",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "  return { ...stage, keysDone: 0, bytesDone: 0, task };",
         to: "  return { ...stage, keysDone: 0, bytesDone: 0, batchesTotal: 0, task };",
       },
     ],
     killer: byTest(
-      "packages/membership/src/coordinator/filling.test.ts",
+      "packages/membership/src/coordinator/bulk-copy.test.ts",
       "ignores late acknowledgements of batches sent before the restart",
     ),
   },
@@ -167,7 +167,7 @@ export const copies: readonly Mutant[] = [
     breaks: "copies count as stored although no majority of the new set acknowledged them",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "  if (!isQuorum(majorityOfVoters(votersIn(configuration.new)), [...batch.holders])) return false;\n  return batchRecipients(state, stage, batch).every(({ store }) => batch.holders.has(store));",
         to: "  return configuration.new.length > 0;",
       },
@@ -215,7 +215,7 @@ export const copies: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/acceptor/acceptor-filling.test.ts",
+      "packages/replica/src/acceptor/acceptor-catch-up.test.ts",
       "is rejected unless it is sent in the joint configuration that the store has adopted",
     ),
   },

@@ -21,7 +21,7 @@ export const durability: readonly Mutant[] = [
     breaks: "a promise is kept in memory only",
     rewrites: [
       {
-        file: "packages/replica/src/acceptor/transaction.ts",
+        file: "packages/replica/src/acceptor/pending-batch.ts",
         from: "    return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };",
         to: "    const registers = [...this.#written].filter(([, register]) => register === undefined || register.value !== undefined);\n    return { registers, meta: [...this.#meta, ...floor], ...level };",
       },

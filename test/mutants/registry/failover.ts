@@ -3,7 +3,7 @@ import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
 const configuration = "packages/membership/src/configuration.ts";
 const policy = "packages/membership/src/failover.ts";
 const fence = "packages/replica/src/acceptor/fence.ts";
-const currentConfiguration = "packages/replica/src/membership/configuration-in-force.ts";
+const currentConfiguration = "packages/replica/src/membership/current-configuration.ts";
 const monitor = "packages/replica/src/membership/failover-monitor.ts";
 const nonVoters = "packages/replica/src/non-voters.test.ts";
 
@@ -93,7 +93,7 @@ export const failover: readonly Mutant[] = [
         to: '{ ...member, role: "suspended" } : member.store === survivor ? { ...member, role: undefined } : member,',
       },
       {
-        file: "packages/membership/src/chain.ts",
+        file: "packages/membership/src/history.ts",
         from: "if (isFailover(parent, child)) return true;",
         to: 'if (parent.kind === "stable" && child.kind === "stable") return true;',
       },
@@ -165,7 +165,7 @@ export const failover: readonly Mutant[] = [
     breaks: "the catch-up assumes that a returning voter still has all data",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/filling.ts",
+        file: "packages/membership/src/coordinator/bulk-copy.ts",
         from: "  const { configuration } = stage.link;\n  if (!isQuorum(majorityOfVoters(",
         to: `  const { configuration } = stage.link;
   if (configuration.old.some(({ role }) => role === "suspended")) return true;
@@ -202,12 +202,12 @@ export const failover: readonly Mutant[] = [
     breaks: "a snapshot is retried on a node that was removed, whose store no longer sees deletions",
     rewrites: [
       {
-        file: "packages/replica/src/listing/snapshots.ts",
+        file: "packages/replica/src/listing/snapshot-reads.ts",
         from: '    if (currentConfiguration.role !== "voter") return false;\n',
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "fails on a node that was removed"),
+    killer: byTest("packages/replica/src/listing/snapshot-reads.test.ts", "fails on a node that was removed"),
   },
   {
     name: "cut-names-witness",
@@ -215,7 +215,7 @@ export const failover: readonly Mutant[] = [
     breaks: "a backup asks the witness to take a snapshot",
     rewrites: [
       {
-        file: "packages/replica/src/cuts/cutter.ts",
+        file: "packages/replica/src/cuts/snapshot-coordinator.ts",
         from: "votersIn(members).filter(",
         to: "members.toReversed().filter(",
       },

@@ -37,7 +37,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a forwarded batch that changes nothing is not recorded, so a late duplicate can still write",
     rewrites: [
       {
-        file: "packages/replica/src/operations/batch.ts",
+        file: "packages/replica/src/operations/received-batch.ts",
         from: "  if (last === undefined) return",
         to: "  if (last === undefined || envelope === before) return",
       },
@@ -53,7 +53,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "forwarded operations are proposed at a ballot that is not above their lower-bound ballot",
     rewrites: [
       {
-        file: "packages/replica/src/operations/batch.ts",
+        file: "packages/replica/src/operations/received-batch.ts",
         from: "    if (compareBallots(ballot, batch.lowerBound) <= 0) continue;\n",
         to: "",
       },
@@ -69,7 +69,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a duplicate of a forwarded batch is applied although the register records it as applied",
     rewrites: [
       {
-        file: "packages/replica/src/operations/batch.ts",
+        file: "packages/replica/src/operations/received-batch.ts",
         from: '    if (presence.kind === "in") return { kind: "covered", batch, ballot: presence.ballot };\n    const applied = presence.kind === "not-in" ?',
         to: '    const applied = presence.kind !== "unknown" ?',
       },
@@ -100,7 +100,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a partly applied batch is applied again in full",
     rewrites: [
       {
-        file: "packages/replica/src/operations/batch.ts",
+        file: "packages/replica/src/operations/received-batch.ts",
         from: '  return ofLast.kind === "in" ? ofLast : { kind: "unknown" };',
         to: "  return ofLast;",
       },
@@ -116,7 +116,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "the owner records a forwarded batch under its own ID instead of the origin's",
     rewrites: [
       {
-        file: "packages/replica/src/operations/batch.ts",
+        file: "packages/replica/src/operations/received-batch.ts",
         from: "recordApplied(envelope, { origin: batch.origin, number: last.number, ballot })",
         to: "recordApplied(envelope, { origin: ballot.proposer, number: last.number, ballot })",
       },

@@ -10,7 +10,7 @@ import { clients } from "./clients.ts";
 import { collection } from "./collection.ts";
 import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
-import { snapshots } from "./cuts.ts";
+import { snapshots } from "./snapshots.ts";
 import { deployments } from "./deployments.ts";
 import { durability } from "./durability.ts";
 import { effects } from "./effects.ts";
@@ -42,7 +42,7 @@ import { tls } from "./tls.ts";
 import { transactions } from "./transactions.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
-import { atomicVisibility } from "./whole-transactions.ts";
+import { atomicVisibility } from "./atomic-visibility.ts";
 
 /** Every mutant, in the order of the table. */
 export const mutants: readonly Mutant[] = [

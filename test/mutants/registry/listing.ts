@@ -1,7 +1,7 @@
 import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 const file = "packages/replica/src/listing/pass.ts";
-const snapshots = "packages/replica/src/listing/snapshots.ts";
+const snapshots = "packages/replica/src/listing/snapshot-reads.ts";
 
 /** Mutants of key listings and range snapshots. */
 export const listing: readonly Mutant[] = [
@@ -72,7 +72,7 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "retries until two consecutive passes agree"),
+    killer: byTest("packages/replica/src/listing/snapshot-reads.test.ts", "retries until two consecutive passes agree"),
   },
   {
     name: "tombstones-not-compared",
@@ -86,7 +86,7 @@ export const listing: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/listing/snapshots.test.ts",
+      "packages/replica/src/listing/snapshot-reads.test.ts",
       "retries if a tombstone's revision changed or is unknown",
     ),
   },
@@ -96,7 +96,7 @@ export const listing: readonly Mutant[] = [
     breaks: "a key that was created, deleted and collected between two passes goes undetected",
     rewrites: [{ file: snapshots, from: "deletions.count === since || ", to: "true || " }],
     killer: byTest(
-      "packages/replica/src/listing/snapshots.test.ts",
+      "packages/replica/src/listing/snapshot-reads.test.ts",
       "retries if the local store accepted a tombstone meanwhile, since a key may have been created and collected",
     ),
   },
@@ -105,6 +105,6 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "the passes of a snapshot may span two epochs, in one of which other members collect keys",
     rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
-    killer: byTest("packages/replica/src/listing/snapshots.test.ts", "retries if the epoch changed between the passes"),
+    killer: byTest("packages/replica/src/listing/snapshot-reads.test.ts", "retries if the epoch changed between the passes"),
   },
 ];

@@ -94,7 +94,7 @@ export const machines: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/operations/unready.test.ts",
+      "packages/replica/src/operations/pending-decision.test.ts",
       "is applied after a long wait, even if its round's promise was collected meanwhile",
     ),
   },
@@ -117,7 +117,7 @@ export const machines: readonly Mutant[] = [
     breaks: "a runtime error in a transition is reported as a rejection by the machine",
     rewrites: [
       {
-        file: "packages/machine/src/refusal.ts",
+        file: "packages/machine/src/rejection.ts",
         from: "return isBugError(thrown) ? { ...rejection, isMistake: true } : rejection;",
         to: "return rejection;",
       },

@@ -56,7 +56,7 @@ export const newcomers: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/membership/src/coordinator/filling.test.ts",
+      "packages/membership/src/coordinator/bulk-copy.test.ts",
       "waits for a joining member even if a majority has the batch, and aborts after reachMs",
     ),
   },

@@ -1,9 +1,9 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
-const session = `${services}/txn/relay-session.ts`;
+const session = `${services}/txn/forwarding-session.ts`;
 const routerTest = `${services}/txn/router.long.test.ts`;
-const authTest = `${services}/api/relayed-auth.test.ts`;
+const authTest = `${services}/api/forwarded-auth.test.ts`;
 
 /** Mutants of transaction forwarding to the coordinator, and of retries that reserve their keys. */
 export const relay: readonly Mutant[] = [
@@ -55,7 +55,7 @@ export const relay: readonly Mutant[] = [
     breaks: "a duplicated frame runs a transaction again after its comparison failed",
     rewrites: [
       {
-        file: "packages/replica/src/forwarding/relay-receiver.ts",
+        file: "packages/replica/src/forwarding/peer-channel-receiver.ts",
         from: " && body.sequence > (this.#highest.get(from.process) ?? 0)",
         to: "",
       },

@@ -120,7 +120,7 @@ export const roles: readonly Mutant[] = [
     breaks: "a witness takes over a membership change, and so reads the data",
     rewrites: [
       {
-        file: "packages/replica/src/membership/watcher.ts",
+        file: "packages/replica/src/membership/membership-monitor.ts",
         from: 'else if (currentConfiguration.role === "voter")',
         to: "else",
       },

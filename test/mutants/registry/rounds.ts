@@ -79,7 +79,7 @@ export const rounds: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/proposer/recall.test.ts",
+      "packages/replica/src/proposer/promise-recovery.test.ts",
       "recovers an evicted promise once the local store has written it, even after the quorum",
     ),
   },

@@ -5,7 +5,7 @@ const [content, directory] = [`${folder}/directory/content.ts`, `${folder}/direc
 const [identity, retirement] = [`${folder}/relay/identity.ts`, `${folder}/relay/retirement.ts`];
 const directoryTest = `${folder}/directory/directory.long.test.ts`;
 const registrationTest = `${folder}/relay/registration.test.ts`;
-const relayTest = `${folder}/relay/relay.test.ts`;
+const relayTest = `${folder}/relay/voter-proxy.test.ts`;
 const retirementTest = `${folder}/relay/retirement.test.ts`;
 
 /** Mutants of the standby directory, of request proxying, and of the return of a removed member. */
@@ -54,7 +54,7 @@ export const standbys: readonly Mutant[] = [
     name: "relay-treats-a-write-as-a-read",
     rule: "G2",
     breaks: "a proxied write whose response is lost is applied twice",
-    rewrites: [{ file: `${folder}/api/rpc/relayed-rpc.ts`, from: "isRead: reads.has(path)", to: "isRead: true" }],
+    rewrites: [{ file: `${folder}/api/rpc/proxied-rpc.ts`, from: "isRead: reads.has(path)", to: "isRead: true" }],
     killer: byTest(relayTest, "is not repeated after"),
   },
   {

@@ -130,7 +130,7 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is set by the earlier of two differing clocks, and fires early by the other",
     rewrites: [
       {
-        file: "packages/services/src/base/agreed-time.ts",
+        file: "packages/services/src/base/cluster-time.ts",
         from: "replica().timeAtMost?.();",
         to: "replica().time?.();",
       },

@@ -146,13 +146,13 @@ export const transactions: readonly Mutant[] = [
     breaks: "a single-key transaction reuses its decision for another value with the same tentative revision",
     rewrites: [
       {
-        file: "packages/replica/src/transactions/one-key.ts",
+        file: "packages/replica/src/transactions/single-key.ts",
         from: " && isSameBytes(a.payload, b.payload)",
         to: "",
       },
     ],
     killer: byTest(
-      "packages/replica/src/transactions/one-key.test.ts",
+      "packages/replica/src/transactions/single-key.test.ts",
       "no acknowledged write is lost if an operation times out while its round waits for a transaction",
     ),
   },

@@ -1,6 +1,6 @@
 import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
-const chain = "packages/membership/src/chain.ts";
+const chain = "packages/membership/src/history.ts";
 const configuration = "packages/membership/src/configuration.ts";
 const adoption = "packages/replica/src/acceptor/adoption.ts";
 const steps = "packages/replica/src/acceptor/truncation.test.ts";
@@ -13,7 +13,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T1",
     breaks: "`since` is derived from the retained configuration entries, so that truncation makes reads rewrite keys",
     rewrites: [
-      { file: "packages/membership/src/cut.ts", from: "  if (last.since !== undefined) return last.since;\n", to: "" },
+      { file: "packages/membership/src/backup-snapshot.ts", from: "  if (last.since !== undefined) return last.since;\n", to: "" },
     ],
     killer: byTest(absence, "reads a key without rewriting it"),
   },
@@ -119,7 +119,7 @@ export const truncation: readonly Mutant[] = [
     breaks: "below level 4 a new member receives only 256 configuration entries, too few for a member that was down",
     rewrites: [
       {
-        file: "packages/replica/src/membership/configuration-in-force.ts",
+        file: "packages/replica/src/membership/current-configuration.ts",
         from: "before.slice(lastOmitted + 1)",
         to: "before.slice(-256)",
       },

@@ -1,7 +1,7 @@
 import { connect } from "@quorate/client";
 import { existsSync } from "node:fs";
 import { clientRead, clientWrite, Ledger, paced, readBack, startWriter } from "../../cluster/support/load.ts";
-import { eventually } from "../../cluster/support/bed.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 
 // Writes to a cluster until FILE exists, then prints the results as JSON. Usage: load.ts FILE URL,URL,… OPTIONS
 

@@ -1,4 +1,4 @@
-import { inParallel } from "../../cluster/support/bed.ts";
+import { inParallel } from "../../cluster/support/cluster-fixture.ts";
 import type { StoredFeatures } from "./features.ts";
 import type { PendingWork } from "./pending-work.ts";
 

@@ -1,4 +1,4 @@
-import { eventually } from "../../cluster/support/bed.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { callRest, post, type Target } from "./features.ts";
 
 // The stored formats added in release 0.3.0: messages, effects and failures, on instances of `desk.ts`.

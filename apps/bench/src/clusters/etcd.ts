@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort, withTimeout } from "@quorate/demo";
-import type { PeerProxies } from "../relays/relays.ts";
+import type { PeerProxies } from "../relays/peer-proxies.ts";
 import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
 import { killAndWait, createTempDir, removeTempDir, spawnChild } from "./cleanup.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";

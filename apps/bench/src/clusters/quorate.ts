@@ -1,7 +1,7 @@
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createCluster, freePort, type NodeProcess, withTimeout } from "@quorate/demo";
-import type { PeerProxies } from "../relays/relays.ts";
+import type { PeerProxies } from "../relays/peer-proxies.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";
 
 export interface QuorateOptions {

@@ -5,7 +5,7 @@ import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
-import { createPeerProxies, type PeerProxies } from "../relays/relays.ts";
+import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 

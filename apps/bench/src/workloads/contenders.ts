@@ -12,7 +12,7 @@ import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
-import { etcdCalls, isSingleRequest, H2LOAD_PROCESSES, quorateCalls } from "./plain-calls.ts";
+import { etcdCalls, isSingleRequest, H2LOAD_PROCESSES, quorateCalls } from "./h2load-calls.ts";
 
 /** The participants of a cell. Each is one system under one load generator. */
 export const contenders = {

@@ -1,8 +1,8 @@
-import { computeDifferential, applyDifferential } from "./differences.ts";
+import { computeDifferential, applyDifferential } from "./differential.ts";
 import { type BackupFiles, readChunks, readPassphrase, stdioFileName } from "./files.ts";
-import type { BackupMetadata, BackupIdentity } from "./format/about.ts";
+import type { BackupMetadata, BackupIdentity } from "./format/metadata.ts";
 import type { Entry } from "./format/block.ts";
-import { BackupError } from "./format/problem.ts";
+import { BackupError } from "./format/backup-error.ts";
 import { type OpenBackup, verifyBackup, openBackup } from "./format/reader.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { BackupError } from "./format/problem.ts";
+import { BackupError } from "./format/backup-error.ts";
 
 /** The files of one backup: a full backup, and optionally a differential one. */
 export interface BackupFiles {

@@ -6,8 +6,8 @@ import { type Survey, BackupResolver, mergeStoreRegisters, surveyStores } from "
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
 import { stdioFileName } from "./files.ts";
-import type { BackupMetadata, BackupTotals } from "./format/about.ts";
-import { BackupError } from "./format/problem.ts";
+import type { BackupMetadata, BackupTotals } from "./format/metadata.ts";
+import { BackupError } from "./format/backup-error.ts";
 import { BackupWriter } from "./format/writer.ts";
 import type { BackupTarget } from "./target.ts";
 

@@ -2,7 +2,7 @@ import { type FileHandle, link, open, readlink, realpath, rename, rm, stat } fro
 import { basename, dirname, resolve } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
 import { toBackupError, stdioFileName } from "./files.ts";
-import { BackupError } from "./format/problem.ts";
+import { BackupError } from "./format/backup-error.ts";
 import type { BackupSink } from "./format/writer.ts";
 
 /** An output file that appears atomically. */

@@ -9,7 +9,7 @@ import { registerMemberToken } from "../start/security/member-token.ts";
 import { saveNewToken } from "../cli/token.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
-import { damageFile, removedFile } from "../start/member-note.ts";
+import { damageFile, removedFile } from "../start/metadata-files.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 
 let directory: string;

@@ -1,5 +1,5 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
-import type { BackupError } from "../backup/format/problem.ts";
+import type { BackupError } from "../backup/format/backup-error.ts";
 import type { WriteOut } from "./arguments.ts";
 import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";

@@ -11,7 +11,7 @@ import { ReloadableMachines } from "../dev/reloadable-machines.ts";
 import { type LoadResult, loadAndWatch } from "../dev/reloader.ts";
 import { absentStamp, fileStampOf } from "../sandbox/file-stamp.ts";
 import { stopOnSignals } from "../start/daemon.ts";
-import { runLifecycle } from "../start/live.ts";
+import { runLifecycle } from "../start/lifecycle.ts";
 import { setYoungGenerationGrowth } from "../start/memory/heap.ts";
 import { watchMemory } from "../start/memory/watch-memory.ts";
 import { assembleNode, openNode } from "../start/open.ts";

@@ -14,7 +14,7 @@ import { connectionOf } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendHttpError, sendServiceError } from "./problem.ts";
 import { readQuery } from "./query.ts";
-import { isProxiable, encodeProxiedRequest } from "./relayed.ts";
+import { isProxiable, encodeProxiedRequest } from "./proxied-requests.ts";
 import { type Decoded, type Route, methodsOf, accessRuleOf } from "./route.ts";
 import { decodeKeyFromPath } from "./target.ts";
 

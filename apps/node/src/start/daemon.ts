@@ -2,7 +2,7 @@ import type { Clock } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import type { Tracing } from "@quorate/services/internal";
-import type { ShutdownController } from "./exits.ts";
+import type { ShutdownController } from "./shutdown-controller.ts";
 import type { Host } from "./host.ts";
 import { restartProcess } from "./recovery/start-again.ts";
 import { onStopSignal } from "./signals.ts";

@@ -8,15 +8,15 @@ import { memberNameResolver } from "../telemetry/slow-log.ts";
 import { combinedHooks } from "../telemetry/tracing.ts";
 import { logEvent, logDiskSpace } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
-import { restoreIfRequested } from "./joining/restoring.ts";
+import { restoreIfRequested } from "./joining/restore.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type Damage, standbyFile } from "./member-note.ts";
+import { type Damage, standbyFile } from "./metadata-files.ts";
 import { Irreplaceable, isDamage, recordDamage, recordMembership, resumeRecovery } from "./recovery/recovery.ts";
-import { rejectCopiedDirectory } from "./joining/copied.ts";
+import { rejectCopiedDirectory } from "./joining/copied-directory.ts";
 
 /** How often a node with a full disk retries. */
 const fullDiskRetryMs = 1_000;

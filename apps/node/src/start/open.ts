@@ -19,7 +19,7 @@ import type { Host } from "./host.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
 import { loadMemberToken } from "./security/member-token.ts";
-import { shouldReturnAsStandby } from "./standby/return.ts";
+import { shouldReturnAsStandby } from "./standby/return-as-standby.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "./settings/sources.ts";
 

@@ -9,7 +9,7 @@ import {
   type StageView,
 } from "@quorate/simulator/stage";
 import { type SharedRun, encodeLink, decodeLink } from "./link.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Virtual milliseconds per real second. */
 export const speeds = { slow: 12, normal: 40, fast: 250 } as const;

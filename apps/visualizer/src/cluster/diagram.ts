@@ -1,6 +1,6 @@
 import type { Chronicle, FramePath, StageView } from "@quorate/simulator/stage";
 import type { Arrow, Diagram, Mark } from "../ui/space-time/model.ts";
-import { feedText, frameText, frameStyleOf } from "./words.ts";
+import { feedText, frameText, frameStyleOf } from "./labels.ts";
 
 /** Node colours, reused cyclically if there are more nodes. */
 const colours = ["--general-0", "--general-1", "--general-2", "--accent", "--warn", "--good"];

@@ -1,9 +1,9 @@
 import type { Instruction } from "../lessons/index.ts";
 import { type Action, messageTitle } from "../world/index.ts";
-import { stepOver, actionsUntilOperationReturns, actionsUntilNextMessage } from "./drive.ts";
+import { stepOver, actionsUntilOperationReturns, actionsUntilNextMessage } from "./next-actions.ts";
 import type { Player } from "./player.ts";
 import type { Session } from "./session.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Translates button and key commands into actions of a run. */
 export class Commands {

@@ -12,8 +12,8 @@ import {
   describeSlot,
   messageTitle,
 } from "../world/index.ts";
-import { nextActionOf } from "./drive.ts";
-import { labels } from "./words.ts";
+import { nextActionOf } from "./next-actions.ts";
+import { labels } from "./labels.ts";
 
 /** Whether a message is a response that rejects its request. */
 export function isRejection({ kind, body }: Pick<Message, "kind" | "body">): boolean {

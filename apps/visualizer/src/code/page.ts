@@ -7,13 +7,13 @@ import { announce, showToast } from "../ui/announce.ts";
 import { type Route, hashOf, replaceHash } from "../ui/routes.ts";
 import { type Chosen, type Scenario, type Texts, findChosenValues } from "../world/index.ts";
 import { Commands } from "./commands.ts";
-import { LessonProgress, initialScenarioOf } from "./course.ts";
-import { performInstruction } from "./follow.ts";
-import { ViolationSearch } from "./hunt.ts";
+import { LessonProgress, initialScenarioOf } from "./lesson-progress.ts";
+import { performInstruction } from "./perform-instruction.ts";
+import { ViolationSearch } from "./violation-search.ts";
 import { Player } from "./player.ts";
 import { type Draft, saveDraft, loadDraft } from "./draft.ts";
 import { type SessionSnapshot, Session, areSourcesEqual } from "./session.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** The tabs of the phone layout. */
 export const tabs = ["code", "network", "state", "time"] as const;

@@ -2,9 +2,9 @@ import { type ReadonlySignal, type Signal, computed, signal } from "@preact/sign
 import { showToast } from "../ui/announce.ts";
 import type { Action } from "../world/index.ts";
 import { describeEvent } from "./describe.ts";
-import { nextActionOf, randomChoice } from "./drive.ts";
+import { nextActionOf, randomChoice } from "./next-actions.ts";
 import type { Session } from "./session.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** The playback mode: stopped, random, random at full speed, a single general, or a replay of the branch. */
 export type PlaybackMode =

@@ -1,7 +1,7 @@
 import { type Value, describeValue, fieldsOf } from "../language/index.ts";
 import type { Message } from "../world/index.ts";
 import { isRejection } from "./describe.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /**
  * The text beside a message's title: a sentence with the value near its start for CASPaxos messages, or the raw fields

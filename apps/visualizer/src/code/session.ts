@@ -24,7 +24,7 @@ import {
   compileScenario,
 } from "../world/index.ts";
 import { describeEvent, proposerOwners } from "./describe.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** A run and the objects needed to display it. */
 export interface LoadedRun {

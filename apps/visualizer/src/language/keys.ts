@@ -1,7 +1,7 @@
 import { limits } from "./limits.ts";
 import type { Scope, Thread, Value } from "./types.ts";
 import { isContainer, isFunctionValue, ValueError } from "./values.ts";
-import { errorMessages } from "./words.ts";
+import { errorMessages } from "./error-messages.ts";
 
 const constants = new WeakMap<object, string>();
 let constantCount = 0;

@@ -1,7 +1,7 @@
 import { fail, LimitReached } from "./errors.ts";
 import { limits } from "./limits.ts";
 import type { Frame, FunctionCode, FunctionValue, Program, Scope, SourceLine, Thread, Value, Watch } from "./types.ts";
-import { errorMessages } from "./words.ts";
+import { errorMessages } from "./error-messages.ts";
 
 /** The interpreter state of a running thread, kept only between two statement boundaries. */
 export interface Machine {

@@ -1,7 +1,7 @@
 import { LimitReached } from "./errors.ts";
 import { limits } from "./limits.ts";
 import type { Thread } from "./types.ts";
-import { errorMessages } from "./words.ts";
+import { errorMessages } from "./error-messages.ts";
 
 /** Measures a thread if it has allocated enough since the last check. Throws LimitReached if it retains too much. */
 export function checkSize(thread: Thread): void {

@@ -4,7 +4,7 @@ import { natives } from "./library/natives-global.ts";
 import { type Operation } from "./operations/operations-data.ts";
 import { operations } from "./operations/operations.ts";
 import type { FunctionValue, Handler, Scope, Value } from "./types.ts";
-import { errorMessages } from "./words.ts";
+import { errorMessages } from "./error-messages.ts";
 
 /**
  * Executes until the machine stops. Throws Thrown for an uncaught exception, or LimitReached; the frames are preserved.

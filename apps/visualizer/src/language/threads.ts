@@ -17,7 +17,7 @@ import type {
   Watch,
 } from "./types.ts";
 import { describeValue, ValueError } from "./values.ts";
-import { errorMessages } from "./words.ts";
+import { errorMessages } from "./error-messages.ts";
 
 const paused: StepResult = Object.freeze({ kind: "paused" });
 

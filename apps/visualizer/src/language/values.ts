@@ -1,6 +1,6 @@
 import { limits } from "./limits.ts";
 import type { FunctionValue, Value } from "./types.ts";
-import { errorMessages } from "./words.ts";
+import { errorMessages } from "./error-messages.ts";
 
 /** A value cannot be copied or keyed because it is too large, too deeply nested, cyclic or contains a function. */
 export class ValueError extends Error {}

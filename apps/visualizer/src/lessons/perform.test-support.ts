@@ -11,7 +11,7 @@ import {
   initialWorld,
   messageTitle,
 } from "../world/index.ts";
-import { actionsUntilOperationReturns } from "../code/drive.ts";
+import { actionsUntilOperationReturns } from "../code/next-actions.ts";
 import { type Instruction, instructionLabel } from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
 

@@ -4,7 +4,7 @@ import { Panel } from "../ui/controls.tsx";
 import { formatElapsed, timeOfDay } from "./format.ts";
 import { type AutopilotStatus, fetchAutopilot } from "./node-api.ts";
 import { browserHost, startPolling } from "./polling.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const intervalMs = 2_000;
 const timeoutMs = 10_000;

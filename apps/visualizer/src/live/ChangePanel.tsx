@@ -4,7 +4,7 @@ import { timeOfDay } from "./format.ts";
 import type { ChangeProgress } from "./node-api.ts";
 import type { LiveState } from "./state.ts";
 import { keysCopied, phaseRows, describeObservedConfiguration } from "./views.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Shows the progress of a membership change and the preceding configurations. */
 export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Element {

@@ -6,7 +6,7 @@ import { Choice, Pager, Problem, TableHead } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 import { failedCall } from "./work-text.ts";
 
 const text = labels.failures;

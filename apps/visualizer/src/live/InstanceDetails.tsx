@@ -4,7 +4,7 @@ import { Problem } from "./list-controls.tsx";
 import { type Instance, fetchPendingWork } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 import { type WorkLine, workLines } from "./work-text.ts";
 
 const text = labels.instances;

@@ -6,7 +6,7 @@ import { InstanceDetails } from "./InstanceDetails.tsx";
 import { Choice, Pager, PrefixField, Problem, TableHead } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
 import { usePolled } from "./use-polled.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const text = labels.instances;
 const limits = ["10", "25", "100"];

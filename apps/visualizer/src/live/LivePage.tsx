@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useReducer } from "preact/hooks";
 import { AutopilotPanel } from "./AutopilotPanel.tsx";
 import { ChangePanel } from "./ChangePanel.tsx";
-import { StatusPanel } from "./Facts.tsx";
+import { StatusPanel } from "./StatusPanel.tsx";
 import { FailuresPanel } from "./FailuresPanel.tsx";
 import { InstancesPanel } from "./InstancesPanel.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
@@ -12,7 +12,7 @@ import { browserHost, startPolling } from "./polling.ts";
 import { RegistersPanel } from "./RegistersPanel.tsx";
 import { type LiveState, reduceLiveState, initialState } from "./state.ts";
 import { laggingMembersWarning, lostMajorityWarnings, suspendedVoterWarning } from "./views.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 import "./live.css";
 
 const intervalMs = 1_000;

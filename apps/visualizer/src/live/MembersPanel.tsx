@@ -4,7 +4,7 @@ import { shortId } from "./format.ts";
 import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
 import { describeConfiguration, memberRows, roleText, standbyRows } from "./views.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {

@@ -5,7 +5,7 @@ import "uplot/dist/uPlot.min.css";
 import { timeOfDay } from "./format.ts";
 import { type PlotSpec, columnsOf, summaryOf } from "./plots.ts";
 import type { DataPoint } from "./readings.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const height = 150;
 

@@ -3,7 +3,7 @@ import { Panel } from "../ui/controls.tsx";
 import { Plot } from "./Plot.tsx";
 import { plots } from "./plots.ts";
 import type { MetricsHistory } from "./readings.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Rates and latencies over time. */
 export function PlotsPanel({ track }: { readonly track: MetricsHistory }): JSX.Element {

@@ -11,7 +11,7 @@ import {
 } from "./node-api.ts";
 import { browserHost, startPolling } from "./polling.ts";
 import { type RegisterRow, registerRow } from "./views.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const intervalMs = 2_000;
 const timeoutMs = 5_000;

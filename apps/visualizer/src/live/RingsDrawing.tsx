@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { type Point, pointsOnCircle, ringPath } from "../ui/rings.ts";
 import type { Membership } from "./node-api.ts";
 import { type MemberRow, describeConfiguration, quorumSetsOf } from "./views.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const width = 320;
 const height = 220;

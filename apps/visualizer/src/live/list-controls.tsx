@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { Button } from "../ui/controls.tsx";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const text = labels.pages;
 

@@ -1,6 +1,6 @@
 import { formatDuration, formatQuantity } from "./format.ts";
 import type { DataPoint } from "./readings.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** A line of a plot. */
 export interface Series {

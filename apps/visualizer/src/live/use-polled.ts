@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ApiResponse } from "./node-api.ts";
 import { type Polling, browserHost, startPolling } from "./polling.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 const intervalMs = 2_000;
 /** Longer than the node's default request timeout, so that the node reports the cause. */

@@ -1,7 +1,7 @@
 import { shortBallot, formatBytes } from "./format.ts";
 import type { ChangeProgress, Member, Membership, NodeStatus, Register, ReplicationStatus } from "./node-api.ts";
 import { type LiveState, type MemberInSets, type SeenConfiguration, allMembersOf } from "./state.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** A row of the table of members, and a dot of the drawing. */
 export interface MemberRow extends MemberInSets {

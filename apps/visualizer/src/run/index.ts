@@ -1,5 +1,5 @@
 export { ImpossibleMomentError, RunLinkError, RunTooLongError } from "./errors.ts";
-export { ReplayCache } from "./film.ts";
+export { ReplayCache } from "./replay-cache.ts";
 export { decodeRun, encodeRun } from "./link.ts";
 export { type RunDiagram, rowAt, spaceTimeOf } from "./space-time.ts";
 export { currentBranch, listBranches, appendAction, appendActions, withCursorAt, newRun, pathTo } from "./tree.ts";

@@ -5,7 +5,7 @@ import { RunLinkError } from "./errors.ts";
 import { releasedSums } from "./released-sums.ts";
 import { decodeMoments, encodeMoments } from "./steps-text.ts";
 import type { Moment, Run } from "./types.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** A source text in a link: the name and checksum of its preset, or the full text. */
 type LinkText = string | { readonly preset: string; readonly sum: number };

@@ -8,7 +8,7 @@ import {
   possibleActions,
   compileScenario,
 } from "../world/index.ts";
-import { ReplayCache } from "./film.ts";
+import { ReplayCache } from "./replay-cache.ts";
 import { appendAction, newRun } from "./tree.ts";
 import type { Run } from "./types.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { layoutOf, rowCountOf } from "../ui/space-time/model.ts";
-import { ReplayCache } from "./film.ts";
+import { ReplayCache } from "./replay-cache.ts";
 import { RunBuilder, randomRun, compilePreset } from "./runs.test-support.ts";
 import { type RunDiagram, rowAt, spaceTimeOf } from "./space-time.ts";
 import { currentBranch, appendAction, withCursorAt } from "./tree.ts";

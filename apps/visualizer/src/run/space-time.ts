@@ -2,9 +2,9 @@ import { unreachable } from "@quorate/synod";
 import type { Arrow, Diagram, Mark, Process } from "../ui/space-time/model.ts";
 import type { WorldEvent, Message, Operation, World } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
-import type { ReplayCache } from "./film.ts";
+import type { ReplayCache } from "./replay-cache.ts";
 import type { Run } from "./types.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** The space-time diagram of a branch: one row for the start, and one for each action that caused an event. */
 export interface RunDiagram {

@@ -2,7 +2,7 @@ import { decodeAction, encodeAction } from "./action-text.ts";
 import { RunLinkError } from "./errors.ts";
 import { momentsMax } from "./tree.ts";
 import type { Moment } from "./types.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /**
  * Encodes a run tree as a sequence of actions. `@id` attaches the next action to that node instead of the previous one,

@@ -2,7 +2,7 @@ import type { Scenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
 import type { SearchRequest, SearchReport } from "./protocol.ts";
 import type { Progress, SearchResult } from "./result.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** A search that runs in a worker. */
 export interface Search {

@@ -1,13 +1,13 @@
 import { explore } from "@quorate/simulator/explorer";
 import type { CompiledScenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
-import { type Counterexample, searchByRandomWalks } from "./dive.ts";
+import { type Counterexample, searchByRandomWalks } from "./random-walk.ts";
 import { resolveOptions } from "./options.ts";
 import { actionsOf, shrinkChoices, shrinkSteps } from "./replay.ts";
 import type { SearchPorts, SearchResult } from "./result.ts";
 import { reasons, SearchSystem } from "./system/system.ts";
-import { DeadlineError, ProgressTracker } from "./watch.ts";
-import { labels } from "./words.ts";
+import { DeadlineError, ProgressTracker } from "./progress-tracker.ts";
+import { labels } from "./labels.ts";
 
 type NoViolation = SearchResult & { readonly kind: "none" };
 

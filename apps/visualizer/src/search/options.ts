@@ -1,5 +1,5 @@
 import type { SearchOptions } from "./bounds.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** The default search options. */
 const defaultOptions: SearchOptions = {

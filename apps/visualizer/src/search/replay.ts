@@ -4,7 +4,7 @@ import { apply, initialWorld } from "../world/index.ts";
 import type { Choice } from "./system/choice.ts";
 import { statementsMax } from "./system/generals.ts";
 import { checkLinearizability } from "./verdict.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Expands choices into the individual actions that a user would take. Throws an Error if one is not possible. */
 export function actionsOf(compiled: CompiledScenario, choices: readonly Choice[]): readonly Action[] {

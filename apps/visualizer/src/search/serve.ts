@@ -2,7 +2,7 @@ import { compileScenario } from "../world/index.ts";
 import { searchForViolation } from "./explore.ts";
 import type { SearchRequest, SearchReport } from "./protocol.ts";
 import type { Progress } from "./result.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Executes a search request and reports the outcome. Never throws. */
 export function handleSearchRequest(

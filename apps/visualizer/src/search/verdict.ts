@@ -1,7 +1,7 @@
 import { type Operation as Recorded, type Violation, checkHistory } from "@quorate/linearizability";
 import type { General, Operation, CompiledScenario } from "../world/index.ts";
-import { SequentialModel, type Input, type Output, type LinearizationPoint } from "./alone.ts";
-import { labels } from "./words.ts";
+import { SequentialModel, type Input, type Output, type LinearizationPoint } from "./sequential-model.ts";
+import { labels } from "./labels.ts";
 
 /** Whether the clients' operation history is linearizable. Numbers are operation indexes. */
 export type Verdict =

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** A page that is loaded on first display. `load` must keep its identity across renders. */
 export interface LazyProps<Props> {

@@ -5,7 +5,7 @@ import { Button } from "./controls.tsx";
 import { keyTable } from "./keys.ts";
 import { type Route, hashOf } from "./routes.ts";
 import { applyTheme, theme, themes } from "./theme.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 import "./shell.css";
 
 /** The features of the top bar besides the section links. */

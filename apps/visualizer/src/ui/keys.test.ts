@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type KeyPress, commandOf, keyOf, keyTable } from "./keys.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 function press(key: string, held: Partial<KeyPress> = {}): KeyPress {
   return { key, shiftKey: false, altKey: false, ctrlKey: false, metaKey: false, ...held };

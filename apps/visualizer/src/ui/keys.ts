@@ -1,4 +1,4 @@
-import type { labels } from "./words.ts";
+import type { labels } from "./labels.ts";
 
 /** A keyboard command of the code page. */
 export type KeyCommand = keyof typeof labels.keys;

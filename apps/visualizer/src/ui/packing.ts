@@ -1,4 +1,4 @@
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Packed text is invalid or too large. The message refers to the link that contains it. */
 export class PackingError extends Error {

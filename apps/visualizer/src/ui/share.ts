@@ -1,5 +1,5 @@
 import { showToast } from "./announce.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 
 /** Many programs truncate longer links. */
 const linkLengthMax = 8000;

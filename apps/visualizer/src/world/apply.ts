@@ -1,6 +1,6 @@
 import { crashGeneral, restartGeneral, startGeneral, stepGeneral } from "./generals.ts";
 import { crashAcceptor, deliver, duplicateMessage, dropMessage, moveMessage, restartAcceptor } from "./network.ts";
-import { timeOutRequest } from "./questions.ts";
+import { timeOutRequest } from "./requests.ts";
 import type { Action, ActionResult, CompiledScenario, World } from "./types.ts";
 
 /** Applies an action and returns the new simulation state. The input state is not modified. */

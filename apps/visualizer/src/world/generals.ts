@@ -2,7 +2,7 @@ import { type Value, cloneThread, copyValue, globalOf, start, step } from "../la
 import { tryCopyData } from "./data.ts";
 import { type Draft, draftOf, fail, commitDraft, impossible } from "./draft.ts";
 import { operationRecorder } from "./operations.ts";
-import { broadcastRequest } from "./questions.ts";
+import { broadcastRequest } from "./requests.ts";
 import { newGeneral } from "./stage.ts";
 import type { ActionResult, CompiledScenario, World } from "./types.ts";
 

@@ -20,6 +20,6 @@ export type {
   Texts,
   World,
 } from "./types.ts";
-export { isRejectionBody } from "./questions.ts";
-export { agreementVerb, responseNameOf, requestNameOf, describeSlot } from "./paper.ts";
+export { isRejectionBody } from "./requests.ts";
+export { agreementVerb, responseNameOf, requestNameOf, describeSlot } from "./message-names.ts";
 export { framesOfGeneral, summarizeMessage, positionOfGeneral, messageTitle } from "./views.ts";

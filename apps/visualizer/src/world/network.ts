@@ -1,7 +1,7 @@
 import { type CallResult, type Value, callFunction, copyValue, valueKey } from "../language/index.ts";
 import { type Data, tryCopyData } from "./data.ts";
 import { impossible } from "./draft.ts";
-import { deliverResponse } from "./questions.ts";
+import { deliverResponse } from "./requests.ts";
 import { newAcceptor } from "./stage.ts";
 import type { Acceptor, ActionResult, Failure, WorldEvent, Message, CompiledScenario, World } from "./types.ts";
 

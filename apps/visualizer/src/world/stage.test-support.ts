@@ -1,5 +1,5 @@
 import { presetOf } from "../texts/presets.ts";
-import { responseNameOf } from "./paper.ts";
+import { responseNameOf } from "./message-names.ts";
 import {
   type Action,
   type WorldEvent,

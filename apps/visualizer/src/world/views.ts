@@ -1,6 +1,6 @@
 import { type FrameView, type Position, framesOf, positionOf } from "../language/index.ts";
-import { responseNameOf } from "./paper.ts";
-import { isRejectionBody } from "./questions.ts";
+import { responseNameOf } from "./message-names.ts";
+import { isRejectionBody } from "./requests.ts";
 import type { General, Message, CompiledScenario } from "./types.ts";
 
 /** The stack of a general's program, innermost frame first; empty where none runs. */

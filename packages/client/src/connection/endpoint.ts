@@ -1,7 +1,7 @@
 import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import type { OperationKind } from "../failure.ts";
+import type { OperationKind } from "../classify-failure.ts";
 import { responseMarginMs, avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";

@@ -1,5 +1,5 @@
 import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation, TxnStep } from "@quorate/protos/contract";
-import type { OperationKind } from "../failure.ts";
+import type { OperationKind } from "../classify-failure.ts";
 
 /** The reason a session call has no response. */
 export type CallFailure =

@@ -12,7 +12,7 @@ import type { Platform, Timer } from "../platform.ts";
 import { createFailure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
 import type { Connection } from "./transport.ts";
-import { isUnknownOperation } from "../failure.ts";
+import { isUnknownOperation } from "../classify-failure.ts";
 import {
   responseMarginMs,
   pingAfterMs,

@@ -2,7 +2,7 @@ import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
 import { QuorateError } from "../error.ts";
 import { describeValue, invalidArgument, requireOnly } from "../input/validate.ts";
-import { longPoll } from "../leases/lock-wait.ts";
+import { longPoll } from "../leases/long-poll.ts";
 import { timeoutMsMax } from "../limits.ts";
 import type { Runner } from "../operations/runner.ts";
 import type { Timer } from "../platform.ts";

@@ -16,9 +16,9 @@ import type { Platform } from "../platform.ts";
 import { sleep } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
 import { JoinLimiter } from "./lock-joins.ts";
-import { longPoll } from "./lock-wait.ts";
+import { longPoll } from "./long-poll.ts";
 import { QueueEntry } from "./queue-entry.ts";
-import { SharedLeases } from "./shared.ts";
+import { SharedLeases } from "./shared-leases.ts";
 
 /** A distributed lock that this process holds. */
 export interface Lock extends AsyncDisposable {

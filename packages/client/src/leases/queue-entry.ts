@@ -4,8 +4,8 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 import { sleep } from "../wait.ts";
 import type { Lease } from "./lease.ts";
 import type { JoinLimiter } from "./lock-joins.ts";
-import { longPoll } from "./lock-wait.ts";
-import type { LeaseRef } from "./shared.ts";
+import { longPoll } from "./long-poll.ts";
+import type { LeaseRef } from "./shared-leases.ts";
 
 /** The interval between repeated releases, as a fraction of the lease's TTL. */
 const releaseIntervalFraction = 1 / 3;

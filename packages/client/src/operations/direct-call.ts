@@ -5,7 +5,7 @@ import type { CallResult } from "../connection/method.ts";
 import { type CallFailure, SessionCall } from "../connection/session-call.ts";
 import type { Session } from "../connection/session.ts";
 import type { OperationResponse } from "../connection/unary-call.ts";
-import type { OperationKind } from "../failure.ts";
+import type { OperationKind } from "../classify-failure.ts";
 
 /** The endpoint and result of an attempt. `answer` is undefined if nothing could be sent. */
 export interface AttemptResult {

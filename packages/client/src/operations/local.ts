@@ -2,7 +2,7 @@ import type { SessionAnswer, SessionOperation, SessionResult } from "@quorate/pr
 import { offAbort, onAbort } from "../abort.ts";
 import { isIdempotent } from "../connection/session-call.ts";
 import { QuorateError } from "../error.ts";
-import { type OperationKind, classifyFailure } from "../failure.ts";
+import { type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { reserveMs, sleepWithBackoff } from "./operation.ts";
 import {
   type ResponseTo,

@@ -2,7 +2,7 @@ import type { SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
 import { QuorateError, withMessage } from "../error.ts";
-import { type FailureClassification, type OperationKind, classifyFailure } from "../failure.ts";
+import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { parseMembers } from "../input/url.ts";
 import {
   connectMs,

@@ -13,7 +13,7 @@ import { isIdempotent, sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
 import { type OperationResponse, headerOf } from "../connection/unary-call.ts";
 import { QuorateError, badResponseError } from "../error.ts";
-import { type FailureClassification, type OperationKind, classifyFailure } from "../failure.ts";
+import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
 import type { Platform } from "../platform.ts";

@@ -1,6 +1,6 @@
 import type { CallResult } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
-import { classifyFailure } from "../failure.ts";
+import { classifyFailure } from "../classify-failure.ts";
 import { status } from "../status.ts";
 
 /** Callers assume that these reasons mean that nothing changed, without checking the outcome. */

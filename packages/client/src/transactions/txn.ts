@@ -1,7 +1,7 @@
 import type { Json } from "@quorate/machine";
 import { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "@quorate/protos/calls";
 import type { Txn, TxnStep } from "@quorate/protos/contract";
-import type { OperationKind } from "../failure.ts";
+import type { OperationKind } from "../classify-failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
 import { invalidArgument, requireOptionsOf, requireSize } from "../input/validate.ts";

@@ -1,6 +1,6 @@
 import type { SessionFailure } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
-import { classifyFailure } from "../failure.ts";
+import { classifyFailure } from "../classify-failure.ts";
 import { sleepWithBackoff } from "../operations/operation.ts";
 import { nodePlatform } from "../platform.ts";
 import { ProgressPoll } from "./progress.ts";

@@ -1,5 +1,5 @@
 import { type StoreId, assert } from "@quorate/synod";
-import { isValidSuccessor } from "../chain.ts";
+import { isValidSuccessor } from "../history.ts";
 import type { ChangeStage, ChangeState, InJoint, JointTask } from "./change-state.ts";
 import { type Configuration, assertValidConfiguration, findMember } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";

@@ -15,7 +15,7 @@ import {
   members,
   changeRequest,
   stableEntry,
-} from "./world.test-support.ts";
+} from "./fake-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
 

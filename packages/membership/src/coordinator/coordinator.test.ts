@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { stepNames } from "./change-state.ts";
 import type { ConfigurationEntry } from "../configuration.ts";
-import { Scenario } from "./script.test-support.ts";
-import { FakeCluster, member, members, stableEntry } from "./world.test-support.ts";
+import { Scenario } from "./scenario.test-support.ts";
+import { FakeCluster, member, members, stableEntry } from "./fake-cluster.test-support.ts";
 
 // Each scenario's transcript is a file snapshot in `scenarios/`. Update them with `vitest -u` and review the diff.
 

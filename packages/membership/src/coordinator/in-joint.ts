@@ -13,7 +13,7 @@ import {
   requiredCopyTargets,
   progressOf,
 } from "./change-state.ts";
-import { advanceBulkCopy, beginBulkCopy, bulkCopyEffects, stepBulkCopy } from "./filling.ts";
+import { advanceBulkCopy, beginBulkCopy, bulkCopyEffects, stepBulkCopy } from "./bulk-copy.ts";
 import {
   type ConfigurationEntry,
   abortJoint,

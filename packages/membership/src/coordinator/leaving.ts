@@ -1,5 +1,5 @@
 import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
-import { isAbort, isValidSuccessor } from "../chain.ts";
+import { isAbort, isValidSuccessor } from "../history.ts";
 import type { ChangeEvent, Effect } from "../change.ts";
 import {
   type CatchUpCounters,

@@ -12,7 +12,7 @@ import {
   members,
   changeRequest,
   stableEntry,
-} from "./world.test-support.ts";
+} from "./fake-cluster.test-support.ts";
 
 // Tests of individual coordinator steps that the scenario transcripts do not cover well.
 

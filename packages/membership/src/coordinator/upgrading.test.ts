@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type ConfigurationId, enterJoint, leaveJoint, levelOf, withLevel } from "../configuration.ts";
 import { newestLevel } from "../level.ts";
-import { Scenario } from "./script.test-support.ts";
-import { FakeCluster, ballot, member, members, stableEntry } from "./world.test-support.ts";
+import { Scenario } from "./scenario.test-support.ts";
+import { FakeCluster, ballot, member, members, stableEntry } from "./fake-cluster.test-support.ts";
 
 const upgrade = { upgrade: true };
 

@@ -9,7 +9,7 @@ import {
   finishedStage,
   progressOf,
 } from "./change-state.ts";
-import { isValidSuccessor } from "../chain.ts";
+import { isValidSuccessor } from "../history.ts";
 import {
   type Configuration,
   type ConfigurationEntry,

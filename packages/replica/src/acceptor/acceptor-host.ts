@@ -13,12 +13,12 @@ import { RangeCache } from "../ranges/range-cache.ts";
 import type { StartHistory } from "./start-history.ts";
 import type { AcceptorStore, Clock, Observer, StoreHead } from "../api/ports.ts";
 import { serveFromStore } from "./store-requests.ts";
-import { BackupSnapshots, type BackupSnapshotsOptions } from "./kept-cuts.ts";
+import { BackupSnapshots, type BackupSnapshotsOptions } from "./backup-snapshots.ts";
 import { checkDiskSpace } from "./disk-space.ts";
 import { SeenBatches } from "./seen-batches.ts";
-import type { ReplicationLag } from "../api/standing.ts";
+import type { ReplicationLag } from "../api/replication-lag.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { PendingBatch } from "./transaction.ts";
+import { PendingBatch } from "./pending-batch.ts";
 import { type Vote, bytesOf, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
 import {
   type QueuedPeerRequest,

@@ -16,7 +16,7 @@ import { type DurableState, type Reservation, readDurableState, stageOf } from "
 import { configurationKey } from "../content/keys.ts";
 import type { ReplicaEvent } from "../api/ports.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { PendingBatch } from "./transaction.ts";
+import { PendingBatch } from "./pending-batch.ts";
 
 const [self, b, c] = [memberOf("self"), memberOf("b"), memberOf("c")];
 const { first, joint, last } = growthHistory([b, c, self]);

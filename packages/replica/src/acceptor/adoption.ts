@@ -21,7 +21,7 @@ import {
 } from "../content/durable-state.ts";
 import type { ResponseBody, ControlBody } from "../api/frame.ts";
 import { type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./reporters.ts";
-import type { PendingBatch } from "./transaction.ts";
+import type { PendingBatch } from "./pending-batch.ts";
 import { installConfiguration } from "./vote.ts";
 
 /** The result of {@link adopt}. */

@@ -4,7 +4,7 @@ import { isTombstone } from "../content/envelope.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { isReserved } from "../content/keys.ts";
 import { type Reporters, checkBallotCounter } from "./reporters.ts";
-import type { PendingBatch } from "./transaction.ts";
+import type { PendingBatch } from "./pending-batch.ts";
 
 /**
  * Stores the values copied during a catch-up, including tombstones. Requires a joint configuration (R7). They are

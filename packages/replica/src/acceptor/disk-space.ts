@@ -3,7 +3,7 @@ import { decodeContent, hasTransactionState } from "../content/envelope.ts";
 import { type ControlBody, type FencedBody, type Rejection, requestKinds } from "../api/frame.ts";
 import { isReserved } from "../content/keys.ts";
 import type { FreeSpace } from "../api/ports.ts";
-import type { PendingBatch } from "./transaction.ts";
+import type { PendingBatch } from "./pending-batch.ts";
 
 /**
  * Returns the rejection for a request that the store has no disk space for, or undefined if it may proceed. A store

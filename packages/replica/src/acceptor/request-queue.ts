@@ -3,7 +3,7 @@ import type { ResponseBody, ControlBody, FencedBody, FrameHeader } from "../api/
 import { configurationKey } from "../content/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
-import type { PendingBatch } from "./transaction.ts";
+import type { PendingBatch } from "./pending-batch.ts";
 import { type Vote, keysOf } from "./vote.ts";
 
 /**

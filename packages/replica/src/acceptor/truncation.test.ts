@@ -21,7 +21,7 @@ import { configurationKey } from "../content/keys.ts";
 import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
 import { adopt } from "./adoption.ts";
 import { Ballots } from "./ballots.ts";
-import { PendingBatch } from "./transaction.ts";
+import { PendingBatch } from "./pending-batch.ts";
 
 const [a, x, y] = [memberOf("a"), memberOf("x"), memberOf("y")];
 

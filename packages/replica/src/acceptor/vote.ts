@@ -18,7 +18,7 @@ import { isTombstone } from "../content/envelope.ts";
 import { storeCatchUpCopies } from "./copies.ts";
 import { configurationKey, isReserved } from "../content/keys.ts";
 import { type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./reporters.ts";
-import type { PendingBatch } from "./transaction.ts";
+import type { PendingBatch } from "./pending-batch.ts";
 
 /** A reply, or a function that produces one asynchronously and is called once the batch is durable. */
 export type Vote = ResponseBody | ((respond: (body: ResponseBody) => void) => void);

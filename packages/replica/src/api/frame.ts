@@ -17,7 +17,7 @@ import type {
   ProposerId,
   StoreId,
 } from "@quorate/synod";
-import type { ReplicationLag } from "./standing.ts";
+import type { ReplicationLag } from "./replication-lag.ts";
 
 /**
  * A batch of messages from one peer to another, collected during one event loop tick. The header fields `cluster`,

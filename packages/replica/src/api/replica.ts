@@ -13,12 +13,12 @@ import type {
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { Applied, Change, Current } from "./change.ts";
 import type { Command, Commands } from "./command.ts";
-import type { BackupSnapshot } from "./cut.ts";
+import type { BackupSnapshot } from "./backup-snapshot.ts";
 import type { Delays } from "./delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./listing.ts";
 import type { AcceptorStore, Clock, Failpoint, Observer, Random, FreeSpace, Transport } from "./ports.ts";
-import type { PeerChannel, PeerChannelHandler } from "./relay.ts";
-import type { MemberReplicationLag } from "./standing.ts";
+import type { PeerChannel, PeerChannelHandler } from "./peer-channel.ts";
+import type { MemberReplicationLag } from "./replication-lag.ts";
 import type { Contents, Transform } from "./transaction.ts";
 import type { Watch, WatchQuery } from "./watching.ts";
 

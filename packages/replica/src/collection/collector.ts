@@ -2,7 +2,7 @@ import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Rounds } from "../rounds/rounds.ts";

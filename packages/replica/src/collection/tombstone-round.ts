@@ -2,7 +2,7 @@ import type { Member } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { isTombstone } from "../content/envelope.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { QuorumContext, PhaseOptions } from "../rounds/phase.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 

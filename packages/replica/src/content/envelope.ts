@@ -10,7 +10,7 @@ import {
 } from "@quorate/synod";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Current } from "../api/change.ts";
-import { type TransactionState, type Position, readTransactionState, writeTransactionState } from "./marks.ts";
+import { type TransactionState, type Position, readTransactionState, writeTransactionState } from "./transaction-state.ts";
 
 /** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
 export interface AppliedEntry {

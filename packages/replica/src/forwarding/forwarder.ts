@@ -9,17 +9,17 @@ import {
   maxBallot,
   sameBallot,
 } from "@quorate/synod";
-import { batchMax } from "../operations/batch.ts";
+import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
 import type { Peers } from "../rounds/peers.ts";
 import type { Clock } from "../api/ports.ts";
-import { SharedKeyDetector } from "./sharing.ts";
+import { SharedKeyDetector } from "./shared-key-detector.ts";
 import { type ForwardTimeouts, isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";
 
 /** The node that should apply a key's operations, and the highest known promise for the key. */

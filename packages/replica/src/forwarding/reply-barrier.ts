@@ -1,7 +1,7 @@
 import { findMember } from "@quorate/membership";
 import { type Ballot, sameBallot } from "@quorate/synod";
 import type { Exchange } from "../rounds/exchange.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Peers } from "../rounds/peers.ts";
 import type { Clock } from "../api/ports.ts";
 import { forwardTimeoutsOf } from "./preference.ts";

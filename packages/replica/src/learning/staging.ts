@@ -1,8 +1,8 @@
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, zeroBallot } from "@quorate/synod";
 import { type Content, emptyEnvelope } from "../content/envelope.ts";
-import { type StateTransition, selectHeldBack } from "./closure.ts";
-import type { PayloadCache } from "./payloads.ts";
-import type { ProposalCache } from "./proposals.ts";
+import { type StateTransition, selectHeldBack } from "./holdback.ts";
+import type { PayloadCache } from "./payload-cache.ts";
+import type { ProposalCache } from "./proposal-cache.ts";
 import {
   type Chosen,
   type KeyState,

@@ -3,7 +3,7 @@ import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
 import { GapDetector } from "./gap-detector.ts";

@@ -2,7 +2,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { Ballot, ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
-import { PayloadCache } from "./payloads.ts";
+import { PayloadCache } from "./payload-cache.ts";
 import { type KeyState, View } from "./view.ts";
 import { Watcher, type WatcherOptions } from "./watcher.ts";
 

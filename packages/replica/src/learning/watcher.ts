@@ -2,7 +2,7 @@ import type { OperationError } from "../api/error.ts";
 import type { Watch, WatchEvent } from "../api/watching.ts";
 import { revisionOf } from "../content/envelope.ts";
 import { copyForCaller } from "../content/slab.ts";
-import type { RangeLearner } from "./follower.ts";
+import type { RangeLearner } from "./range-learner.ts";
 import { type KeyState, type LogEntry, wasCreatedOrDeletedIn, isLatestChange, wasPresentAt } from "./view.ts";
 
 export interface WatcherOptions {

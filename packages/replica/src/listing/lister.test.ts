@@ -3,7 +3,7 @@ import { withPrefix } from "../content/ranges.ts";
 import { decodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
-import { withOneWayLatency } from "../test-support/ways.test-support.ts";
+import { withOneWayLatency } from "../test-support/latency.test-support.ts";
 
 let cluster: VirtualCluster;
 beforeEach(async () => {

@@ -4,7 +4,7 @@ import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { currentOf } from "../content/envelope.ts";
 import { compareKeys } from "../content/keys.ts";
 import { textBefore } from "../content/ranges.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { decodeOrThrow } from "../proposer/reader.ts";
 import { type PageRequestOptions, type PassRequest, requestQuorumPages } from "./page-requests.ts";
 import { PageBuilder, type ListedKey, entrySizeOf } from "./page.ts";

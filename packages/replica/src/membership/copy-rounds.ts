@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { ResponseBody } from "../api/frame.ts";
-import type { CurrentConfiguration } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./current-configuration.ts";
 import type { Clock } from "../api/ports.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 

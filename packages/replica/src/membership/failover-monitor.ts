@@ -22,7 +22,7 @@ import type { Clock, Random } from "../api/ports.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
-import type { CurrentConfiguration } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./current-configuration.ts";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import type { Reconfigurations } from "./reconfigurations.ts";
 import type { ConfigurationRegister } from "./register.ts";

@@ -10,7 +10,7 @@ import {
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { formatVersion } from "../acceptor/fence.ts";
 import type { ReconfigureRequest } from "../api/replica.ts";
-import type { CurrentConfiguration } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./current-configuration.ts";
 import { type ReconfigurationsOptions, RunningReconfiguration } from "./running-reconfiguration.ts";
 
 interface Options extends ReconfigurationsOptions {

@@ -2,7 +2,7 @@ import type { Configuration, ConfigurationId, ConfigurationEntry } from "@quorat
 import { assert } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { decodeConfiguration, encodeConfiguration } from "../content/configuration-codec.ts";
-import type { CurrentConfiguration } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./current-configuration.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 

@@ -18,14 +18,14 @@ import {
   storesIn,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { PendingRequests } from "./attempts.ts";
+import { PendingRequests } from "./pending-requests.ts";
 import { BatchSizer } from "./batch-sizer.ts";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { type IdentityRounds, CopyRounds } from "./copy-rounds.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import { CopyThrottle } from "../rounds/copy-throttle.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
-import type { CurrentConfiguration } from "./configuration-in-force.ts";
+import type { CurrentConfiguration } from "./current-configuration.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
 import type { ConfigurationRegister, RegisterResult } from "./register.ts";
 

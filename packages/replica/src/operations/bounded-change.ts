@@ -1,6 +1,6 @@
 import type { Applied, Change, Current, Decision } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
-import { PendingDecision } from "../api/unready.ts";
+import { PendingDecision } from "../api/pending-decision.ts";
 
 /**
  * The output of a bounded change. A failure is also an output, so that it takes effect only if the attempt that

@@ -1,5 +1,5 @@
 import { type Ballot, assert } from "@quorate/synod";
-import type { ReceivedBatch } from "./batch.ts";
+import type { ReceivedBatch } from "./received-batch.ts";
 import type { Bounded } from "./bounded-change.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";

@@ -1,6 +1,6 @@
 import { type Ballot, type ProposerId, ballotBefore, sameBallot } from "@quorate/synod";
 import type { Applied, Change, Decision } from "../api/change.ts";
-import type { Lock, TransactionState, Position, Write } from "../content/marks.ts";
+import type { Lock, TransactionState, Position, Write } from "../content/transaction-state.ts";
 import {
   type Envelope,
   absentEnvelope,
@@ -9,7 +9,7 @@ import {
   recordApplied,
   revisionOf,
 } from "../content/envelope.ts";
-import { PendingDecision } from "../api/unready.ts";
+import { PendingDecision } from "../api/pending-decision.ts";
 
 /** A round that carried an operation. */
 export interface RoundAttempt {

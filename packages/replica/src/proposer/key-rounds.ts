@@ -3,14 +3,14 @@ import { type AcceptVerdict, type Ballot, sameBallot, zeroBallot } from "@quorat
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/batch.ts";
-import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/chain.ts";
+import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/received-batch.ts";
+import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
 import type { DominantOwner } from "./dominant-owner.ts";
 import { speculate } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import {
   type KeyQueue,
   type Operation,
@@ -25,7 +25,7 @@ import type { Clock, Observer } from "../api/ports.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 import type { Rounds } from "../rounds/rounds.ts";
 import type { Settlement } from "./settlement.ts";
-import type { PendingDecision } from "../api/unready.ts";
+import type { PendingDecision } from "../api/pending-decision.ts";
 
 /** The counter for this process's operation numbers, shared by all keys (R17). */
 export interface OperationCounter {

@@ -1,14 +1,14 @@
 import type { Member } from "@quorate/membership";
 import { type BackoffLimits, type RoundEnd, backoffDelayMs } from "./backoff.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
-import type { ReceivedBatch } from "../operations/batch.ts";
+import type { ReceivedBatch } from "../operations/received-batch.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { DominantOwner } from "./dominant-owner.ts";
 import { OperationError } from "../api/error.ts";
 import { ChurnMap } from "../content/churn-map.ts";
 import type { Forwarder, Owner, ForwardedBatch } from "../forwarding/forwarder.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import {
   type KeyQueue,
   type Operation,

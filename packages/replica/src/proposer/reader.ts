@@ -4,13 +4,13 @@ import type { Current } from "../api/change.ts";
 import { type Delays, reportSlowOperation } from "../api/delays.ts";
 import { type Content, currentOf, decodeContent } from "../content/envelope.ts";
 import { OperationError } from "../api/error.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
 import type { InTime } from "../rounds/phase.ts";
 import type { ReadOptions, Rounds } from "../rounds/rounds.ts";
 import { copyForCaller } from "../content/slab.ts";
-import type { Lock } from "../content/marks.ts";
+import type { Lock } from "../content/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
 
 export interface ReaderOptions {

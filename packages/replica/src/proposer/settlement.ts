@@ -1,4 +1,4 @@
-import type { ReceivedBatch } from "../operations/batch.ts";
+import type { ReceivedBatch } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
 import { type KeyQueue, type Operation, abandonedError } from "../operations/key-queue.ts";

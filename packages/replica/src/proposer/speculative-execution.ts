@@ -1,7 +1,7 @@
 import type { Clock } from "../api/ports.ts";
-import { PendingDecision } from "../api/unready.ts";
+import { PendingDecision } from "../api/pending-decision.ts";
 import { currentOf } from "../content/envelope.ts";
-import type { Batch } from "../operations/chain.ts";
+import type { Batch } from "../operations/round-batch.ts";
 import type { KeyQueue } from "../operations/key-queue.ts";
 
 /**

@@ -4,7 +4,7 @@ import type { AcceptorStore, StorePage } from "../api/ports.ts";
 import { compareKeys } from "../content/keys.ts";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { RangeCache } from "./range-cache.ts";
-import { type StoreRanges, scanRange } from "./store-part.ts";
+import { type StoreRanges, scanRange } from "./range-scan.ts";
 
 const keyOf = (index: number) => `k${String(index).padStart(3, "0")}`;
 const registerAt = (counter: number, value = new Uint8Array(1)): Register => {

@@ -2,7 +2,7 @@ import type { Register } from "@quorate/synod";
 import { compareKeys } from "../content/keys.ts";
 import { isInRange, keyAfter } from "../content/ranges.ts";
 import { findFirstIndex } from "../content/search.ts";
-import { addToChecksum, emptySum, hashOf } from "../content/sum.ts";
+import { addToChecksum, emptySum, hashOf } from "../content/checksum.ts";
 
 type Entry = readonly [key: string, register: Register];
 

@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
-import type { MemberReplicationLag, ReplicationLag } from "../api/standing.ts";
+import type { MemberReplicationLag, ReplicationLag } from "../api/replication-lag.ts";
 
 /** The lag of a member that has not reported it yet. */
 const unreportedLag: ReplicationLag = { isBehind: false, missing: 0, comparedMs: undefined };

@@ -3,13 +3,13 @@ import { type ProposerId, type StoreId, isQuorum, quorumOf } from "@quorate/syno
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { Frame } from "../api/frame.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { reservedEnd } from "../content/keys.ts";
 import type { QuorumContext } from "../rounds/phase.ts";
 import type { AcceptorStore, Clock, Failpoint } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { RepairRate } from "../api/replica.ts";
-import type { MemberReplicationLag, ReplicationLag } from "../api/standing.ts";
+import type { MemberReplicationLag, ReplicationLag } from "../api/replication-lag.ts";
 import { RepairRequests } from "./requests.ts";
 import { RepairJobs } from "./jobs.ts";
 import { LagTracker } from "./lag.ts";

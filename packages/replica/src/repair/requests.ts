@@ -3,7 +3,7 @@ import type { Ballot, StoreId } from "@quorate/synod";
 import type { Context, Exchange } from "../rounds/exchange.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
-import type { ReplicationLag } from "../api/standing.ts";
+import type { ReplicationLag } from "../api/replication-lag.ts";
 import { digestOf } from "../content/digest.ts";
 import type { PeerComparison, LocalRange } from "./anti-entropy-pass.ts";
 

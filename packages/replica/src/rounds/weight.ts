@@ -1,5 +1,5 @@
 import type { Message } from "../api/frame.ts";
-import { estimateResultBytes } from "../operations/batch.ts";
+import { estimateResultBytes } from "../operations/received-batch.ts";
 
 /** The fixed overhead of a message, excluding its strings and bytes. */
 const fixed = 256;

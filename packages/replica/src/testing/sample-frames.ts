@@ -14,7 +14,7 @@ import {
 } from "@quorate/membership";
 import { type Ballot, type ProposerId, type StoreId, counterLimit, zeroBallot } from "@quorate/synod";
 import type { ResponseBody, Frame, Message, RequestBody, Rejection } from "../api/frame.ts";
-import type { ReplicationLag } from "../api/standing.ts";
+import type { ReplicationLag } from "../api/replication-lag.ts";
 
 /** For each kind, a body with every field set, followed by variants with missing or empty fields. */
 type Samples<Body extends { readonly kind: string }> = {

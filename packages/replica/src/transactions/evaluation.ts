@@ -1,8 +1,8 @@
 import type { Applied } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
 import { Draft } from "./draft.ts";
-import type { Locked } from "./interventions.ts";
-import type { PendingTransaction, TransformRun, TransformOutcome } from "./member.ts";
+import type { Locked } from "./steps.ts";
+import type { PendingTransaction, TransformRun, TransformOutcome } from "./pending-transaction.ts";
 import { type ResolutionBounds, validateResolution, writesBytesMax } from "./resolution.ts";
 
 export interface EvaluationOptions extends ResolutionBounds {

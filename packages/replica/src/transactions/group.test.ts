@@ -8,7 +8,7 @@ import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { evaluationMs } from "./evaluation.ts";
 import { groupSizeLimit } from "./group.ts";
-import { transactionFailpoints } from "./settler.ts";
+import { transactionFailpoints } from "./lock-resolver.ts";
 
 /** Starts three nodes. Groups are coordinated by `n3`, which calls `hooks.at` at each failpoint. */
 async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {

@@ -1,14 +1,14 @@
 import { compareKeys } from "../content/keys.ts";
-import type { Write } from "../content/marks.ts";
-import { CommitAttempt, type CommitAttemptOptions, isOutcomeUnknown, asNotApplied } from "./attempt.ts";
+import type { Write } from "../content/transaction-state.ts";
+import { CommitAttempt, type CommitAttemptOptions, isOutcomeUnknown, asNotApplied } from "./commit-attempt.ts";
 import type { Draft } from "./draft.ts";
 import { type EvaluationResult, Evaluation, type EvaluationOptions } from "./evaluation.ts";
 import type { KeyContent, ReadableGroup } from "./lock-free-reader.ts";
-import type { Locked } from "./interventions.ts";
-import type { PendingTransaction } from "./member.ts";
+import type { Locked } from "./steps.ts";
+import type { PendingTransaction } from "./pending-transaction.ts";
 import type { TransactionQueue } from "./queue.ts";
 import { entryBytes } from "./resolution.ts";
-import type { OnKey, TransactionFailpoint } from "./settler.ts";
+import type { OnKey, TransactionFailpoint } from "./lock-resolver.ts";
 
 export interface GroupOptions extends CommitAttemptOptions, EvaluationOptions {
   readonly queue: TransactionQueue<PendingTransaction, Group>;

@@ -3,10 +3,10 @@ import type { Current } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
 import { decodeContent, revisionOf } from "../content/envelope.ts";
-import type { Lock } from "../content/marks.ts";
+import type { Lock } from "../content/transaction-state.ts";
 import type { Draft } from "./draft.ts";
 import { evaluationMs } from "./evaluation.ts";
-import { copyCurrent } from "./member.ts";
+import { copyCurrent } from "./pending-transaction.ts";
 
 /** The content of a key. The wrapper distinguishes an absent key from an unknown one. */
 export interface KeyContent {

@@ -1,6 +1,6 @@
 import type { Clock } from "../api/ports.ts";
 import { type TransactionStep, PendingTransactionStep, type WaitingTransactionStep } from "../operations/operation.ts";
-import type { LockResult } from "./interventions.ts";
+import type { LockResult } from "./steps.ts";
 
 /**
  * Lets a transaction lock its secondary keys in the same round trip as its primary key (R23).

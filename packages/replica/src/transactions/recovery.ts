@@ -1,7 +1,7 @@
 import type { Register } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
-import type { TransactionState } from "../content/marks.ts";
-import { type LockResolver, storedTransactionState } from "./settler.ts";
+import type { TransactionState } from "../content/transaction-state.ts";
+import { type LockResolver, storedTransactionState } from "./lock-resolver.ts";
 
 export interface TransactionRecoveryOptions {
   readonly lockResolver: Pick<LockResolver, "resolveLock" | "resolveCommitRecord">;

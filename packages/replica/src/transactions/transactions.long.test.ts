@@ -3,7 +3,7 @@ import type { Resolution, Transform } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
-import { transactionFailpoints } from "./settler.ts";
+import { transactionFailpoints } from "./lock-resolver.ts";
 
 const names = ["n1", "n2", "n3"];
 

@@ -3,19 +3,19 @@ import type { Register } from "@quorate/synod";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { OperationError } from "../api/error.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
-import { type Lock, assignedLevel } from "../content/marks.ts";
-import type { CurrentConfiguration } from "../membership/configuration-in-force.ts";
+import { type Lock, assignedLevel } from "../content/transaction-state.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorum } from "./attempt.ts";
+import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorum } from "./commit-attempt.ts";
 import { ContentionTable } from "./contention.ts";
 import { Group, type GroupOptions } from "./group.ts";
 import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
-import { PendingTransaction } from "./member.ts";
+import { PendingTransaction } from "./pending-transaction.ts";
 import { TransactionQueue } from "./queue.ts";
 import { TransactionRecovery, type TransactionRecoveryOptions } from "./recovery.ts";
 import { type ResolutionBounds, validateResolution } from "./resolution.ts";
-import { type OnKey, LockResolver, type LockResolverOptions } from "./settler.ts";
+import { type OnKey, LockResolver, type LockResolverOptions } from "./lock-resolver.ts";
 import { Turns, type TurnsOptions } from "./turns.ts";
 
 export interface TransactionsOptions

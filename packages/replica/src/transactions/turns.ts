@@ -1,6 +1,6 @@
 import type { Register } from "@quorate/synod";
-import type { LockResult } from "./interventions.ts";
-import { type LockResolver, type LockResolverOptions, storedTransactionState } from "./settler.ts";
+import type { LockResult } from "./steps.ts";
+import { type LockResolver, type LockResolverOptions, storedTransactionState } from "./lock-resolver.ts";
 
 export interface TurnsOptions extends Pick<LockResolverOptions, "cachedRegisterOf" | "phaseMs" | "clock"> {
   readonly lockResolver: Pick<LockResolver, "waitForUnlock" | "waitForCommitRecordRemoval">;

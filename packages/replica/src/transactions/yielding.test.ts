@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { noQuorum } from "./attempt.ts";
+import { noQuorum } from "./commit-attempt.ts";
 import { Transactions } from "./transactions.ts";
 
 describe("a transaction that yields to the coordinator", () => {

@@ -1,6 +1,6 @@
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import type { NamedAlarm } from "../transitions/tag.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";

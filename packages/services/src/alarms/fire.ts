@@ -1,5 +1,5 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";

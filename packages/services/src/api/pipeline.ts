@@ -10,7 +10,7 @@ import type { ServiceError } from "../base/error.ts";
 import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
-import { proxyToVoter } from "./relayed.ts";
+import { proxyToVoter } from "./proxied.ts";
 
 /** How often the pipeline checks for overdue calls. */
 const sweepMs = 50;

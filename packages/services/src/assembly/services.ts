@@ -45,7 +45,7 @@ import type { LeaseContext } from "../leases/permissions.ts";
 import { deleteStateCommands } from "../machines/delete-state.ts";
 import { MessageDispatcher, isDeliveryRequest } from "../messages/dispatcher.ts";
 import type { Connect } from "../relay/port.ts";
-import { VoterProxy } from "../relay/relay.ts";
+import { VoterProxy } from "../relay/voter-proxy.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "../transitions/hosted-machine.ts";

@@ -1,4 +1,4 @@
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { rankOf } from "../leases/lease.ts";
 import { remainingRolloutMs } from "../transitions/internal-call.ts";
 import { announce } from "./announcements.ts";

@@ -1,6 +1,6 @@
 import { requirePermission } from "../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../auth/rights.ts";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { instanceOf, instancePrefix } from "../base/instance-register.ts";
 import { randomId } from "../base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";

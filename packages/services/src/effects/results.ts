@@ -1,7 +1,7 @@
 import type { EffectError } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { ServiceError } from "../base/error.ts";
 import { instanceOf } from "../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { cutText } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { readRegister } from "../kv/kv.ts";
 import { type Removal, alarmRemoval, effectRemoval, messageRemoval } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";

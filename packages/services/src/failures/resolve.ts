@@ -1,7 +1,7 @@
 import { type Change, type Contents, type Current, type Resolution, PendingDecision } from "@quorate/replica";
 import { requirePermission } from "../auth/context.ts";
 import { machinePermission } from "../auth/required-permissions.ts";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { checkText, readRegister, quoteForMessage } from "../kv/kv.ts";

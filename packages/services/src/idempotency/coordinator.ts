@@ -1,13 +1,13 @@
 import { levelOf } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
-import { ForwardedCaller } from "../auth/relayed-caller.ts";
+import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { contentionWindowMs } from "../base/contention-window.ts";
 import { ServiceError, wireStatus } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Plan, type TxnContext, planTransaction, registersOf } from "../txn/plan.ts";
-import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/relay-messages.ts";
-import { type Slot, recordInSlot } from "../txn/relay-session.ts";
+import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/forwarding-messages.ts";
+import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
 import { type TxnResult, type Recorder, runLocally } from "../txn/txn.ts";
 import { isFinalError, recordsLevel, withRecorder } from "./record.ts";
 

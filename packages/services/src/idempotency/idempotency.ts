@@ -8,7 +8,7 @@ import { type Condition, checkText, quoteForMessage, describeKey, conditionFaile
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { visibleContent } from "../transitions/tag.ts";
 import { type Operation, type Plan, planTransaction, type TxnContext } from "../txn/plan.ts";
-import type { RecordName } from "../txn/relay-messages.ts";
+import type { RecordName } from "../txn/forwarding-messages.ts";
 import { type TxnResult, type Recorder, unwrapResult, runPlan } from "../txn/txn.ts";
 import { withCanonicalInputs } from "./canonical.ts";
 import { isFinalError, recordNameOf, recordedError, withRecorder } from "./record.ts";

@@ -4,7 +4,7 @@ import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import { ServiceError, type ErrorReason, invalidArgument } from "../base/error.ts";
 import type { DeferredError } from "../txn/plan.ts";
-import type { RecordName } from "../txn/relay-messages.ts";
+import type { RecordName } from "../txn/forwarding-messages.ts";
 import type { TxnResult, Recorder } from "../txn/txn.ts";
 import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix } from "../leases/content.ts";
 

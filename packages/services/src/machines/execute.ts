@@ -14,7 +14,7 @@ import { transitionCommand } from "../transitions/commands.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { findLossyJson } from "../base/json-text.ts";
 import { checkSize, checkText, readRegister, quoteForMessage } from "../kv/kv.ts";
-import { sampleMoment } from "../base/agreed-time.ts";
+import { sampleMoment } from "../base/cluster-time.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 

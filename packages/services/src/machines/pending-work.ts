@@ -1,4 +1,4 @@
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { readRegister } from "../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";

@@ -1,6 +1,6 @@
 import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
 import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
-import { clusterTime } from "../base/agreed-time.ts";
+import { clusterTime } from "../base/cluster-time.ts";
 import { instanceOf } from "../base/instance-register.ts";
 import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailedMessages } from "../failures/record.ts";

@@ -11,7 +11,7 @@ import { ownMetadata } from "./identity.ts";
 import type { Connect } from "./port.ts";
 import { type Callee, callUnary } from "./unary.ts";
 import { fromWireView, viewOf } from "./view.ts";
-import { type ConnectionOwner, VoterConnection } from "./voter-link.ts";
+import { type ConnectionOwner, VoterConnection } from "./voter-connection.ts";
 
 /** The pause before a call goes to a voter that has already rejected it. */
 const pauseMs = 50;

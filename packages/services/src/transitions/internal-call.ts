@@ -1,5 +1,5 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { clusterTime, sampleMoment } from "../base/agreed-time.ts";
+import { clusterTime, sampleMoment } from "../base/cluster-time.ts";
 import { ServiceError } from "../base/error.ts";
 import { instanceRegister } from "../base/instance-register.ts";
 import { type CodeStamp, decodeStamp } from "./code-stamp.ts";

@@ -6,7 +6,7 @@ import { getKey } from "../kv/kv.ts";
 import { grantLease } from "../leases/lease.ts";
 import { type RoutedCluster, startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put, runTxn } from "../writes/write.ts";
-import { sessionTtlMs } from "./relay-session.ts";
+import { sessionTtlMs } from "./forwarding-session.ts";
 
 type Kind = Message["body"]["kind"];
 

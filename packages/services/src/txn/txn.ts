@@ -13,7 +13,7 @@ import {
   planTransaction,
   registersOf,
 } from "./plan.ts";
-import type { RecordName, ForwardingHeader } from "./relay-messages.ts";
+import type { RecordName, ForwardingHeader } from "./forwarding-messages.ts";
 import { leasePrefix } from "../leases/content.ts";
 import { LeaseChanges } from "../leases/attach.ts";
 

@@ -9,7 +9,7 @@ import {
 import { type Caller, hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
-import { ProxiedWatch } from "./relayed-watch.ts";
+import { ProxiedWatch } from "./proxied-watch.ts";
 
 type Change = Extract<WatchNotification, { readonly kind: "put" | "delete" }>;
 

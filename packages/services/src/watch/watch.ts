@@ -8,7 +8,7 @@ import { requireMachine, migratedPayload } from "../machines/execute.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { LocalRole } from "../directory/local-role.ts";
-import type { VoterProxy } from "../relay/relay.ts";
+import type { VoterProxy } from "../relay/voter-proxy.ts";
 import { instanceFilter } from "./instance-filter.ts";
 import type { Watchers } from "./watchers.ts";
 

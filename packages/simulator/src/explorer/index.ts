@@ -5,8 +5,8 @@ export { type Bounds, type CounterExample, type Exploration, explore } from "./e
 export { type Core, shippedCore } from "./model/core.ts";
 export type { RegisterState } from "./model/register-system.ts";
 export { scopes } from "./scopes/index.ts";
-export { type SnapshotScope, type SnapshotModelState, snapshotSystem } from "./cuts.ts";
-export { snapshotScopes } from "./scopes/cuts.ts";
+export { type SnapshotScope, type SnapshotModelState, snapshotSystem } from "./snapshots.ts";
+export { snapshotScopes } from "./scopes/snapshots.ts";
 export { type GroupScope, type GroupState, groupSystem } from "./groups.ts";
 export { type GroupReadScope, type GroupReadState, groupReadSystem } from "./group-reads.ts";
 export { groupScopes } from "./scopes/groups.ts";
@@ -24,11 +24,11 @@ export {
   type SnapshotModelState as CutState,
   /** @deprecated Use `snapshotSystem`. */
   snapshotSystem as cutSystem,
-} from "./cuts.ts";
+} from "./snapshots.ts";
 export {
   /** @deprecated Use `snapshotScopes`. */
   snapshotScopes as cutScopes,
-} from "./scopes/cuts.ts";
+} from "./scopes/snapshots.ts";
 export {
   /** @deprecated Use `TransactionModelState`. */
   type TransactionModelState as TransactionState,

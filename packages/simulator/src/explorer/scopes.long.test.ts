@@ -12,7 +12,7 @@ import {
   jointDecidesItself,
   readsCopies,
   unfencedListing,
-} from "./wrong-cores.test-support.ts";
+} from "./faulty-cores.test-support.ts";
 
 const depthMax = 1_000;
 /** A generous timeout, for a heavily loaded machine. */

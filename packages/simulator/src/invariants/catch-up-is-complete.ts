@@ -1,5 +1,5 @@
 import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
-import { type DurableStep, type ClusterObserver, configurationKey } from "./witness.ts";
+import { type DurableStep, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";

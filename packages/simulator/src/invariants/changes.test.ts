@@ -1,10 +1,10 @@
 import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { configurationKey } from "./witness.ts";
-import { responsesMatchAdoptedEpoch } from "./answers-of-the-epoch.ts";
+import { configurationKey } from "./cluster-observer.ts";
+import { responsesMatchAdoptedEpoch } from "./responses-match-adopted-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";
-import { newVotersHaveAllData } from "./newcomers-are-whole.ts";
+import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
 import {
   InvariantHarness,
   ballot,
@@ -12,7 +12,7 @@ import {
   binaryRegister,
   register,
   tombstone,
-} from "./observations.test-support.ts";
+} from "./invariant-harness.test-support.ts";
 
 describe("invariant: only chosen configurations are adopted", () => {
   const [first, joint, stable] = historyTo("a", "b", "c");

@@ -1,6 +1,6 @@
 import { isTombstone } from "@quorate/replica/steps";
 import { formatBallot } from "@quorate/synod";
-import type { DurableStep, ClusterObserver } from "./witness.ts";
+import type { DurableStep, ClusterObserver } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
 

@@ -2,7 +2,7 @@ import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/s
 import type { Ballot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
-import { InvariantHarness, ballot, historyTo, binaryRegister } from "./observations.test-support.ts";
+import { InvariantHarness, ballot, historyTo, binaryRegister } from "./invariant-harness.test-support.ts";
 
 const valueWith = (fields: Partial<Envelope>) =>
   encodeEnvelope({ ...emptyEnvelope, ballot: ballot(3, 1), version: 1, payload: Uint8Array.of(1), ...fields });

@@ -3,7 +3,7 @@ import { decodeEnvelope, hasTransactionState } from "@quorate/replica/steps";
 import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum } from "./layout.ts";
-import type { ClusterObserver } from "./witness.ts";
+import type { ClusterObserver } from "./cluster-observer.ts";
 
 /** A value of a key that a store has proposed or accepted. */
 interface Vote {

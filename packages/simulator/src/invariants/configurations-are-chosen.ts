@@ -1,6 +1,6 @@
 import { type ConfigurationEntry, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
-import { type DurableStep, type ClusterObserver, configurationKey } from "./witness.ts";
+import { type DurableStep, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, voterStores } from "./layout.ts";

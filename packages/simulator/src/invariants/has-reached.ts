@@ -1,5 +1,5 @@
 import type { StoreId } from "@quorate/synod";
-import type { ClusterObserver } from "./witness.ts";
+import type { ClusterObserver } from "./cluster-observer.ts";
 
 /**
  * Whether a store has durably adopted this epoch or a later one. A store that skipped the epoch never stored its

@@ -1,19 +1,19 @@
 import { defaultRetainedEntries } from "@quorate/membership";
-import { responsesMatchAdoptedEpoch } from "./answers-of-the-epoch.ts";
+import { responsesMatchAdoptedEpoch } from "./responses-match-adopted-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";
-import { durableBeforeResponse } from "./durable-before-answer.ts";
-import { framesAreValid } from "./frames-are-sound.ts";
+import { durableBeforeResponse } from "./durable-before-response.ts";
+import { framesAreValid } from "./frames-are-valid.ts";
 import type { Invariant } from "./invariant.ts";
-import { newVotersHaveAllData } from "./newcomers-are-whole.ts";
+import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
 import { oneCluster } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
-import { promisesNeverDecrease } from "./promises-never-fall.ts";
-import { revisionsIncrease } from "./revisions-grow.ts";
+import { promisesNeverDecrease } from "./promises-never-decrease.ts";
+import { revisionsIncrease } from "./revisions-increase.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
 import {
   historiesAreBounded,
@@ -21,7 +21,7 @@ import {
   entriesAreKeptBelowLevel,
   retirementMatchesHistory,
 } from "./truncation.ts";
-import { votesMatchAdoptedEpoch } from "./votes-in-the-epoch.ts";
+import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
 
 /** Creates a new instance of every invariant, for one run. */
 export function allInvariants(retainedLinks: number = defaultRetainedEntries): readonly Invariant[] {

@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import type { Configuration } from "@quorate/membership";
-import type { DurableStep, StoreView, ClusterObserver } from "./witness.ts";
+import type { DurableStep, StoreView, ClusterObserver } from "./cluster-observer.ts";
 
 /** The state of a key that was returned to a client. */
 export interface ClientResult {

@@ -2,16 +2,16 @@ import type { ConfigurationId, ConfigurationEntry } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../text.ts";
-import { durableBeforeResponse } from "./durable-before-answer.ts";
-import { framesAreValid } from "./frames-are-sound.ts";
-import { InvariantHarness, ballot, historyTo, register } from "./observations.test-support.ts";
+import { durableBeforeResponse } from "./durable-before-response.ts";
+import { framesAreValid } from "./frames-are-valid.ts";
+import { InvariantHarness, ballot, historyTo, register } from "./invariant-harness.test-support.ts";
 import { oneCluster } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
-import { promisesNeverDecrease } from "./promises-never-fall.ts";
-import { revisionsIncrease } from "./revisions-grow.ts";
-import { votesMatchAdoptedEpoch } from "./votes-in-the-epoch.ts";
+import { promisesNeverDecrease } from "./promises-never-decrease.ts";
+import { revisionsIncrease } from "./revisions-increase.ts";
+import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
 
 describe("invariant: one value per ballot", () => {
   it("allows the same value on two disks and in a message, and reports a different value at that ballot", () => {

@@ -1,5 +1,5 @@
 import type { Frame } from "@quorate/replica";
-import type { DurableStep } from "./witness.ts";
+import type { DurableStep } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R12, Birth: all stores that belong to a cluster have the same cluster id, and no frame carries a different one. */

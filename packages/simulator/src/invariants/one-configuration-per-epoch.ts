@@ -1,6 +1,6 @@
 import { type ConfigurationEntry, isValidSuccessor } from "@quorate/membership";
 import type { Frame } from "@quorate/replica";
-import type { DurableStep } from "./witness.ts";
+import type { DurableStep } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R3: an epoch has one configuration, and each one follows the one before it. */

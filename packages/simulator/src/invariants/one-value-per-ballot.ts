@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import { type Ballot, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
-import type { DurableStep } from "./witness.ts";
+import type { DurableStep } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R15, R1: each ballot of a key has exactly one value, both in messages and on disks. */

@@ -1,7 +1,7 @@
 import type { Frame } from "@quorate/replica";
-import { type ClusterObserver, includesStore } from "./witness.ts";
+import { type ClusterObserver, includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
-import { isRegisterResponse } from "./of-registers.ts";
+import { isRegisterResponse } from "./register-response.ts";
 
 /** R12, R19: a store votes only in a configuration that includes it, and never after losing a batch that a peer saw. */
 export function onlyMembersVote(): Invariant {

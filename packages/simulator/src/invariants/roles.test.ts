@@ -12,9 +12,9 @@ import {
   register,
   tombstone,
   historyWithWitness,
-} from "./observations.test-support.ts";
+} from "./invariant-harness.test-support.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
-import { configurationKey } from "./witness.ts";
+import { configurationKey } from "./cluster-observer.ts";
 
 const { pair, failover } = historyWithWitness();
 

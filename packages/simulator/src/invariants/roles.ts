@@ -3,8 +3,8 @@ import type { RequestBody } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { listsOf, survivorOf, voterStores } from "./layout.ts";
-import { isRegisterResponse } from "./of-registers.ts";
-import { configurationKey } from "./witness.ts";
+import { isRegisterResponse } from "./register-response.ts";
+import { configurationKey } from "./cluster-observer.ts";
 
 /** The requests without a key that carry user data or ask for it. */
 const bulkKinds: ReadonlySet<RequestBody["kind"]> = new Set<RequestBody["kind"]>([

@@ -1,6 +1,6 @@
 import { type Configuration, joinEpochOf, levelOf, membersOf, truncationLevel } from "@quorate/membership";
 import { textOf } from "../text.ts";
-import { type StoreView, type ClusterObserver, includesStore } from "./witness.ts";
+import { type StoreView, type ClusterObserver, includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** T1, T5: `since` and `joined` of every adopted configuration match the complete history. */

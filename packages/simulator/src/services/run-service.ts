@@ -1,5 +1,5 @@
 import type { Stream } from "../random.ts";
-import type { Violation } from "../watching/watch.ts";
+import type { Violation } from "../watching/invariant-monitor.ts";
 import type { GuestOf } from "../world/guest.ts";
 import { Simulation } from "./simulation.ts";
 

@@ -3,7 +3,7 @@ import type { Cluster } from "../cluster.ts";
 import type { SimNode } from "../world/node.ts";
 import type { Trace } from "../trace.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
-import type { InvariantMonitor } from "../watching/watch.ts";
+import type { InvariantMonitor } from "../watching/invariant-monitor.ts";
 
 /** A requested membership change and its state. */
 export interface ChangeView {

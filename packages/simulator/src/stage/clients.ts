@@ -1,13 +1,13 @@
 import type { Operation } from "@quorate/linearizability";
 import { OperationError } from "@quorate/replica";
-import { runOperation } from "../asking.ts";
+import { runOperation } from "../operations.ts";
 import type { Cluster } from "../cluster.ts";
-import { compareRevisions } from "../invariants/revisions-grow.ts";
-import { checkKeyHistory } from "../watching/judge.ts";
+import { compareRevisions } from "../invariants/revisions-increase.ts";
+import { checkKeyHistory } from "../watching/history-check.ts";
 import { type Input, type Output, describeInput } from "../watching/model.ts";
 import type { SimNode } from "../world/node.ts";
 import type { Trace } from "../trace.ts";
-import type { InvariantMonitor } from "../watching/watch.ts";
+import type { InvariantMonitor } from "../watching/invariant-monitor.ts";
 import type { Command } from "./command.ts";
 
 type Operate = Extract<Command, { readonly kind: "operate" }>;

@@ -11,7 +11,7 @@ export {
   readRun,
   stageLimits,
 } from "./command.ts";
-export type { Wall } from "./flights.ts";
+export type { Wall } from "./network.ts";
 export { type Advance, type Branch, Playback } from "./playback.ts";
 export { type Chronicle, type FramePath, Stage } from "./stage.ts";
 export type {

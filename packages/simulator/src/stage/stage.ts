@@ -6,12 +6,12 @@ import { type CompletePlan, generatePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
 import { Trace } from "../trace.ts";
 import { VirtualTime } from "../world/virtual-time.ts";
-import { InvariantMonitor } from "../watching/watch.ts";
+import { InvariantMonitor } from "../watching/invariant-monitor.ts";
 import { MembershipChanges } from "./changes.ts";
 import { Clients } from "./clients.ts";
 import { type Command, type NetworkMode, type StageOptions, stageLimits } from "./command.ts";
-import { type FrameOutcome, StageNetwork } from "./flights.ts";
-import { validateChange, validatePartition } from "./problems.ts";
+import { type FrameOutcome, StageNetwork } from "./network.ts";
+import { validateChange, validatePartition } from "./validation.ts";
 import {
   type FeedEntry,
   type MessageView,

@@ -4,12 +4,12 @@ import { type Ballot, type Register, compareBallots, isZeroBallot } from "@quora
 import type { Member, Message, Progress } from "@quorate/replica";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";
-import type { Violation } from "../watching/watch.ts";
-import { type ClusterObserver, includesStore } from "../invariants/witness.ts";
+import type { Violation } from "../watching/invariant-monitor.ts";
+import { type ClusterObserver, includesStore } from "../invariants/cluster-observer.ts";
 import type { ChangeView } from "./changes.ts";
 import type { OperationView } from "./clients.ts";
 import type { NetworkMode } from "./command.ts";
-import type { FrameInFlight, Wall } from "./flights.ts";
+import type { FrameInFlight, Wall } from "./network.ts";
 
 /** A ballot for display. `by` is the name of the proposing node, or empty if it is unknown. */
 export interface BallotView {

@@ -1,4 +1,4 @@
-import { compareRevisions } from "../invariants/revisions-grow.ts";
+import { compareRevisions } from "../invariants/revisions-increase.ts";
 
 /** The newest revision of each key that any client has observed. */
 export type Frontier = ReadonlyMap<string, string>;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { openLevelStore } from "../index.ts";
 import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "../level-store.test-support.ts";
-import { writeFailedBatchMarker } from "../disk-space/unwritten.ts";
+import { writeFailedBatchMarker } from "../disk-space/failed-write-marker.ts";
 import { writeLog } from "./log-file.test-support.ts";
 import { readLogFile } from "./log-file.ts";
 import { checkTable } from "./table.ts";

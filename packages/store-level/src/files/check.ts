@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { FileDamage } from "./damage.ts";
 import { type LogContent, readLogFile } from "./log-file.ts";
 import { type Manifest, readManifest } from "./manifest.ts";
-import { failedOperationsIn } from "../disk-space/unwritten.ts";
+import { failedOperationsIn } from "../disk-space/failed-write-marker.ts";
 import { checkTable } from "./table.ts";
 
 /** The sequence number and the number of operations that precede each batch in a log. */

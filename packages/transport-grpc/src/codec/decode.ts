@@ -9,8 +9,8 @@ import {
   isRequestBody,
 } from "@quorate/replica";
 import { codecForField } from "./codecs.ts";
-import { checkUint, readGeneratedBody } from "./decode-other.ts";
-import { intern } from "./interned.ts";
+import { checkUint, readGeneratedBody } from "./decode-generated.ts";
+import { intern } from "./intern.ts";
 import { type Processes, processAt } from "./process-table.ts";
 import { messagesMax, readRun } from "./run-codec.ts";
 

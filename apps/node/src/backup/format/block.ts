@@ -1,5 +1,5 @@
 import { type BackupEntry, readVarint, varintLength, writeVarint } from "@quorate/replica";
-import { corruptBackupError } from "./problem.ts";
+import { corruptBackupError } from "./backup-error.ts";
 
 /** A register in a backup. An entry without a payload was deleted after the full backup. */
 export type Entry = BackupEntry | DeletedEntry;

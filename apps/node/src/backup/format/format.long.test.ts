@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { BackupMetadata } from "./about.ts";
+import type { BackupMetadata } from "./metadata.ts";
 import { type Entry, decodeBlock, encodeBlock } from "./block.ts";
-import { BackupError } from "./problem.ts";
+import { BackupError } from "./backup-error.ts";
 import { verifyBackup, openBackup } from "./reader.ts";
 import { BackupWriter } from "./writer.ts";
 

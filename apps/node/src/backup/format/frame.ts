@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
-import { magic, newestFormat } from "./about.ts";
-import { BackupError, truncatedBackupError, corruptBackupError } from "./problem.ts";
+import { magic, newestFormat } from "./metadata.ts";
+import { BackupError, truncatedBackupError, corruptBackupError } from "./backup-error.ts";
 
 /**
  * A backup is one line of text followed by frames. A frame has a 4-byte body length, a 1-byte kind, the body, and a

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { constants, zstdCompress } from "node:zlib";
-import { type BackupMetadata, type BackupTrailer, type BackupTotals, backupFormatForLevel } from "./about.ts";
+import { type BackupMetadata, type BackupTrailer, type BackupTotals, backupFormatForLevel } from "./metadata.ts";
 import { type Entry, blockBytes, encodeBlock, sizeOf } from "./block.ts";
 import { FrameWriter, encodeFirstLine, frameKinds } from "./frame.ts";
-import { BackupCipher } from "./seal.ts";
-import { TotalsCounter } from "./tally.ts";
+import { BackupCipher } from "./cipher.ts";
+import { TotalsCounter } from "./totals-counter.ts";
 
 const compress = promisify(zstdCompress);
 /** The fastest level; with small values, higher levels gain little. */

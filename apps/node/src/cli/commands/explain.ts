@@ -7,7 +7,7 @@ import { type Rows, escapeControlCharacters, writeJson, writeRows } from "../out
 import type { Shell } from "../shell.ts";
 import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
 import { restrictToPermittedUrls } from "../permitted-urls.ts";
-import { type MemberStatus, buildMemberRows } from "./members.ts";
+import { type MemberStatus, buildMemberRows } from "./member-list.ts";
 
 interface ExplainOptions {
   readonly showValues?: true;

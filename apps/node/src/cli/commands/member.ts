@@ -3,7 +3,7 @@ import { type Command, Option } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
 import { CommandError } from "../failure.ts";
 import { parseUrlArgument } from "../arguments.ts";
-import { type ChangeFlags, runChange, addChangeFlags } from "./change.ts";
+import { type ChangeFlags, runChange, addChangeFlags } from "./membership-change.ts";
 import {
   checkQuorum,
   fetchLagByStore,
@@ -12,7 +12,7 @@ import {
   hasRolesOrZones,
   buildMemberRows,
   buildMemberTable,
-} from "./members.ts";
+} from "./member-list.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, runWithClient, defineCommand } from "../command.ts";

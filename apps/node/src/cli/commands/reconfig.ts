@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { parseMembersArgument, type NamedUrl } from "../arguments.ts";
-import { type ChangeFlags, runChange, addChangeFlags } from "./change.ts";
-import { type ListedMember, buildMemberRows, buildMemberTable } from "./members.ts";
+import { type ChangeFlags, runChange, addChangeFlags } from "./membership-change.ts";
+import { type ListedMember, buildMemberRows, buildMemberTable } from "./member-list.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { Progress } from "@quorate/client";
 import type { Shell } from "../shell.ts";
 import { defineCommand } from "../command.ts";
-import { type ChangeFlags, runChange, addCommonChangeFlags } from "./change.ts";
+import { type ChangeFlags, runChange, addCommonChangeFlags } from "./membership-change.ts";
 
 const phases = {
   PROBING: "checking that every member supports the latest format level, and recording it in each store",

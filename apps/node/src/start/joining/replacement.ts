@@ -5,7 +5,7 @@ import { type NodeIdentity, listingStatusOf, storeMismatchError } from "./identi
 import { PeerRequestError, type PeerClient, connectToPeer } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
-import type { Membership } from "../member-note.ts";
+import type { Membership } from "../metadata-files.ts";
 import { recordSuccessor } from "../recovery/recovery.ts";
 import { backoff } from "./backoff.ts";
 import { type Bootstrap, selfOf } from "./context.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { LostDataError } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Membership, damageFile, memberFile } from "../member-note.ts";
+import { type Membership, damageFile, memberFile } from "../metadata-files.ts";
 import { isDamage, recordDamage, recordSuccessor, resumeRecovery } from "./recovery.ts";
 
 const member: Membership = {

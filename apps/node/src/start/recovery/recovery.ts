@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isReplaceable, findMember, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
-import { type Damage, type Membership, damageFile, memberFile, removedFile, standbyFile } from "../member-note.ts";
+import { type Damage, type Membership, damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
 
 /** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
 const keptMax = 3;

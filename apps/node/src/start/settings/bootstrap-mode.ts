@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import type { NodeId, Target } from "@quorate/membership";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
-import type { Membership } from "../member-note.ts";
+import type { Membership } from "../metadata-files.ts";
 import { UsageError } from "./sources.ts";
 
 /** How a node with an empty data directory becomes a member. Ignored once the directory belongs to a cluster. */

@@ -4,7 +4,7 @@ import type { ReplicaStatus } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
 import type { GrpcServer } from "../../grpc/server.ts";
 import type { Host } from "../host.ts";
-import { standbyFile } from "../member-note.ts";
+import { standbyFile } from "../metadata-files.ts";
 
 /** How long an embedding program's own calls, and then the update of the directory, may delay a standby's shutdown. */
 const withdrawMs = 1_000;

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { type FrameStyle, letters } from "../words.ts";
+import { type FrameStyle, letters } from "../labels.ts";
 
 /** The icon of a frame kind. It is decorative, because the adjacent text has the same information. */
 export function Badge({ frameStyle }: { readonly frameStyle: FrameStyle }): JSX.Element {

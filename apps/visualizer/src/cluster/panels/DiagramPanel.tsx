@@ -4,7 +4,7 @@ import { Panel } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
 import { diagramOf, rowOfStep } from "../diagram.ts";
 import type { PageState } from "../state.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The number of steps between redraws during playback. */
 const stepsPerRedraw = 40;

@@ -2,7 +2,7 @@ import { Fragment, type JSX } from "preact";
 import { Panel } from "../../ui/controls.tsx";
 import { rules } from "../rules.ts";
 import type { PageState } from "../state.ts";
-import { feedText, labels } from "../words.ts";
+import { feedText, labels } from "../labels.ts";
 
 /** The recent events, newest first. Screen readers announce them while playback is paused. */
 export function EventsPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {

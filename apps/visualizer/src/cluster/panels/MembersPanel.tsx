@@ -1,9 +1,9 @@
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
-import { CommandButton } from "./WishButton.tsx";
+import { CommandButton } from "./CommandButton.tsx";
 import type { PageState } from "../state.ts";
-import { proposeAbort, proposeAdd, selectCoordinator } from "../wishes.ts";
-import { configurationText, nodeText, phaseText, labels } from "../words.ts";
+import { proposeAbort, proposeAdd, selectCoordinator } from "../membership-commands.ts";
+import { configurationText, nodeText, phaseText, labels } from "../labels.ts";
 
 /** Shows the members, the membership controls and the progress of a change. */
 export function MembersPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { Badge } from "./Badge.tsx";
 import type { PageState } from "../state.ts";
-import { frameText, frameStyleOf, messageText, labels } from "../words.ts";
+import { frameText, frameStyleOf, messageText, labels } from "../labels.ts";
 
 /** The maximum number of frames listed. */
 const listedMax = 40;

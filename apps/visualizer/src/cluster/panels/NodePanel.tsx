@@ -3,9 +3,9 @@ import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { dataKeys, valueText } from "../registers.ts";
 import type { PageState } from "../state.ts";
-import { CommandButton } from "./WishButton.tsx";
-import { selectCoordinator, proposeRemove, proposeReplace } from "../wishes.ts";
-import { ballotText, configurationText, keyText, nodeText, stageLabels, labels } from "../words.ts";
+import { CommandButton } from "./CommandButton.tsx";
+import { selectCoordinator, proposeRemove, proposeReplace } from "../membership-commands.ts";
+import { ballotText, configurationText, keyText, nodeText, stageLabels, labels } from "../labels.ts";
 
 /** Shows the selected node's status, controls and disk contents. */
 export function NodePanel({ state }: { readonly state: PageState }): JSX.Element | null {

@@ -26,7 +26,7 @@ import {
   nodeText,
   stageLabels,
   labels,
-} from "../words.ts";
+} from "../labels.ts";
 import { Badge } from "./Badge.tsx";
 import "../stage.css";
 

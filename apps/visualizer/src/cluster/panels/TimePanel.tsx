@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Button } from "../../ui/controls.tsx";
 import { type Speed, speeds } from "../controller.ts";
 import type { PageState } from "../state.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The playback controls: run, step, back, the timeline and the switch that holds frames. */
 export function TimePanel({ state }: { readonly state: PageState }): JSX.Element | null {

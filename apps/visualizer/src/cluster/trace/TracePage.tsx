@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
-import { keyText } from "../words.ts";
+import { keyText } from "../labels.ts";
 import {
   type Filter,
   type TraceNode,
@@ -16,7 +16,7 @@ import {
   traceDiagram,
 } from "./model.ts";
 import { type TraceFile, readTrace } from "./read.ts";
-import { ballotText, labels } from "./words.ts";
+import { ballotText, labels } from "./labels.ts";
 import "../parts.css";
 import "./trace.css";
 

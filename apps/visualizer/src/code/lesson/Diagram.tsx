@@ -6,7 +6,7 @@ import { type World, agreementVerb } from "../../world/index.ts";
 import type { Page } from "../page.ts";
 import { recentEvents } from "../panels/StageView.tsx";
 import { agreementsOf, memberSets } from "../panels/stage-layout.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 import { Messages } from "./Messages.tsx";
 import { AcceptorNodes, ProposerNodes } from "./Nodes.tsx";
 import { type Geometry, type Size, geometryOf } from "./geometry.ts";

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { lessons, witnessLesson } from "../../lessons/index.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The index of all lessons. */
 export function LessonList(): JSX.Element {

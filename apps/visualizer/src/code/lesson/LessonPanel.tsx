@@ -3,11 +3,11 @@ import { useEffect, useRef } from "preact/hooks";
 import { type Instruction, type Lesson, lessons, instructionLabel } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { messageTitle } from "../../world/index.ts";
-import { hasTarget } from "../follow.ts";
+import { hasTarget } from "../perform-instruction.ts";
 import type { Page } from "../page.ts";
-import { Findings } from "../panels/Judgement.tsx";
+import { Findings } from "../panels/VerdictPanel.tsx";
 import { messageSentence } from "../sentences.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 import { Questions } from "./Questions.tsx";
 
 interface Props {

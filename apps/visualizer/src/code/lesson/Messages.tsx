@@ -4,7 +4,7 @@ import { isRejection, messageName } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { isLate, ownerOfMessage } from "../panels/Network.tsx";
 import { type PlacedMessage, abbreviationOf, layoutMessages } from "../panels/stage-layout.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 import type { Geometry } from "./geometry.ts";
 
 interface Props {

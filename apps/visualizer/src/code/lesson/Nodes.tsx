@@ -4,7 +4,7 @@ import { fieldsOf } from "../../language/index.ts";
 import { describePhaseBriefly, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { type AcceptorView, type Cell, acceptorViews, letterOf, noValue } from "../panels/views.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 import type { Geometry } from "./geometry.ts";
 import { summaryOf } from "./summary.ts";
 

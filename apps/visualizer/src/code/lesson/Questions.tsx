@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Question } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** A quiz, one question at a time. A wrong answer is explained, and the user can try again. */
 export function Questions({ questions }: { readonly questions: readonly Question[] }): JSX.Element {

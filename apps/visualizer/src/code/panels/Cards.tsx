@@ -4,8 +4,8 @@ import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
 import { describePhase } from "../describe.ts";
 import { letterOf } from "./views.ts";
-import { disabledReasonsOf } from "../reasons.ts";
-import { labels } from "../words.ts";
+import { disabledReasonsOf } from "../disabled-reasons.ts";
+import { labels } from "../labels.ts";
 
 /** Shows one card for each general (a client with its own proposer). */
 export function Cards({ page }: { readonly page: Page }): JSX.Element {

@@ -5,7 +5,7 @@ import { type Message, type World, messageTitle } from "../../world/index.ts";
 import { describeBallot, isRejection, messageName, ballotOwner } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { messageSentence } from "../sentences.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** Lists the messages in flight. The user can deliver or drop them in any order. */
 export function Network({ page }: { readonly page: Page }): JSX.Element {

@@ -17,7 +17,7 @@ import {
   stageWidth,
 } from "./stage-layout.ts";
 import { acceptorViews, letterOf } from "./views.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The maximum number of steps searched backwards for a proposer's last quorum. */
 const recentMax = 300;

@@ -11,7 +11,7 @@ import {
   proposerViews,
   watchFrames,
 } from "./views.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The acceptors' disks: what they promised and accepted, key by key. */
 export function Acceptors({ page }: { readonly page: Page }): JSX.Element {

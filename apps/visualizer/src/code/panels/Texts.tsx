@@ -7,7 +7,7 @@ import { type Texts as BothTexts, engineSource, machineSource, positionOfGeneral
 import { Editor } from "./Editor.tsx";
 import { type Page, presetOfTexts } from "../page.ts";
 import { diffLines, lineMarksOf } from "./views.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The delay between the last keystroke and compilation. */
 const compileDebounceMs = 350;

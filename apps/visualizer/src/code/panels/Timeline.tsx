@@ -3,9 +3,9 @@ import { listBranches } from "../../run/index.ts";
 import { showToast } from "../../ui/announce.ts";
 import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
-import { seedMax, parseSeed } from "../drive.ts";
+import { seedMax, parseSeed } from "../next-actions.ts";
 import { speeds } from "../player.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The navigation and playback controls. */
 export function Timeline({ page }: { readonly page: Page }): JSX.Element {

@@ -2,7 +2,7 @@ import { type Value, fieldsOf } from "../../language/index.ts";
 import type { Point } from "../../ui/rings.ts";
 import type { WorldEvent, Message, World } from "../../world/index.ts";
 import { isRejection } from "../describe.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 
 /** The width of the drawing, in view box units. */
 export const stageWidth = 440;

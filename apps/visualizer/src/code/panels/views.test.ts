@@ -3,7 +3,7 @@ import { presets } from "../../texts/presets.ts";
 import { Session } from "../session.ts";
 import { scenarioOf } from "../page.ts";
 import { acceptorViews, diffLines, lineMarksOf, proposerViews, watchFrames } from "./views.ts";
-import { actionsUntilNextMessage } from "../drive.ts";
+import { actionsUntilNextMessage } from "../next-actions.ts";
 
 function newSession(): Session {
   const [preset] = presets;

@@ -2,7 +2,7 @@ import { LimitReached } from "../errors.ts";
 import { limits } from "../limits.ts";
 import { type OperationName, opcodes } from "../operations/operations.ts";
 import type { FunctionCode, Handler, HostNames, Problem, Value, VariableRange } from "../types.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 import { type Node, containsFunction, positionOfNode } from "./syntax.ts";
 
 /** The layout of a runtime scope: the slots currently allocated and the maximum needed. */

@@ -3,7 +3,7 @@ import { loadName, storeName } from "./names.ts";
 import type { OperationName } from "../operations/operations.ts";
 import { bind, staticKeyOf } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 type Assignment = Extract<Node, { type: "AssignmentExpression" }>;
 type Update = Extract<Node, { type: "UpdateExpression" }>;

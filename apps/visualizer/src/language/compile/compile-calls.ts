@@ -4,7 +4,7 @@ import { nativeIndex } from "../library/natives-global.ts";
 import { encodeCallShape } from "../operations/operations-flow.ts";
 import { staticKeyOf } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 

@@ -2,7 +2,7 @@ import type { Builder } from "./builder.ts";
 import { storeLocal } from "./names.ts";
 import { bind } from "./patterns.ts";
 import { isMissing, type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 

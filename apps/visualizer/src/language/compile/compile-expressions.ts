@@ -5,8 +5,8 @@ import { compileAwait, compileCall, compileMember, compileNew } from "./compile-
 import { loadName } from "./names.ts";
 import { staticKeyOf } from "./patterns.ts";
 import { isMissing, type Node, withoutTypes } from "./syntax.ts";
-import { unsupportedSyntaxMessage } from "./rejected.ts";
-import { errorMessages } from "../words.ts";
+import { unsupportedSyntaxMessage } from "./unsupported.ts";
+import { errorMessages } from "../error-messages.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 

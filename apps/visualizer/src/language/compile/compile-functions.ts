@@ -2,7 +2,7 @@ import { Builder } from "./builder.ts";
 import { compileReturned } from "./compile-calls.ts";
 import { bind } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** A function in the syntax tree. */
 export type FunctionNode = Extract<

@@ -3,7 +3,7 @@ import { bind } from "./patterns.ts";
 import { compileDeclaration } from "./compile-declarations.ts";
 import { compileEffect } from "./compile-expressions.ts";
 import { isMissing, containsFunction, type Node } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 type Loop = Extract<Exit, { kind: "loop" | "switch" }>;

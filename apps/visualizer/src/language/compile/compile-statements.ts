@@ -4,9 +4,9 @@ import { compileDeclaration, compileNamedFunction } from "./compile-declarations
 import { compileEffect } from "./compile-expressions.ts";
 import { compileFor, compileForOf, compileSwitch, compileWhile } from "./compile-loops.ts";
 import { compileTry, compileFinalizersForJump, compileFinalizersForReturn } from "./compile-try.ts";
-import { unsupportedSyntaxMessage } from "./rejected.ts";
+import { unsupportedSyntaxMessage } from "./unsupported.ts";
 import { isMissing, isTypeOnly, type Node, declaredNamesOf } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 

@@ -3,13 +3,13 @@ import { unset } from "../operations/operations-data.ts";
 import { callFunction } from "../threads.ts";
 import type { Compilation, FunctionCode, HostNames, Problem, Program, SourceText, Value } from "../types.ts";
 import { freezeDeep, isFunctionValue } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 import { Builder, Unit } from "./builder.ts";
 import { compileExpression } from "./compile-expressions.ts";
 import { compileClosure, compileFunction } from "./compile-functions.ts";
 import { compileStatements } from "./compile-statements.ts";
 import { bind } from "./patterns.ts";
-import { unsupportedSyntaxMessage } from "./rejected.ts";
+import { unsupportedSyntaxMessage } from "./unsupported.ts";
 import { type Node, type SyntaxTree, isMissing, isTypeOnly, declaredNamesOf, parse, withoutTypes } from "./syntax.ts";
 
 /**

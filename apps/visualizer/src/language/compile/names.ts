@@ -1,6 +1,6 @@
 import { nativeIndex } from "../library/natives-global.ts";
 import { forbiddenNames } from "../library/properties.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 import type { Block, Builder, Local, SlotScope, TopName } from "./builder.ts";
 import type { Node } from "./syntax.ts";
 

@@ -1,7 +1,7 @@
 import type { Builder } from "./builder.ts";
 import { checkFieldName, storeLocal, storeName } from "./names.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** Whether the names of a pattern are new variables, variables that exist, or names of the top level. */
 export type Binding = "const" | "let" | "assign" | "top";

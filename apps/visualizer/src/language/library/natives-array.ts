@@ -4,7 +4,7 @@ import { invokeCallback, charge, chargeList, type Machine, requireMutable } from
 import { joinText, textOf } from "./text.ts";
 import type { FunctionValue, Value } from "../types.ts";
 import { describeValue, isFunctionValue, isStrictlyEqual } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** A built-in array method. */
 export type ArrayMethod = (machine: Machine, list: Value[], args: readonly Value[]) => Value;

@@ -6,7 +6,7 @@ import { toFieldName } from "./properties.ts";
 import { jsonOf, primitiveOf, previewValue, textOf } from "./text.ts";
 import type { Value } from "../types.ts";
 import { isContainer, isFunctionValue } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** A built-in function that programs call by name, such as `Math.max`. */
 export interface Native {

@@ -2,7 +2,7 @@ import { fail } from "../errors.ts";
 import { charge, chargeList, chargeText, type Machine } from "../machine.ts";
 import { previewValue } from "./text.ts";
 import type { Value } from "../types.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** A built-in string or number method. */
 export type TextMethod<T> = (machine: Machine, owner: T, args: readonly Value[], name: string) => Value;

@@ -3,7 +3,7 @@ import { chargeList, chargeText, type Machine, requireMutable } from "../machine
 import { arrayMethods } from "./natives-array.ts";
 import type { Value } from "../types.ts";
 import { type Container, describeValue, isContainer, isFunctionValue, isPrimitive } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 const previewLength = 60;
 

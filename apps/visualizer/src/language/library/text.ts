@@ -3,7 +3,7 @@ import { limits } from "../limits.ts";
 import { charge, chargeText, type Machine } from "../machine.ts";
 import type { Value } from "../types.ts";
 import { describeValue, isContainer, isFunctionValue, isPrimitive, type Primitive } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** Converts a value to a string as JavaScript does, but rejects functions. */
 export function textOf(machine: Machine, value: Value, depth = 0): string {

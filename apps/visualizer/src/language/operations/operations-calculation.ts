@@ -5,7 +5,7 @@ import { hasField } from "../library/properties.ts";
 import { primitiveOf, previewValue } from "../library/text.ts";
 import type { Value } from "../types.ts";
 import { isContainer, isFunctionValue, isStrictlyEqual, type Primitive } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 function binary(calculate: (machine: Machine, left: Value, right: Value) => Value): Operation {
   return (machine) => {

@@ -4,7 +4,7 @@ import { deleteAt, getAt, getField, toFieldName, setAt } from "../library/proper
 import { previewValue, textOf } from "../library/text.ts";
 import type { Scope, Value } from "../types.ts";
 import { isContainer, isFunctionValue } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** One instruction of the stack machine, with its two operands. */
 export type Operation = (machine: Machine, a: number, b: number) => void;

@@ -10,7 +10,7 @@ import { getField, toFieldName } from "../library/properties.ts";
 import { previewValue } from "../library/text.ts";
 import type { FunctionValue, Value } from "../types.ts";
 import { isFunctionValue } from "../values.ts";
-import { errorMessages } from "../words.ts";
+import { errorMessages } from "../error-messages.ts";
 
 /** Encodes a call in one operand: the argument count (-1 for a list on the stack) and whether the call is awaited. */
 export function encodeCallShape(count: number, awaited: boolean): number {

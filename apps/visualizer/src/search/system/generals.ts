@@ -11,7 +11,7 @@ import {
   initialWorld,
 } from "../../world/index.ts";
 import type { SearchOptions } from "../bounds.ts";
-import { labels } from "../words.ts";
+import { labels } from "../labels.ts";
 import { InternTable, PairCache } from "./intern.ts";
 import type { Request, Requests } from "./requests.ts";
 

@@ -14,7 +14,7 @@ import {
   visibleRows,
   describeRow,
 } from "./model.ts";
-import { labels } from "./words.ts";
+import { labels } from "./labels.ts";
 import "./space-time.css";
 
 /** What the space-time diagram shows; a click or a key jumps to the step of a row. */

@@ -3,9 +3,9 @@ import { Interner } from "../interner.ts";
 import type { AgentStep, ReadResult, View } from "./agent.ts";
 import { type Agent, keyOfAgent, stepsOfAgent } from "./agents.ts";
 import { type Proposal, proposalOf } from "./chosen.ts";
-import type { StoreState } from "./column.ts";
+import type { StoreState } from "./store-state.ts";
 import type { Core } from "./core.ts";
-import { type ModelRequest, keyOfRequest } from "./question.ts";
+import { type ModelRequest, keyOfRequest } from "./request.ts";
 
 /** The result of one step of an agent. */
 export interface AgentMove {

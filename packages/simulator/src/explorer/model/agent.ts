@@ -1,7 +1,7 @@
 import type { ConfigurationHistory, Configuration } from "@quorate/membership";
 import { type Answer as Heard, type Ballot, type Quorum, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { Core } from "./core.ts";
-import type { ModelResponse, ModelRequest } from "./question.ts";
+import type { ModelResponse, ModelRequest } from "./request.ts";
 
 /** The state that an agent can observe when it takes a step. */
 export interface View {

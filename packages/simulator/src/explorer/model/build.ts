@@ -2,8 +2,8 @@ import { type ConfigurationHistory, type ConfigurationId, type Stable, roleIn, r
 import { type Change, type Current, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { type Chosen, nothingChosen } from "./chosen.ts";
-import type { StoreState } from "./column.ts";
-import { type ModelRequest, dataKey } from "./question.ts";
+import type { StoreState } from "./store-state.ts";
+import { type ModelRequest, dataKey } from "./request.ts";
 import { createStore } from "./store.ts";
 import { membersNamed } from "./members.ts";
 import type { OperationPlan } from "./proposer.ts";

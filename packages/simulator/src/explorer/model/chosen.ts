@@ -3,7 +3,7 @@ import { configurationKey, decodeConfiguration } from "@quorate/replica/steps";
 import { type Ballot, compareBallots, isQuorum, isZeroBallot, sameBallot, type StoreId } from "@quorate/synod";
 import type { ReadResult } from "./agent.ts";
 import type { Core } from "./core.ts";
-import { type ModelRequest, type Round, dataKey } from "./question.ts";
+import { type ModelRequest, type Round, dataKey } from "./request.ts";
 import { describeConfiguration, ballotLabel } from "./text.ts";
 
 /** An accept request for the data register, with its request number. */

@@ -11,7 +11,7 @@ import {
   sendSteps,
 } from "./agent.ts";
 import { type Coordinator, withAdditionalRequest, applyEvents } from "./coordinator-state.ts";
-import { type ModelRequest, dataKey } from "./question.ts";
+import { type ModelRequest, dataKey } from "./request.ts";
 import { ballotLabel } from "./text.ts";
 
 /**

@@ -16,7 +16,7 @@ import {
   storeIndexesOf,
   sendSteps,
 } from "./agent.ts";
-import { dataKey } from "./question.ts";
+import { dataKey } from "./request.ts";
 import { ballotLabel, keyOfHistory, describeConfiguration } from "./text.ts";
 
 /** A client operation. Its name is unique within a model. */

@@ -9,7 +9,7 @@ import {
   storeIndexesOf,
   sendSteps,
 } from "./agent.ts";
-import { dataKey } from "./question.ts";
+import { dataKey } from "./request.ts";
 import { describeConfiguration, ballotLabel, keyOfHistory } from "./text.ts";
 
 /**

@@ -16,10 +16,10 @@ import {
   proposalOf,
   decidedProposals,
 } from "./chosen.ts";
-import { type StoreTransition, StoreTransitions } from "./column-moves.ts";
-import type { StoreState } from "./column.ts";
+import { type StoreTransition, StoreTransitions } from "./store-transitions.ts";
+import type { StoreState } from "./store-state.ts";
 import type { Core } from "./core.ts";
-import { type ModelRequest, describeRequest } from "./question.ts";
+import { type ModelRequest, describeRequest } from "./request.ts";
 import { ballotLabel } from "./text.ts";
 
 /** A register on some stores, with the agents that use it. */

@@ -12,7 +12,7 @@ import {
   vote,
 } from "@quorate/replica/steps";
 import { type ProposerId, type Register, dropPromise, zeroBallot } from "@quorate/synod";
-import { type ModelResponse, type ModelRequest, dataKey } from "./question.ts";
+import { type ModelResponse, type ModelRequest, dataKey } from "./request.ts";
 import { ballotLabel, keyOfHistory, keyOfRegister } from "./text.ts";
 
 /** The cluster id that all models use. */

@@ -1,5 +1,5 @@
-import { membershipChangeScopes, resizeScopes } from "./changing.ts";
-import { combinedScopes } from "./crossing.ts";
+import { membershipChangeScopes, resizeScopes } from "./membership-change.ts";
+import { combinedScopes } from "./combined.ts";
 import type { Scope } from "./scope.ts";
 import { fixedMembershipScopes } from "./steady.ts";
 import { witnessScopes } from "./witness.ts";

@@ -2,7 +2,7 @@ import { type Stats, fstatSync, fsyncSync, writeFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { Writable } from "node:stream";
 import type { Command } from "commander";
-import { BackupError } from "../../../backup/format/problem.ts";
+import { BackupError } from "../../../backup/format/backup-error.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell, Sink } from "../../shell.ts";
 

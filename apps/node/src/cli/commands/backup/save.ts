@@ -2,7 +2,7 @@ import type { Backup, Client } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
 import { readPassphrase } from "../../../backup/files.ts";
-import type { BackupMetadata, BackupTotals } from "../../../backup/format/about.ts";
+import type { BackupMetadata, BackupTotals } from "../../../backup/format/metadata.ts";
 import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";

@@ -1,4 +1,4 @@
-import type { BackupMetadata, GroupTotals, BackupTotals } from "../../../backup/format/about.ts";
+import type { BackupMetadata, GroupTotals, BackupTotals } from "../../../backup/format/metadata.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
 import { escapeControlCharacters, writeJson, writeRows } from "../../output.ts";

@@ -1,0 +1,82 @@
+import { once } from "node:events";
+import { levelOf, rolesLevel } from "@quorate/membership";
+import type { Logger } from "../base/log.ts";
+import type { NodeComponents } from "./compose.ts";
+import { becomeMember } from "./joining/bootstrap.ts";
+import { updatePeerUrlIfChanged } from "./joining/peer-url-update.ts";
+import { standbyFile } from "./metadata-files.ts";
+import type { RunningNode } from "./open.ts";
+import { eraseRemovedStore, shouldReturnAsStandby } from "./standby/return-as-standby.ts";
+import { type Contacts, type StandbyNode, serveAsStandby } from "./standby/serve.ts";
+
+/**
+ * Takes an open node through its roles: it bootstraps or registers as a standby, serves as a member, and after its removal
+ * either stops or becomes a standby (G8). Calls `onReady` once. Resolves when the node stops.
+ */
+export async function runLifecycle(
+  node: RunningNode,
+  parts: NodeComponents,
+  log: Logger,
+  onReady: () => void,
+): Promise<void> {
+  const { replica, options, address, encrypt, stopping } = node;
+  const { node: services, exits, diagnose } = parts;
+  const self: StandbyNode = { replica, options, address, signal: stopping, encrypt, log, services, diagnose };
+  let isReady = false;
+  const ready = (): void => {
+    if (!isReady) onReady();
+    isReady = true;
+  };
+  try {
+    for (let contacts = standbyContactsOf(self); ; contacts = await eraseRemovedStore(self)) {
+      if (!isRemoved(self)) await (contacts === undefined ? becomeMember(self) : serveAsStandby(self, contacts, ready));
+      if (!isRemoved(self)) await serveAsMember(self, ready);
+      const removedAt = performance.now();
+      if (!(await shouldReturnAsStandby(self))) return exits.stopAfterRemoval(performance.now() - removedAt);
+      stopping.throwIfAborted();
+    }
+  } catch (error) {
+    // Stopping during a wait is not a failure.
+    if (!stopping.aborted) throw error;
+  }
+}
+
+/** Returns the nodes to register with, or undefined unless the node starts as a standby. */
+function standbyContactsOf({ replica, options: { role, bootstrapMode } }: StandbyNode): Contacts | undefined {
+  if (replica.status().stage.kind === "member") return undefined;
+  if (bootstrapMode.kind === "registered") return { cluster: bootstrapMode.cluster, seeds: bootstrapMode.urls };
+  return role === "standby" && bootstrapMode.kind === "join" ? { seeds: bootstrapMode.urls } : undefined;
+}
+
+function isRemoved({ replica }: StandbyNode): boolean {
+  const { stage } = replica.status();
+  return stage.kind === "retired" && stage.removed;
+}
+
+/** Resolves when the member has been removed. */
+async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void> {
+  const { replica, options, services, log } = self;
+  const { cluster, store, configuration } = replica.status();
+  log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "running as a member of the cluster");
+  if (options.zone !== undefined && configuration !== undefined && levelOf(configuration) < rolesLevel) {
+    log.warn(`the zone of this node takes effect at format level ${rolesLevel}; run \`quorate upgrade\``);
+  }
+  if (options.neverPromote === true) {
+    log.warn(`${options.name} is already a member; --never-promote takes effect after \`quorate member remove\``);
+  }
+  services.role.refresh();
+  ready();
+  const removed = new AbortController();
+  const signal = AbortSignal.any([self.signal, removed.signal]);
+  const stopListening = services.role.onChange(() => void (isRemoved(self) && removed.abort()));
+  try {
+    if ((await standbyFile.read(options.dataDirectory)) !== undefined) await standbyFile.remove(options.dataDirectory);
+    await updatePeerUrlIfChanged({ ...self, signal });
+    if (!signal.aborted) await once(signal, "abort");
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    stopListening();
+  }
+  self.signal.throwIfAborted();
+}

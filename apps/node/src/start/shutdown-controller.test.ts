@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { pino } from "pino";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { InFlight } from "@quorate/services/base/in-flight";
+import { daemonHost, stopOnSignals } from "./daemon.ts";
+import { ShutdownController, type ShutdownOptions } from "./shutdown-controller.ts";
+
+const signals = ["SIGTERM", "SIGINT"] as const;
+let codes: (number | string | null | undefined)[];
+let now: number;
+
+beforeEach(() => {
+  now = 0;
+  codes = [];
+  vi.spyOn(process, "exit").mockImplementation((code) => {
+    codes.push(code);
+    return undefined as never;
+  });
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  for (const signal of signals) process.removeAllListeners(signal);
+});
+
+function setUpRemovedNode(close: () => Promise<void>): void {
+  const log = pino({ level: "silent" });
+  const clock = { now: () => now };
+  const exits = new ShutdownController({
+    name: "n1",
+    replica: () => undefined,
+    log,
+    host: daemonHost(log),
+    health: { stop: () => undefined },
+    inFlight: new InFlight(),
+    watchers: { drain: () => {} },
+    stop: () => {},
+    transport: { close },
+    grpc: { drain: () => {}, stop: () => Promise.resolve() },
+    http: { stop: () => Promise.resolve() },
+    limiter: { gone: () => Promise.resolve() },
+    clock,
+  } as unknown as ShutdownOptions);
+  stopOnSignals(exits, clock, log);
+  exits.stopAfterRemoval(0);
+}
+
+describe("a removed node during its grace period", () => {
+  it("shuts down gracefully, without waiting, on the first signal", async () => {
+    setUpRemovedNode(() => Promise.resolve());
+    const startedAt = performance.now();
+    process.emit("SIGTERM", "SIGTERM");
+    await expect.poll(() => codes, { interval: 10 }).toEqual([0]);
+    expect(performance.now() - startedAt).toBeLessThan(1_000);
+  });
+
+  it("exits immediately with code 1 on a second signal", async () => {
+    setUpRemovedNode(() => sleep(60_000, undefined, { ref: false }));
+    process.emit("SIGTERM", "SIGTERM");
+    expect(codes).toEqual([]);
+    now += 100;
+    process.emit("SIGTERM", "SIGTERM");
+    expect(codes[0]).toBe(1);
+  });
+
+  it("treats a duplicate signal within 100 ms, as `timeout` sends it, as one signal", async () => {
+    setUpRemovedNode(() => sleep(60_000, undefined, { ref: false }));
+    process.emit("SIGTERM", "SIGTERM");
+    now += 99;
+    process.emit("SIGTERM", "SIGTERM");
+    expect(codes).toEqual([]);
+    process.emit("SIGINT", "SIGINT");
+    expect(codes[0]).toBe(1);
+  });
+});

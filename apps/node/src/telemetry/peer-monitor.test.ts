@@ -1,0 +1,41 @@
+import type { TransportEvent } from "@quorate/transport-grpc";
+import { pino } from "pino";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
+import { PeerMonitor } from "./peer-monitor.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+it("PeerMonitor logs one line when a member becomes unreachable and one when it returns, and ignores flapping", () => {
+  const replica = new MemoryReplica();
+  replica.overrides.configuration = stableConfigurationOf(["n1", "n2"]);
+  const log = pino({ level: "silent" });
+  const messages: unknown[] = [];
+  vi.spyOn(log, "info").mockImplementation((...args) => void messages.push(args[1]));
+  const watch = new PeerMonitor(() => replica.status(), log);
+  const [[address] = [""]] = watch.peerStates(replica.status());
+  const emitEvent = (kind: "peer-up" | "peer-down"): void =>
+    watch.observe({ kind, direction: "outgoing", address, reason: "gone", hello: {} } as unknown as TransportEvent);
+  const flap = (): void => {
+    for (let times = 0; times < 10; times++) {
+      emitEvent("peer-down");
+      vi.advanceTimersByTime(100);
+      emitEvent("peer-up");
+      vi.advanceTimersByTime(100);
+    }
+  };
+  flap();
+  vi.advanceTimersByTime(5_000);
+  expect(messages).toEqual([]);
+  emitEvent("peer-down");
+  vi.advanceTimersByTime(5_000);
+  expect(messages).toEqual(["member n2 is unreachable"]);
+  flap();
+  vi.advanceTimersByTime(5_000);
+  expect(messages).toEqual(["member n2 is unreachable", "member n2 is reachable again"]);
+  emitEvent("peer-down");
+  replica.overrides.configuration = stableConfigurationOf(["n1"]);
+  vi.advanceTimersByTime(5_000);
+  expect(messages).toHaveLength(2);
+});

@@ -1,0 +1,126 @@
+import { type OperationView, type StageOperation, stageLimits } from "@quorate/simulator/stage";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Panel } from "../../ui/controls.tsx";
+import type { PageState } from "../state.ts";
+import { selectRequestNode } from "../membership-commands.ts";
+import { outcomeText, validateText, labels } from "../labels.ts";
+
+/** The maximum number of operations listed, newest first. */
+const listedMax = 30;
+
+/** The client panel: sends operations through a chosen node and lists their results. */
+export function ClientPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
+  const [request, setRequest] = useState({ operation: "put" as StageOperation, key: "colour", value: "blue" });
+  const view = controller.view.value;
+  if (view === undefined) return null;
+  const { operation, key, value } = request;
+  const hasValue = operation === "put";
+  const through = selectRequestNode(view, viewState.node.value);
+  const problem = validateText(labels.key, key) ?? (hasValue ? validateText(labels.value, value) : undefined);
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    if (problem !== undefined) return;
+    void controller.execute({ kind: "operate", node: through, operation, key, value: hasValue ? value : "" });
+  };
+  return (
+    <Panel label={labels.ask} tab="ask">
+      <form class="panel-body ask" onSubmit={onSubmit}>
+        <label class="field">
+          {labels.through}
+          <select value={through} onChange={({ currentTarget }) => (viewState.node.value = currentTarget.value)}>
+            {view.nodes.map(({ name, stage }) => (
+              <option key={name} disabled={stage === "down" && name !== through}>
+                {name}
+              </option>
+            ))}
+          </select>
+        </label>
+        <label class="field">
+          {labels.operation}
+          <select
+            value={operation}
+            onChange={({ currentTarget }) =>
+              setRequest({ ...request, operation: currentTarget.value as StageOperation })
+            }
+          >
+            {(Object.keys(labels.operations) as StageOperation[]).map((each) => (
+              <option key={each} value={each}>
+                {labels.operations[each]}
+              </option>
+            ))}
+          </select>
+        </label>
+        <TextField
+          label={labels.key}
+          text={key}
+          lengthMax={stageLimits.keyLength}
+          isRequired
+          onText={(text) => setRequest({ ...request, key: text })}
+        />
+        {hasValue && (
+          <TextField
+            label={labels.value}
+            text={value}
+            lengthMax={stageLimits.valueLength}
+            isRequired={false}
+            onText={(text) => setRequest({ ...request, value: text })}
+          />
+        )}
+        {problem !== undefined && (
+          <p class="note is-bad" role="alert">
+            {problem}
+          </p>
+        )}
+        <button type="submit" class="button button-primary">
+          {labels.askNow}
+        </button>
+      </form>
+      <Operations operations={view.operations} />
+    </Panel>
+  );
+}
+
+interface TextFieldProps {
+  readonly label: string;
+  readonly text: string;
+  readonly lengthMax: number;
+  readonly isRequired: boolean;
+  readonly onText: (text: string) => void;
+}
+
+function TextField({ label, text, lengthMax, isRequired, onText }: TextFieldProps): JSX.Element {
+  return (
+    <label class="field">
+      {label}
+      <input
+        required={isRequired}
+        size={8}
+        maxLength={lengthMax}
+        value={text}
+        aria-invalid={validateText(label, text) === undefined ? undefined : "true"}
+        onInput={({ currentTarget }) => onText(currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+/** Lists the clients' operations and their results, newest first. */
+export function Operations({ operations }: { readonly operations: readonly OperationView[] }): JSX.Element {
+  return (
+    <ul class="operations" aria-label={labels.asked}>
+      {operations.length === 0 && <li class="note">{labels.nothingAsked}</li>}
+      {operations
+        .slice(-listedMax)
+        .toReversed()
+        .map((each) => (
+          <li key={each.id} class={`operation is-${each.state}`}>
+            <span>
+              {each.asked} <b>{each.key}</b> · {each.node}
+            </span>
+            <span class="outcome">{outcomeText(each)}</span>
+          </li>
+        ))}
+    </ul>
+  );
+}

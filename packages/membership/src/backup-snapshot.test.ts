@@ -1,0 +1,57 @@
+import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
+import { describe, expect, it } from "vitest";
+import type { ConfigurationEntry } from "./configuration.ts";
+import {
+  type ConfigurationId,
+  type Member,
+  type NodeId,
+  enterJoint,
+  initialConfiguration,
+  leaveJoint,
+} from "./index.ts";
+import { snapshotStoresOf, membersUnchangedSince, withSnapshot } from "./backup-snapshot.ts";
+
+const [a, b, c] = ["a", "b", "c"].map(
+  (name): Member => ({ node: name as NodeId, store: name as StoreId, address: name }),
+) as [Member, Member, Member];
+let drawn = 0;
+const id = () => `c${++drawn}` as ConfigurationId;
+const entryOf = (configuration: ConfigurationEntry["configuration"]): ConfigurationEntry => {
+  return {
+    configuration,
+    ballot: { epoch: configuration.epoch, counter: 1, proposer: "p" as ProposerId } satisfies Ballot,
+  };
+};
+
+const first = initialConfiguration(a, id(), 3);
+const joint = enterJoint(first, [a, b, c], id());
+const grown = leaveJoint(joint, id());
+const cut = withSnapshot(grown, [a.store, b.store], id());
+
+describe("backup snapshot configuration (R25)", () => {
+  it("must list a majority of the voters without duplicates, and requires format level 3", () => {
+    const snapshotOn = (stores: readonly Member[]) => () =>
+      withSnapshot(
+        grown,
+        stores.map(({ store }) => store),
+        id(),
+      );
+    expect(snapshotOn([a, c])).not.toThrow();
+    expect(snapshotOn([a])).toThrow("a majority of the voters");
+    expect(snapshotOn([a, a])).toThrow("without duplicates");
+    expect(() => withSnapshot({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
+  });
+
+  it("ends with the next epoch that lists no snapshot stores", () => {
+    expect(snapshotStoresOf(withSnapshot(cut, [], id()))).toEqual([]);
+    expect(snapshotStoresOf(enterJoint(cut, [a], id()))).toEqual([]);
+  });
+
+  it("does not change the epoch since which the members are unchanged", () => {
+    const history = [first, joint, grown, cut, withSnapshot(cut, [], id())].map(entryOf);
+    expect(history.map((_, index) => membersUnchangedSince(history.slice(0, index + 1)))).toEqual([1, 2, 3, 3, 3]);
+    expect(membersUnchangedSince([])).toBe(0);
+    const earlier = [first, joint, grown, withSnapshot(grown, [], id())].map((each) => entryOf({ ...each, level: 2 }));
+    expect(membersUnchangedSince(earlier)).toBe(4);
+  });
+});

@@ -1,0 +1,158 @@
+import { type Configuration, snapshotStoresOf } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
+import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";
+import { scanRange } from "../ranges/range-scan.ts";
+import { skipReservedKeys } from "./store-requests.ts";
+import type { Vote } from "./vote.ts";
+
+export interface BackupSnapshotsOptions {
+  readonly store: Pick<AcceptorStore, "snapshot">;
+  readonly clock: Clock;
+  readonly pageEntriesMax: number;
+  readonly pageBytesMax: number;
+  /** Whether the disk is low on space. An open snapshot uses more with every write. */
+  readonly isFull: () => boolean;
+  /** Whether this node knows that data rounds may start (R25). */
+  readonly mayBegin: () => boolean;
+  /** Returns the adopted epoch. */
+  readonly epoch: () => number;
+  /** Called when a record cannot be read (R19). */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** The requests that a backup sends to a store. */
+export type BackupRequest = Extract<FencedBody | ControlBody, { readonly kind: "meet" | "cut" | "release" }>;
+
+interface OpenSnapshot {
+  readonly snapshot: StoreSnapshot;
+  readonly registers: number;
+  readonly sinceMs: number;
+  lastReadAtMs: number;
+}
+
+type SnapshotReadBody = Extract<ControlBody, { readonly kind: "cut" }>;
+
+/**
+ * The maximum number of open snapshots. At the limit, the store takes no new snapshot, and the backup's coordinator
+ * retries.
+ */
+export const openSnapshotsMax = 32;
+
+/** A snapshot is closed after `idleMsMax` without a read, and at the latest after `lifetimeMsMax`. */
+const idleMsMax = 120_000;
+const lifetimeMsMax = 6 * 3_600_000;
+const expiryCheckMs = 5_000;
+
+/**
+ * The snapshots that this store took when it adopted a backup configuration. They stay open until the backup has read
+ * them (R25).
+ */
+export class BackupSnapshots {
+  readonly #options: BackupSnapshotsOptions;
+  readonly #kept = new Map<number, OpenSnapshot>();
+  /**
+   * The highest epoch that was released. A release can arrive before a lagging store adopts the backup configuration.
+   */
+  #releasedEpoch = 0;
+  #cancelExpiryCheck: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(options: BackupSnapshotsOptions) {
+    this.#options = options;
+  }
+
+  /** How many snapshots are open. */
+  get size(): number {
+    return this.#kept.size;
+  }
+
+  /** Responds once the batch is durable, so that an adoption in the same batch has taken effect. */
+  vote(body: BackupRequest): Vote {
+    const { mayBegin, epoch, onFailure } = this.#options;
+    const requestEpoch = epoch();
+    return (respond) => {
+      if (body.kind === "meet") {
+        // If a later epoch was adopted after the request, `mayBegin` refers to that epoch, not this one.
+        respond({
+          kind: "met",
+          mayBegin: epoch() === requestEpoch && mayBegin(),
+          isKept: this.#kept.has(requestEpoch),
+        });
+      } else if (body.kind === "release") {
+        this.#releasedEpoch = Math.max(this.#releasedEpoch, body.epoch);
+        this.#release(body.epoch);
+        respond({ kind: "released" });
+      } else this.#readPage(body).then((readPage) => void (this.#isStopped || respond(readPage)), onFailure);
+    };
+  }
+
+  /** Takes the snapshot after an adoption is durable and before it is acknowledged. Later writes are excluded. */
+  takeSnapshot(self: StoreId, configuration: Configuration, registers: number): void {
+    const { store, clock } = this.#options;
+    if (store.snapshot === undefined || !snapshotStoresOf(configuration).includes(self)) return;
+    if (configuration.epoch === this.#releasedEpoch || this.#kept.size >= openSnapshotsMax) return;
+    const now = clock.now();
+    this.#kept.set(configuration.epoch, { snapshot: store.snapshot(), registers, sinceMs: now, lastReadAtMs: now });
+    this.#cancelExpiryCheck ??= clock.after(expiryCheckMs, () => this.#closeExpired());
+  }
+
+  /** Reads a page of the snapshot. The values are omitted if the requester has the same ones. */
+  async #readPage({ epoch, after, end, entriesMax, sum }: SnapshotReadBody): Promise<ResponseBody> {
+    const { clock, pageEntriesMax, pageBytesMax } = this.#options;
+    const kept = this.#kept.get(epoch);
+    if (kept === undefined) return snapshotMissingRejection(epoch);
+    kept.lastReadAtMs = clock.now();
+    let isLost = false;
+    const list: AcceptorStore["list"] = async (...range) => {
+      const page = await kept.snapshot.list(...range);
+      isLost = page === undefined;
+      return page ?? emptyPage;
+    };
+    const request = {
+      kind: "scan",
+      after: skipReservedKeys(after),
+      values: true,
+      // A store treats a limit below 1 as a bug in its own node, which would stop the process.
+      entriesMax: Math.max(1, entriesMax),
+      ...(end === undefined ? {} : { end }),
+      ...(sum === undefined ? {} : { sum }),
+    } as const;
+    const page = await scanRange(request, {
+      store: { list },
+      pageEntriesMax,
+      pageBytesMax,
+      total: () => kept.registers,
+    });
+    return isLost ? snapshotMissingRejection(epoch) : { kind: "scanned", page };
+  }
+
+  #release(epoch: number): void {
+    const kept = this.#kept.get(epoch);
+    this.#kept.delete(epoch);
+    // The store reports any failure itself.
+    void kept?.snapshot.close().catch(() => undefined);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const epoch of this.#kept.keys()) this.#release(epoch);
+    this.#cancelExpiryCheck?.();
+  }
+
+  #closeExpired(): void {
+    const { clock, isFull } = this.#options;
+    const now = clock.now();
+    for (const [epoch, { sinceMs, lastReadAtMs }] of this.#kept) {
+      if (isFull() || now - lastReadAtMs > idleMsMax || now - sinceMs > lifetimeMsMax) this.#release(epoch);
+    }
+    this.#cancelExpiryCheck =
+      this.#kept.size === 0 ? undefined : clock.after(expiryCheckMs, () => this.#closeExpired());
+  }
+}
+
+const emptyPage: StorePage = { entries: [], last: true };
+
+function snapshotMissingRejection(epoch: number): ResponseBody {
+  return { kind: "refused", why: "wrong-epoch", detail: `this store has no backup snapshot for epoch ${epoch}` };
+}

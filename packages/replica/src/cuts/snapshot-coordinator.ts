@@ -1,0 +1,220 @@
+import {
+  type Configuration,
+  type Member,
+  isValidSnapshot,
+  snapshotLevel,
+  levelOf,
+  findMember,
+  votersIn,
+  withSnapshot,
+} from "@quorate/membership";
+import { type StoreId, isQuorum } from "@quorate/synod";
+import { openSnapshotsMax } from "../acceptor/backup-snapshots.ts";
+import type { BackupSnapshot } from "../api/backup-snapshot.ts";
+import { OperationError } from "../api/error.ts";
+import type { ResponseBody } from "../api/frame.ts";
+import type { Failpoint } from "../api/ports.ts";
+import { SnapshotQueue, SnapshotAttemptError, type ConfirmedSnapshot, notAppliedError } from "./snapshot-queue.ts";
+import { type WriteBarrierOptions, adoptOnAllMembers } from "./write-barrier.ts";
+import { SnapshotReader } from "./snapshot-reader.ts";
+
+export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "onFatal" | "phaseMs"> {
+  /** Returns the approximate number of registers. */
+  readonly registers: () => number;
+  readonly failpoint: Failpoint;
+}
+
+/** The failpoints that a node reaches while it takes a backup snapshot. */
+export const snapshotFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
+
+/**
+ * How many round timeouts an attempt waits for the snapshotting members. The write barriers abandon a snapshot well
+ * before that.
+ */
+const gateRoundsMax = 10;
+
+/** How many failed proposals are remembered. The stores free the snapshots of any others after their idle timeout. */
+const abandonedMax = 16;
+
+type Stable = Extract<Configuration, { readonly kind: "stable" }>;
+
+/** Takes consistent snapshots of all registers, for backups (R25). */
+export class SnapshotCoordinator {
+  readonly #options: SnapshotCoordinatorOptions;
+  readonly #queue: SnapshotQueue;
+  /** Proposals of failed attempts whose epoch is not adopted here yet. They may still be chosen. */
+  #abandoned: readonly Stable[] = [];
+
+  constructor(options: SnapshotCoordinatorOptions) {
+    this.#options = options;
+    this.#queue = new SnapshotQueue({ ...options, attempt: () => this.#attempt() });
+    options.currentConfiguration.onAdopted(() => this.#releaseAbandoned());
+  }
+
+  /** The number of requests that are waiting for a snapshot. */
+  get waiting(): number {
+    return this.#queue.waiting;
+  }
+
+  /** See `Replica.cut`. */
+  take(deadline: number, isWanted: () => boolean): Promise<BackupSnapshot> {
+    return this.#queue.take(deadline, isWanted);
+  }
+
+  async #attempt(): Promise<ConfirmedSnapshot> {
+    const { newId, failpoint } = this.#options;
+    await failpoint("cut-ask");
+    const from = this.#requireStableConfiguration();
+    const next = withSnapshot(from, await this.#selectResponsiveMajority(from), newId());
+    try {
+      await this.#establish(from, next);
+    } catch (error) {
+      this.#abandoned = [...this.#abandoned, next].slice(-abandonedMax);
+      this.#releaseAbandoned();
+      throw error;
+    }
+    const [epoch, level, snapshotMembers, registers] = [
+      next.epoch,
+      levelOf(next),
+      snapshotMembersOf(next),
+      this.#options.registers(),
+    ];
+    return {
+      open: (onClosed) => new SnapshotReader({ ...this.#options, epoch, level, snapshotMembers, registers, onClosed }),
+      release: () => this.#release(next),
+    };
+  }
+
+  async #establish(from: Stable, next: Stable): Promise<void> {
+    const { currentConfiguration, register, failpoint, narrate, clock, roundMs } = this.#options;
+    await failpoint("cut-decide");
+    const decided = await register.decide(from.id, next);
+    if (decided.kind !== "chosen") throw new SnapshotAttemptError("MEMBER_UNREACHABLE", decided.detail);
+    const isChosen = decided.link.configuration.id === next.id;
+    if (isChosen) narrate(`taking a backup snapshot at epoch ${next.epoch}`);
+    await failpoint("cut-adopt");
+    await adoptOnAllMembers(this.#options, decided.link);
+    if (!isChosen || currentConfiguration.configuration?.id !== next.id) throw preemptedError();
+    if ((await currentConfiguration.gate?.waitUntilOpen(clock.now() + gateRoundsMax * roundMs)) === false) {
+      throw new SnapshotAttemptError("MEMBER_UNREACHABLE", "a member did not answer");
+    }
+    await failpoint("cut-confirm");
+    await this.#confirm(next);
+  }
+
+  /** Returns the current configuration, and throws unless a snapshot epoch can follow it. */
+  #requireStableConfiguration(): Stable {
+    const { currentConfiguration, self } = this.#options;
+    const { configuration } = currentConfiguration;
+    if (configuration !== undefined && findMember(configuration, self) === undefined) {
+      throw notAppliedError("NOT_A_MEMBER", "this node is not a member of the cluster; use another member");
+    }
+    if (currentConfiguration.role === "suspended") {
+      const detail = "this node was suspended before the backup started; retry on a voter";
+      throw new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
+    }
+    if (configuration?.kind !== "stable")
+      throw new SnapshotAttemptError("RECONFIG_IN_PROGRESS", "a membership change is in progress");
+    const level = levelOf(configuration);
+    if (level < snapshotLevel) {
+      const detail = `a backup requires format level ${snapshotLevel}, but the cluster uses level ${level}; run quorate upgrade first`;
+      throw notAppliedError("MEMBER_OUTDATED", detail);
+    }
+    return configuration;
+  }
+
+  /** Returns the first voters to answer that form a majority of the voters with this one. */
+  async #selectResponsiveMajority({ members }: Stable): Promise<readonly StoreId[]> {
+    const { currentConfiguration, self } = this.#options;
+    const { quorum } = currentConfiguration.dataQuorumContext();
+    const responsive = [self];
+    const isEnough = (store: StoreId, body: ResponseBody): boolean => {
+      if (body.kind === "met" && !responsive.includes(store) && !isQuorum(quorum, responsive)) responsive.push(store);
+      return isQuorum(quorum, responsive);
+    };
+    const others = votersIn(members).filter(({ store }) => store !== self);
+    if (isQuorum(quorum, responsive) || (await this.#pollMembers(others, isEnough))) return responsive;
+    throw new SnapshotAttemptError("NO_QUORUM", "no majority of the voters answered");
+  }
+
+  /**
+   * Confirms that a majority is still in the snapshot's epoch after all snapshotting stores adopted it, and still has
+   * its store snapshots. Otherwise a later epoch may have started rounds that only some of the snapshots contain.
+   */
+  async #confirm(next: Stable): Promise<void> {
+    if (this.#options.currentConfiguration.configuration?.id !== next.id) throw preemptedError();
+    const remained = new Set<StoreId>();
+    let failure: SnapshotAttemptError | undefined;
+    const isDone = (store: StoreId, body: ResponseBody): boolean => {
+      if (body.kind !== "met") failure = preemptedError();
+      else if (body.isKept) remained.add(store);
+      else {
+        const detail = `${findMember(next, store)?.node} restarted, or already holds ${openSnapshotsMax} snapshots for other backups`;
+        failure = new SnapshotAttemptError("MEMBER_UNREACHABLE", detail);
+      }
+      return failure !== undefined || isValidSnapshot(next, remained);
+    };
+    if (!(await this.#pollMembers(snapshotMembersOf(next), isDone)))
+      throw new SnapshotAttemptError("MEMBER_UNREACHABLE", "a member did not answer");
+    if (failure !== undefined) throw failure;
+  }
+
+  /**
+   * Asks members whether they are in the current epoch. Resolves to false unless `isDone` is satisfied within a round.
+   */
+  #pollMembers(members: readonly Member[], isDone: (store: StoreId, body: ResponseBody) => boolean): Promise<boolean> {
+    const { exchange, currentConfiguration, clock, roundMs } = this.#options;
+    return new Promise((resolve) => {
+      const end = (isAnswered: boolean) => {
+        cancelRequest();
+        cancel();
+        resolve(isAnswered);
+      };
+      const cancel = clock.after(roundMs, () => end(false));
+      let cancelRequest = () => {};
+      let isFinished = false;
+      cancelRequest = exchange.request(members, currentConfiguration.context(), { kind: "meet" }, (store, body) => {
+        if (isFinished || !isDone(store, body)) return;
+        isFinished = true;
+        end(true);
+      });
+      // The local store may have replied synchronously.
+      if (isFinished) cancelRequest();
+    });
+  }
+
+  /** Releases the abandoned proposals that were chosen. If another proposal won the epoch, its snapshots are in use. */
+  #releaseAbandoned(): void {
+    const { currentConfiguration } = this.#options;
+    const { epoch } = currentConfiguration.context();
+    const chosen = this.#abandoned.filter(
+      (cut) => currentConfiguration.entryAt(cut.epoch)?.configuration.id === cut.id,
+    );
+    this.#abandoned = this.#abandoned.filter((cut) => cut.epoch > epoch);
+    for (const cut of chosen) this.#release(cut);
+  }
+
+  /**
+   * Asks the members to release a snapshot. No reply is needed: a store that misses the message frees its snapshot
+   * after the idle timeout.
+   */
+  #release(cut: Stable): void {
+    const { exchange, currentConfiguration } = this.#options;
+    const cancelRequest = exchange.request(
+      snapshotMembersOf(cut),
+      currentConfiguration.context(),
+      { kind: "release", epoch: cut.epoch },
+      () => undefined,
+    );
+    cancelRequest();
+  }
+}
+
+/** Returns the members that take a store snapshot in this configuration. */
+function snapshotMembersOf({ members, cut = [] }: Stable): readonly Member[] {
+  return members.filter(({ store }) => cut.includes(store));
+}
+
+function preemptedError(): SnapshotAttemptError {
+  return new SnapshotAttemptError("MEMBER_UNREACHABLE", "a concurrent backup or membership change started first");
+}

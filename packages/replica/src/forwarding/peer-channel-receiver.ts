@@ -1,0 +1,43 @@
+import type { ProposerId } from "@quorate/synod";
+import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
+import type { Clock } from "../api/ports.ts";
+import type { PeerChannelHandler } from "../api/peer-channel.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+
+export interface PeerChannelReceiverOptions {
+  readonly process: ProposerId;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "context" | "memberOf">;
+  readonly clock: Clock;
+  readonly handler: PeerChannelHandler | undefined;
+}
+
+/**
+ * Passes each peer channel request to the handler at most once, although the network may duplicate frames. Otherwise a
+ * transaction whose comparison failed could succeed later, after its client was informed that it had no effect (R16).
+ */
+export class PeerChannelReceiver {
+  readonly #options: PeerChannelReceiverOptions;
+  /** The highest sequence number from each process of a member. It grows by one entry when a member restarts. */
+  readonly #highest = new Map<ProposerId, number>();
+
+  constructor(options: PeerChannelReceiverOptions) {
+    this.#options = options;
+  }
+
+  receive(
+    { cluster, from }: Pick<Frame, "cluster" | "from">,
+    body: RelayBody,
+    reply: (body: RelayReply) => void,
+  ): void {
+    const { process, currentConfiguration, clock, handler } = this.#options;
+    const respond = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
+    const isFromMember =
+      cluster === currentConfiguration.context().cluster && currentConfiguration.memberOf(from.store) !== undefined;
+    // A request addressed to an earlier process of this node may already have been served by that process.
+    const isNew = body.process === process && body.sequence > (this.#highest.get(from.process) ?? 0);
+    if (handler === undefined || !isFromMember || !isNew) return respond(undefined);
+    this.#highest.set(from.process, body.sequence);
+    const serve = async (): Promise<Uint8Array> => handler(body.request, from.store, clock.now() + body.timeoutMs);
+    serve().then(respond, () => respond(undefined));
+  }
+}

@@ -1,0 +1,116 @@
+import { type ConfigurationEntry, type Progress, membersOf } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import { describeChangeResult } from "./reconfiguration-failures.ts";
+import type { Reconfigurations } from "./reconfigurations.ts";
+import type { CurrentConfiguration } from "./current-configuration.ts";
+import type { Clock, Random } from "../api/ports.ts";
+import type { ConfigurationRegister } from "./register.ts";
+
+export interface MembershipMonitorOptions {
+  readonly self: StoreId;
+  readonly currentConfiguration: CurrentConfiguration;
+  readonly register: ConfigurationRegister;
+  readonly reconfigurations: Reconfigurations;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly watchMs: number;
+  readonly narrate: (detail: string) => void;
+  readonly onFatal: (error: Error) => void;
+}
+
+/** A coordinator that sends no heartbeat for this many polling periods is presumed dead. */
+const takeoverPeriods = 3;
+
+/**
+ * Monitors membership changes that other nodes started (R9). It periodically reads the configuration register, adopts
+ * the chosen configuration, and takes over a change whose coordinator has stopped responding.
+ */
+export class MembershipMonitor {
+  readonly #options: MembershipMonitorOptions;
+  #lastHeartbeat: { readonly progress: Progress | undefined; readonly atMs: number };
+  #cancel: () => void = () => {};
+  #stopped = false;
+
+  constructor(options: MembershipMonitorOptions) {
+    this.#options = options;
+    this.#lastHeartbeat = { progress: undefined, atMs: options.clock.now() };
+    options.currentConfiguration.onAdopted(() => {
+      this.#lastHeartbeat = { ...this.#lastHeartbeat, atMs: options.clock.now() };
+    });
+    this.#schedulePoll();
+  }
+
+  /** The latest progress that another node's coordinator announced. */
+  get progress(): Progress | undefined {
+    return this.#lastHeartbeat.progress;
+  }
+
+  /** Records a coordinator's heartbeat. */
+  recordHeartbeat(progress: Progress): void {
+    this.#lastHeartbeat = { progress, atMs: this.#options.clock.now() };
+  }
+
+  /**
+   * Reads the configuration register, and adopts a configuration that was chosen without this node's knowledge (R9).
+   * Resolves with false if no quorum responded.
+   */
+  async refreshConfiguration(): Promise<boolean> {
+    const { currentConfiguration, register } = this.#options;
+    const result = await register.readChosen();
+    if (result.kind !== "chosen") return false;
+    const { configuration } = currentConfiguration;
+    // This node may have entered a joint phase while the read was queued. Only a coordinator ends that phase, because a
+    // majority of the new members must store the commit before any store adopts it (R10).
+    if (configuration?.kind === "joint") return true;
+    // Do not leave a joint configuration pending if its coordinator failed before announcing it.
+    if (result.link.configuration.epoch > (configuration?.epoch ?? 0)) await currentConfiguration.adopt([result.link]);
+    return true;
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#cancel();
+  }
+
+  #schedulePoll(): void {
+    if (this.#stopped) return;
+    const { clock, random, watchMs } = this.#options;
+    // Jitter keeps the members from competing for the register.
+    const delayMs = watchMs * (0.5 + random.uint32() / 2 ** 32);
+    this.#cancel = clock.after(delayMs, () => {
+      this.#poll().then(
+        () => this.#schedulePoll(),
+        (error: unknown) => this.#options.onFatal(error instanceof Error ? error : new Error(String(error))),
+      );
+    });
+  }
+
+  async #poll(): Promise<void> {
+    const { currentConfiguration, reconfigurations } = this.#options;
+    const { adopted } = currentConfiguration;
+    if (adopted === undefined || reconfigurations.progress !== undefined) return;
+    const { configuration } = adopted;
+    const rank = membersOf(configuration).findIndex(({ store }) => store === this.#options.self);
+    // A store that is not a member has nothing to monitor.
+    if (rank < 0) return;
+    if (configuration.kind === "stable") await this.refreshConfiguration();
+    // A coordinator reads all data, so only a voter takes over (W7).
+    else if (currentConfiguration.role === "voter") await this.#takeOverIfStalled(adopted, rank);
+  }
+
+  async #takeOverIfStalled(joint: ConfigurationEntry, rank: number): Promise<void> {
+    const { reconfigurations, clock, watchMs, narrate } = this.#options;
+    // Stagger the timeouts by rank, so that usually only one member takes over.
+    const timeoutMs = watchMs * (takeoverPeriods + rank);
+    if (clock.now() - this.#lastHeartbeat.atMs < timeoutMs) return;
+    narrate(
+      `taking over the membership change of epoch ${joint.configuration.epoch}: its coordinator is not responding`,
+    );
+    const result = await reconfigurations.resume(joint, false);
+    narrate(
+      result.kind === "done"
+        ? "finished the membership change after taking it over"
+        : `takeover ended: ${describeChangeResult(result)}`,
+    );
+  }
+}

@@ -1,0 +1,189 @@
+import type { ConfigurationId } from "@quorate/membership";
+import { type Ballot, type ProposerId, compareBallots, maxBallot, zeroBallot } from "@quorate/synod";
+import type { Bounded } from "./bounded-change.ts";
+import type { Change } from "../api/change.ts";
+import { type Envelope, type Presence, currentOf, presenceOf, recordApplied } from "../content/envelope.ts";
+import type { ForwardReply, ForwardedResult, ForwardedOutput } from "../api/frame.ts";
+import { toApplied, applyWrite } from "./operation.ts";
+import { PendingDecision } from "../api/pending-decision.ts";
+
+/** The maximum number of operations in a forwarded batch. A round always takes at least one batch. */
+export const batchMax = 512;
+
+/** Operations forwarded by another node. They are applied in order in one round, or not at all. */
+export interface ReceivedBatch {
+  readonly origin: ProposerId;
+  /** A ballot lower than that of every round that may carry the operations (R17). */
+  readonly lowerBound: Ballot;
+  /** The operations, in the order in which to apply them. */
+  readonly operations: readonly BatchOperation[];
+  /** The configuration in which the batch was forwarded. It may not join a round in any other. */
+  readonly configuration: ConfigurationId;
+  readonly reply: (reply: ForwardReply) => void;
+}
+
+export interface BatchOperation {
+  /** The operation number that the origin assigned, or 0 for a read. */
+  readonly number: number;
+  /** The change to apply, or undefined for a read. */
+  readonly change: Change<Bounded<Uint8Array>> | undefined;
+}
+
+/** The result of a batch, if its round is chosen. */
+export type BatchStep =
+  | { readonly kind: "applied"; readonly batch: ReceivedBatch; readonly results: readonly ForwardedResult[] }
+  /** The entire batch was already applied at `ballot`. That attempt's results were sent to the origin (R17). */
+  | { readonly kind: "covered"; readonly batch: ReceivedBatch; readonly ballot: Ballot }
+  | { readonly kind: "declined"; readonly batch: ReceivedBatch };
+
+export interface BatchesResult {
+  /** The register's content after the batches. */
+  readonly envelope: Envelope;
+  /** The result of each batch, in order, up to the first batch with a pending change. */
+  readonly steps: readonly BatchStep[];
+  readonly pending: { readonly change: PendingDecision; readonly following: readonly BatchOperation[] } | undefined;
+}
+
+export interface BatchesInput {
+  readonly envelope: Envelope;
+  readonly ballot: Ballot;
+  /** How many operations the round applies before the batches. */
+  readonly index: number;
+  /** The size limit for one batch's results. A batch that exceeds it is declined. */
+  readonly resultsBytesMax: number;
+}
+
+/**
+ * Applies forwarded batches in order to the content left by the local operations. Each is first checked for duplicates
+ * (R17), which also catches a second copy in the same round. Pure: nothing takes effect until the round is chosen.
+ */
+export function applyReceivedBatches(batches: readonly ReceivedBatch[], input: BatchesInput): BatchesResult {
+  const { ballot, resultsBytesMax } = input;
+  let { envelope, index } = input;
+  const apply = (batch: ReceivedBatch): BatchStep | PendingBatchStep => {
+    const presence = presenceOfBatch(envelope, batch);
+    if (presence.kind === "in") return { kind: "covered", batch, ballot: presence.ballot };
+    const applied = presence.kind === "not-in" ? applyReceivedBatch(batch, envelope, { ballot, index }) : undefined;
+    if (applied?.kind === "unready") return applied;
+    if (applied === undefined || applied.bytes > resultsBytesMax) return { kind: "declined", batch };
+    envelope = applied.envelope;
+    index += batch.operations.length;
+    return { kind: "applied", batch, results: applied.results };
+  };
+  const steps: BatchStep[] = [];
+  for (const batch of batches) {
+    const step = apply(batch);
+    if (step.kind === "unready") {
+      const behind = batches.slice(steps.length + 1).flatMap(({ operations }) => operations);
+      return { envelope, steps, pending: { change: step.change, following: [...step.following, ...behind] } };
+    }
+    steps.push(step);
+  }
+  return { envelope, steps, pending: undefined };
+}
+
+/**
+ * Selects the batches for a round: those whose lower-bound ballot is below `ballot` (R17), up to `batchMax` operations
+ * but at least one batch.
+ */
+export function selectBatches(ballot: Ballot, batches: readonly ReceivedBatch[]): readonly ReceivedBatch[] {
+  const taken: ReceivedBatch[] = [];
+  let operations = 0;
+  for (const batch of batches) {
+    if (compareBallots(ballot, batch.lowerBound) <= 0) continue;
+    operations += batch.operations.length;
+    if (taken.length > 0 && operations > batchMax) break;
+    taken.push(batch);
+  }
+  return taken;
+}
+
+/** Whether only this origin changed the register in the last round that the register records. */
+export function isSoleLastWriter({ origin }: Pick<ReceivedBatch, "origin">, found: Envelope | undefined): boolean {
+  const entries = found?.entries ?? [];
+  const newest = entries.reduce((highest, { ballot }) => maxBallot(highest, ballot), zeroBallot);
+  return entries.every((entry) => entry.origin === origin || compareBallots(entry.ballot, newest) < 0);
+}
+
+/** Estimates the encoded size of a result, in bytes. */
+export function estimateResultBytes({ output, tag = "" }: ForwardedResult): number {
+  const fixed = 128 + 3 * tag.length;
+  if (output.kind === "threw") return fixed + 4 * output.error.length;
+  return output.kind === "output" ? fixed + (output.output?.length ?? 0) : fixed;
+}
+
+/** Duplicate detection for a batch (R17): "in" only if all its changes were applied, "not-in" only if none was. */
+function presenceOfBatch(envelope: Envelope, { origin, lowerBound, operations }: ReceivedBatch): Presence {
+  const numbers = operations.flatMap(({ number, change }) => (change === undefined ? [] : [number]));
+  const [first, last] = [numbers[0], numbers.at(-1)];
+  // Reads have no number, because repeating them is harmless.
+  if (first === undefined || last === undefined) return { kind: "not-in" };
+  const presence = presenceOf({ origin, number: first, lowerBound }, envelope);
+  return presence.kind === "in"
+    ? requireFullyApplied(presenceOf({ origin, number: last, lowerBound }, envelope))
+    : presence;
+}
+
+function requireFullyApplied(ofLast: Presence): Presence {
+  return ofLast.kind === "in" ? ofLast : { kind: "unknown" };
+}
+
+interface AppliedBatch {
+  readonly kind: "applied";
+  readonly envelope: Envelope;
+  readonly results: readonly ForwardedResult[];
+  readonly bytes: number;
+}
+
+interface PendingBatchStep {
+  readonly kind: "unready";
+  readonly change: PendingDecision;
+  readonly following: readonly BatchOperation[];
+}
+
+function applyReceivedBatch(
+  batch: ReceivedBatch,
+  before: Envelope,
+  { ballot, index }: { readonly ballot: Ballot; readonly index: number },
+): AppliedBatch | PendingBatchStep | undefined {
+  // The key is locked. Decline, so that the origin handles the transaction itself (R23).
+  if (before.transactionState?.lock !== undefined) return undefined;
+  let envelope = before;
+  let bytes = 0;
+  const results: ForwardedResult[] = [];
+  for (const { change } of batch.operations) {
+    const position = results.length;
+    const decision = change?.(currentOf(envelope));
+    if (decision instanceof PendingDecision) {
+      return { kind: "unready", change: decision, following: batch.operations.slice(position + 1) };
+    }
+    if (decision !== undefined && decision.kind !== "keep") {
+      envelope = applyWrite(envelope, decision.kind === "write" ? decision : undefined, ballot, index + position);
+    }
+    // Decline, so that the origin evaluates this itself: space may be free by then, and older releases cannot decode
+    // these results.
+    if (decision?.output.kind === "no-space" || decision?.output.kind === "outdated") return undefined;
+    const output =
+      decision === undefined
+        ? ({ kind: "output", output: envelope.payload } as const)
+        : toForwardedOutput(decision.output);
+    const plain = toApplied(envelope, output);
+    const { tag } = envelope;
+    const result: ForwardedResult = decision === undefined && tag !== undefined ? { ...plain, tag } : plain;
+    bytes += estimateResultBytes(result);
+    results.push(result);
+  }
+  const last = batch.operations.findLast(({ change }) => change !== undefined);
+  if (last === undefined) return { kind: "applied", envelope, results, bytes };
+  // Record the batch even if it wrote nothing: a delayed duplicate could see different content and write (R17).
+  const deduplicated = recordApplied(envelope, { origin: batch.origin, number: last.number, ballot });
+  return { kind: "applied", envelope: deduplicated, results, bytes };
+}
+
+function toForwardedOutput(
+  output: Exclude<Bounded<Uint8Array>, { readonly kind: "no-space" | "outdated" }>,
+): ForwardedOutput {
+  if (output.kind !== "threw") return output;
+  const { error } = output;
+  return { kind: "threw", error: error instanceof Error ? error.message : String(error) };
+}

@@ -1,0 +1,255 @@
+import type { Register } from "@quorate/synod";
+import type { Applied } from "../api/change.ts";
+import { OperationError } from "../api/error.ts";
+import type { Clock, Failpoint } from "../api/ports.ts";
+import { decodeContent, hasTransactionState } from "../content/envelope.ts";
+import type { SecondaryUpdate, Lock, TransactionState, CommitRecord } from "../content/transaction-state.ts";
+import type { Proposer } from "../proposer/proposer.ts";
+import { withDeadline } from "./with-deadline.ts";
+import { removeCommitRecord, abortUnlessCommitted, unlockStep } from "./steps.ts";
+
+/** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
+export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;
+
+export interface LockResolverOptions {
+  readonly proposer: Pick<Proposer, "runStep">;
+  /** Returns a key's register from the local store, if it is cached. */
+  readonly cachedRegisterOf: (key: string) => Register | undefined;
+  /** Returns the typical latency of a Paxos phase on this node. */
+  readonly phaseMs: () => number;
+  readonly clock: Clock;
+  readonly failpoint: Failpoint;
+}
+
+/** The failpoints of a transaction, in the order in which its coordinator reaches them. */
+export const transactionFailpoints = ["txn-home-held", "txn-held", "txn-decided", "txn-finished"] as const;
+export type TransactionFailpoint = (typeof transactionFailpoints)[number];
+
+/**
+ * A conflicting operation waits for a transaction for this long, or for `phases` phase latencies if that is longer,
+ * before it aborts the transaction. The time doubles with each attempt.
+ */
+const timeoutMs = 100;
+const phases = 12;
+const timeoutMsMax = 4_000;
+const doublingsMax = 5;
+
+/** How long the cleanup of a transaction is attempted. Whatever remains is left to later operations. */
+export const cleanupTimeoutMs = 5_000;
+
+/** The maximum number of transactions whose first conflict time is tracked. */
+const knownMax = 4_096;
+
+/** A lagging local store is checked again after 1/`lagShare` of the time since the first conflict. */
+const lagShare = 4;
+
+/** When a wait for a transaction began, and its limits. */
+interface LockWait {
+  readonly firstBlockedAtMs: number;
+  readonly timeoutMs: number;
+  readonly deadline: number;
+}
+
+interface Waiter {
+  readonly isFree: (state: TransactionState | undefined) => boolean;
+  readonly wake: () => void;
+}
+
+/**
+ * Resolves the transactions whose locks block other operations, so that a crashed coordinator blocks nothing for long
+ * (R23).
+ */
+export class LockResolver {
+  readonly #options: LockResolverOptions;
+  readonly #waiting = new Map<string, Set<Waiter>>();
+  /** When each transaction first blocked an operation. */
+  readonly #firstBlockedAtMs = new Map<string, number>();
+  /** The running resolutions, by transaction and key. */
+  readonly #resolutions = new Map<string, Promise<void>>();
+  #isStopped = false;
+
+  constructor(options: LockResolverOptions) {
+    this.#options = options;
+  }
+
+  /** Called when the local store has durably written a register, which may have been unlocked. */
+  onWritten(key: string, register: Register | undefined): void {
+    const waiting = this.#waiting.size === 0 ? undefined : this.#waiting.get(key);
+    if (waiting === undefined) return;
+    const state = storedTransactionState(register);
+    for (const { isFree, wake } of waiting) if (isFree(state)) wake();
+  }
+
+  /** Wakes all waiters. Their next attempt fails because the node has stopped. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const waiting of this.#waiting.values()) for (const { wake } of waiting) wake();
+  }
+
+  /**
+   * Resolves when the lock may have been released, because its transaction finished or was aborted for taking too long.
+   * The caller must check again. Rejects at the deadline.
+   */
+  async waitForUnlock(key: string, lock: Lock, deadline: number): Promise<void> {
+    const isFree = (state: TransactionState | undefined) => state?.lock?.transaction !== lock.transaction;
+    const wait = {
+      firstBlockedAtMs: this.#firstBlockedAt(lock.transaction),
+      timeoutMs: this.#timeoutFor(lock),
+      deadline,
+    };
+    await this.#waitOrResolve(key, isFree, wait, () => this.resolveLock(key, lock));
+  }
+
+  /** Like `waitForUnlock`, for the commit record on a primary key. */
+  async waitForCommitRecordRemoval(primaryKey: string, commitRecord: CommitRecord, deadline: number): Promise<void> {
+    const isFree = (state: TransactionState | undefined) =>
+      state?.commitRecord?.transaction !== commitRecord.transaction;
+    const timeoutMs = this.#timeoutFor({ attempt: 0 });
+    const wait = { firstBlockedAtMs: this.#firstBlockedAt(commitRecord.transaction), timeoutMs, deadline };
+    await this.#waitOrResolve(primaryKey, isFree, wait, () => this.resolveCommitRecord(primaryKey, commitRecord));
+  }
+
+  async #waitOrResolve(
+    key: string,
+    isFree: Waiter["isFree"],
+    wait: LockWait,
+    resolve: () => Promise<void>,
+  ): Promise<void> {
+    const { clock } = this.#options;
+    const { deadline } = wait;
+    if (await this.#waitForLocalUnlock(key, isFree, wait)) return;
+    // Errors are ignored here, because the caller's next attempt reports them.
+    await withDeadline(
+      clock,
+      deadline,
+      resolve().catch(() => undefined),
+      () => {
+        const detail = `timed out waiting for the transaction that has locked ${JSON.stringify(key)}; it is safe to try again`;
+        return new OperationError("NO_QUORUM", "not-applied", detail);
+      },
+    );
+  }
+
+  /** Resolves a lock's transaction according to its primary key, and unlocks the key. */
+  resolveLock(key: string, lock: Lock): Promise<void> {
+    const name = `${lock.transaction} ${key}`;
+    const running = this.#resolutions.get(name);
+    if (running !== undefined) return running;
+    const resolution = this.#resolveLock(key, lock).finally(() => this.#resolutions.delete(name));
+    this.#resolutions.set(name, resolution);
+    return resolution;
+  }
+
+  /**
+   * Resolves the transaction of a commit record that was found in the local store. Only a minority may have accepted
+   * that record, so a round on the primary key decides whether the transaction has committed (R23).
+   */
+  async resolveCommitRecord(primaryKey: string, commitRecord: CommitRecord): Promise<void> {
+    const { proposer, clock } = this.#options;
+    const { output: status } = await proposer.runStep(
+      primaryKey,
+      abortUnlessCommitted(commitRecord.transaction),
+      clock.now() + cleanupTimeoutMs,
+    );
+    if (status.kind === "decided") await this.applySecondaryUpdates(primaryKey, status.commitRecord);
+  }
+
+  /**
+   * Updates the secondary keys of a committed transaction, then removes its commit record, which must be known to be
+   * chosen. `onUnlocked` is called as soon as the removal is queued, so that a lock that it requests on the primary key
+   * shares that round.
+   */
+  async applySecondaryUpdates(
+    primaryKey: string,
+    { transaction, secondaryUpdates }: CommitRecord,
+    onKey: OnKey = () => {},
+    onUnlocked?: () => void,
+  ): Promise<void> {
+    const { proposer, clock, failpoint } = this.#options;
+    const deadline = clock.now() + cleanupTimeoutMs;
+    const applyUpdate = async ({ key, write }: SecondaryUpdate): Promise<void> => {
+      try {
+        const { output: isDone, ...result } = await proposer.runStep(key, unlockStep(transaction, write), deadline);
+        onKey(key, isDone ? result : undefined);
+      } catch (error) {
+        onKey(key, undefined);
+        throw error;
+      }
+    };
+    await Promise.all(secondaryUpdates.map(applyUpdate));
+    await failpoint("txn-finished" satisfies TransactionFailpoint);
+    const dropped = proposer.runStep(primaryKey, removeCommitRecord(transaction), deadline);
+    onUnlocked?.();
+    await dropped;
+  }
+
+  async #resolveLock(key: string, { transaction, primaryKey }: Lock): Promise<void> {
+    const { proposer, clock } = this.#options;
+    const deadline = clock.now() + cleanupTimeoutMs;
+    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight (R23).
+    const { output: status } = await proposer.runStep(primaryKey, abortUnlessCommitted(transaction), deadline);
+    if (key === primaryKey) return;
+    const update =
+      status.kind === "decided" ? status.commitRecord.secondaryUpdates.find((one) => one.key === key) : undefined;
+    await proposer.runStep(key, unlockStep(transaction, update?.write), deadline);
+  }
+
+  /** Returns how long a transaction may hold its locks before others abort it. */
+  #timeoutFor({ attempt }: Pick<Lock, "attempt">): number {
+    const shortest = Math.max(timeoutMs, phases * this.#options.phaseMs());
+    return Math.min(timeoutMsMax, shortest * 2 ** Math.min(attempt, doublingsMax));
+  }
+
+  #firstBlockedAt(transaction: string): number {
+    const known = this.#firstBlockedAtMs.get(transaction);
+    if (known !== undefined) return known;
+    const [oldest] = this.#firstBlockedAtMs.keys();
+    if (oldest !== undefined && this.#firstBlockedAtMs.size >= knownMax) this.#firstBlockedAtMs.delete(oldest);
+    const nowMs = this.#options.clock.now();
+    this.#firstBlockedAtMs.set(transaction, nowMs);
+    return nowMs;
+  }
+
+  /** Resolves with whether the local store shows the key as unlocked before the wait times out. */
+  #waitForLocalUnlock(
+    key: string,
+    isFree: Waiter["isFree"],
+    { firstBlockedAtMs, timeoutMs, deadline }: LockWait,
+  ): Promise<boolean> {
+    if (this.#isStopped) return Promise.resolve(true);
+    const { clock, cachedRegisterOf } = this.#options;
+    const nowMs = clock.now();
+    const untilMs = Math.min(firstBlockedAtMs + timeoutMs, deadline);
+    if (untilMs <= nowMs) return Promise.resolve(false);
+    const seen = cachedRegisterOf(key);
+    // Either the lock has been released, or the local store lags and has not seen it yet. In the second case every
+    // retry ends up here, so each waits longer than the last.
+    const isShownFree = seen !== undefined && isFree(storedTransactionState(seen));
+    const checkAtMs = isShownFree ? nowMs + (nowMs - firstBlockedAtMs) / lagShare : untilMs;
+    if (checkAtMs <= nowMs) return Promise.resolve(true);
+    return new Promise((resolve) => {
+      const waiting = this.#waiting.get(key) ?? new Set();
+      const done = (isSeen: boolean): void => {
+        cancel();
+        waiting.delete(mine);
+        if (waiting.size === 0) this.#waiting.delete(key);
+        resolve(isSeen);
+      };
+      const mine: Waiter = { isFree, wake: () => done(true) };
+      const cancel = clock.after(Math.min(checkAtMs, untilMs) - nowMs, () => done(checkAtMs < untilMs));
+      waiting.add(mine);
+      this.#waiting.set(key, waiting);
+    });
+  }
+}
+
+/** Returns a register's lock and commit record. An undecodable value has none; a read of the key reports the error. */
+export function storedTransactionState(register: Register | undefined): TransactionState | undefined {
+  const value = register?.value;
+  if (value === undefined || !hasTransactionState(value)) return undefined;
+  try {
+    return decodeContent(value).transactionState;
+  } catch {
+    return undefined;
+  }
+}

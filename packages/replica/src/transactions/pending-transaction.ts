@@ -1,0 +1,130 @@
+import type { Current } from "../api/change.ts";
+import type { Contents, Resolution, Transform } from "../api/transaction.ts";
+import { copyForCaller } from "../content/slab.ts";
+import { isSameInput } from "./single-key.ts";
+import type { OnKey } from "./lock-resolver.ts";
+
+/** How one run of a transform ended. */
+export type TransformOutcome =
+  | { readonly kind: "resolved"; readonly resolution: Resolution<unknown> }
+  | { readonly kind: "threw"; readonly error: unknown };
+
+/**
+ * What a transaction is waiting for. Only in the stage `committing` may its writes have been sent, so in every other
+ * stage it can still be withdrawn.
+ */
+export type TransactionStage = "queued" | "locking" | "evaluating" | "committing" | "done";
+
+/** A call of `Replica.transact`. */
+export interface TransactionRequest {
+  /** The transaction's keys, in sorted order. */
+  readonly keys: readonly [string, ...string[]];
+  readonly transform: Transform<unknown>;
+  readonly deadline: number;
+  readonly onKey: OnKey;
+  readonly shouldYield?: (() => boolean) | undefined;
+  readonly resolve: (output: unknown) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** One run of a transform. */
+export class TransformRun {
+  readonly input: Contents;
+  /** Undefined while the transform is running. */
+  verdict: TransformOutcome | undefined;
+  /** Called when an asynchronous transform ends. */
+  onEnd: (() => void) | undefined;
+
+  constructor(transform: Transform<unknown>, input: Contents) {
+    this.input = input;
+    // Each run gets its own copies, because a transform may modify a payload in place.
+    const contents = new Map<string, Current | undefined>();
+    for (const [key, current] of input) contents.set(key, current && copyCurrent(current));
+    const resolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
+    const threw = (error: unknown) => this.#end({ kind: "threw", error });
+    try {
+      const result = transform(contents);
+      if ("then" in result) void Promise.resolve(result).then(resolved, threw);
+      else resolved(result);
+    } catch (error) {
+      threw(error);
+    }
+  }
+
+  #end(verdict: TransformOutcome): void {
+    this.verdict = verdict;
+    this.onEnd?.();
+  }
+}
+
+/** A transaction from its arrival until its result. It may belong to several groups before one of them commits it. */
+export class PendingTransaction {
+  readonly keys: TransactionRequest["keys"];
+  readonly deadline: number;
+  readonly arrival: number;
+  readonly onKey: OnKey;
+  readonly shouldYield: TransactionRequest["shouldYield"];
+  stage: TransactionStage = "queued";
+  /** How often one of its keys was locked by another transaction. */
+  lockFailures = 0;
+  /** How often another operation aborted its group. */
+  aborts = 0;
+  /** The size of the largest group that it may join. */
+  groupSizeMax: number = Number.POSITIVE_INFINITY;
+  /** How long its transform may keep other transactions waiting, if it is known to be slow. */
+  allowanceMs = 0;
+  /** A run that ended too late for its group. */
+  lateRun: TransformRun | undefined;
+  readonly #request: TransactionRequest;
+  readonly #onDone: (transaction: PendingTransaction, stage: TransactionStage) => void;
+
+  /** `onDone` receives the stage in which the transaction ended. */
+  constructor(
+    request: TransactionRequest,
+    arrival: number,
+    onDone: (transaction: PendingTransaction, stage: TransactionStage) => void,
+  ) {
+    this.keys = request.keys;
+    this.deadline = request.deadline;
+    this.onKey = request.onKey;
+    this.shouldYield = request.shouldYield;
+    this.arrival = arrival;
+    this.#request = request;
+    this.#onDone = onDone;
+  }
+
+  isDone(): boolean {
+    return this.stage === "done";
+  }
+
+  /** Runs the transform, unless a late run had exactly this input (R15). */
+  run(input: Contents): TransformRun {
+    const late = this.lateRun;
+    this.lateRun = undefined;
+    if (late !== undefined && this.keys.every((key) => isSameInput(late.input.get(key), input.get(key)))) return late;
+    return new TransformRun(this.#request.transform, input);
+  }
+
+  /** Returns the output to the caller, unless the transaction has ended. */
+  resolve(output: unknown): void {
+    if (this.#end()) this.#request.resolve(output);
+  }
+
+  /** Returns an error to the caller, unless the transaction has ended. */
+  reject(error: unknown): void {
+    if (this.#end()) this.#request.reject(error);
+  }
+
+  #end(): boolean {
+    const { stage } = this;
+    if (stage === "done") return false;
+    this.stage = "done";
+    this.#onDone(this, stage);
+    return true;
+  }
+}
+
+/** Returns a copy whose payload the caller may modify. */
+export function copyCurrent({ payload, revision, version, tag }: Current): Current {
+  return { payload: copyForCaller(payload), revision, version, tag };
+}

@@ -1,0 +1,87 @@
+import type { Change, Current, Decision } from "../api/change.ts";
+import type { Resolution, Transform } from "../api/transaction.ts";
+import { PendingDecision } from "../api/pending-decision.ts";
+import { checkKeys } from "./resolution.ts";
+
+/** The result of a transform, or the error that it threw. */
+export type Transformed<Output> =
+  | { readonly kind: "made"; readonly output: Output }
+  | { readonly kind: "threw"; readonly error: unknown };
+
+/**
+ * Turns a single-key transaction into an ordinary change, which needs no locks.
+ *
+ * The decision of an asynchronous transform is reused only for the exact input it was computed from. The revision alone
+ * does not identify that input: a round may rebuild its batch at the same ballot, for example after an operation timed
+ * out, and then gives the same revision to a different value (R15).
+ */
+export function transformToChange<Output>(key: string, transform: Transform<Output>): Change<Transformed<Output>> {
+  let last: { readonly input: Current | undefined; readonly decision: Decision<Transformed<Output>> } | undefined;
+  /**
+   * Only one run is active at a time, because concurrent runs on different inputs could keep discarding each other's
+   * results.
+   */
+  let running: PendingDecision<Transformed<Output>> | undefined;
+  return (current) => {
+    if (current instanceof PendingDecision) return current as PendingDecision<Transformed<Output>>;
+    if (last !== undefined && isSameInput(last.input, current)) return last.decision;
+    if (running !== undefined) return running;
+    // Copy the input first, because the transform may modify the payload in place.
+    const input = current && copyOfCurrent(current);
+    const decision = decisionOf(key, transform, current);
+    if (!(decision instanceof Promise)) return decision;
+    running = new PendingDecision(
+      decision.then((made) => {
+        last = { input, decision: made };
+        running = undefined;
+      }),
+    );
+    return running;
+  };
+}
+
+function copyOfCurrent({ payload, revision, version, tag }: Current): Current {
+  return { payload: new Uint8Array(payload), revision, version, tag };
+}
+
+/** Whether two contents are identical. A tentative revision alone does not prove that (R15). */
+export function isSameInput(a: Current | undefined, b: Current | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return a.revision === b.revision && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload);
+}
+
+function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false;
+  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false;
+  return true;
+}
+
+/** Returns the transform's output, or throws the error that it threw. */
+export function unwrapTransformed<Output>(made: Transformed<Output>): Output {
+  if (made.kind === "threw") throw made.error;
+  return made.output;
+}
+
+function decisionOf<Output>(
+  key: string,
+  transform: Transform<Output>,
+  current: Current | undefined,
+): Decision<Transformed<Output>> | Promise<Decision<Transformed<Output>>> {
+  const threw = (error: unknown) => ({ kind: "keep", output: { kind: "threw", error } }) as const;
+  const toDecision = (resolution: Resolution<Output>): Decision<Transformed<Output>> => {
+    checkKeys(resolution, [key]);
+    const { writes, tags, output } = resolution;
+    const done = { kind: "made", output } as const;
+    if (!writes.has(key)) return { kind: "keep", output: done };
+    const payload = writes.get(key);
+    return payload === undefined
+      ? { kind: "delete", output: done }
+      : { kind: "write", payload, tag: tags?.get(key), output: done };
+  };
+  try {
+    const resolution = transform(new Map([[key, current]]));
+    return resolution instanceof Promise ? resolution.then(toDecision).catch(threw) : toDecision(resolution);
+  } catch (error) {
+    return threw(error);
+  }
+}

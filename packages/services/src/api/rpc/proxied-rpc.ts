@@ -1,0 +1,108 @@
+import { isMalformed, services as definitions } from "@quorate/protos/codecs";
+import type { RequestContext } from "../../assembly/services.ts";
+import { smallBytes } from "../../base/byte-budget.ts";
+import { ServiceError } from "../../base/error.ts";
+import type { ProxiedRequest } from "../../relay/voter-proxy.ts";
+import type { Downstream } from "../../relay/stream.ts";
+import { malformedError } from "../failure.ts";
+import type { Operation, Stream } from "../operation.ts";
+import type { ReceivedOperation } from "../proxied.ts";
+
+// Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).
+
+/** The parts of an RPC's definition that proxying needs. */
+interface Codecs {
+  readonly path: string;
+  readonly requestStream: boolean;
+  requestSerialize(request: unknown): Buffer;
+  requestDeserialize(bytes: Buffer): unknown;
+  responseSerialize(response: unknown): Buffer;
+  responseDeserialize(bytes: Buffer): unknown;
+}
+
+const { Effect, Failure, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
+
+const reads: ReadonlySet<string> = new Set(
+  [
+    [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
+    [Machine.Pending, Failure.List],
+    [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Watch.Watch],
+    // A poll may move to another voter, because the claims of a lost response are released or time out (R34).
+    [Effect.Poll],
+  ]
+    .flat()
+    .map(({ path }) => path),
+);
+
+export function encodeProxiedRpc(name: string, method: Codecs, request: unknown): ProxiedRequest<object> {
+  const { path } = method;
+  const decode = (response: Buffer): object => withMemberName(name, method.responseDeserialize(response));
+  return { form: path, request: method.requestSerialize(request), isRead: reads.has(path), decode };
+}
+
+/** The inverse of {@link encodeProxiedRpc}. `withHeader` adds the header to a response. */
+export function decodeProxiedRpc(
+  method: Codecs & { readonly operation: unknown },
+  message: Buffer,
+  withHeader: (output: object) => object,
+): ReceivedOperation {
+  const input = method.requestDeserialize(message);
+  if (isMalformed(input)) throw malformedError(input.malformed);
+  const encode = (output: unknown): Buffer => method.responseSerialize(withHeader(output as object));
+  return { name: method.path, operation: method.operation as Operation<unknown, unknown>, input, encode };
+}
+
+/** Serves a streaming RPC through a voter. */
+export async function proxyStream(
+  { relay, caller, name, watchers, answering }: RequestContext,
+  method: Codecs,
+  request: unknown,
+  stream: Stream<unknown, unknown>,
+): Promise<void> {
+  const ended = new AbortController();
+  let failure: ServiceError | undefined;
+  const client: Downstream = {
+    timeoutMs: stream.timeoutMs,
+    request: method.requestStream ? undefined : method.requestSerialize(request),
+    read: (onRequest, onEnd) =>
+      stream.read((next) => {
+        if (ended.signal.aborted) return;
+        if (!isMalformed(next)) return void (onRequest(method.requestSerialize(next)) || stream.pause());
+        failure = malformedError(next.malformed);
+        ended.abort();
+      }, onEnd),
+    resume: () => stream.resume(),
+    write(response, onSent) {
+      const release = response.length > smallBytes ? answering.lend(response.length) : undefined;
+      stream.write(withMemberName(name, method.responseDeserialize(response)), () => {
+        release?.();
+        onSent();
+      });
+    },
+    signal: ended.signal,
+  };
+  const drain = (): void => {
+    stream.write({ draining: true });
+    ended.abort();
+  };
+  const leave = method.path === Watch.Watch.path ? watchers.join(drain) : undefined;
+  const stopListening = stream.onClose(() => ended.abort());
+  try {
+    if (!stream.isClosed()) await relay.stream(caller, method.path, client, reads.has(method.path));
+  } catch (error) {
+    if (!ended.signal.aborted) throw error;
+  } finally {
+    leave?.();
+    stopListening();
+    ended.abort();
+  }
+  if (failure instanceof ServiceError) throw failure;
+}
+
+/** Puts this node's name into the response header, by which a client identifies the endpoint that it called. */
+function withMemberName(name: string, response: unknown): object {
+  const { header } = response as { readonly header?: object | null };
+  return header === undefined || header === null
+    ? (response as object)
+    : { ...(response as object), header: { ...header, member: name } };
+}

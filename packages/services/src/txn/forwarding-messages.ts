@@ -1,0 +1,96 @@
+import {
+  type SessionResult,
+  type Txn,
+  type TxnStep,
+  WireWriter,
+  readRequests,
+  readResponses,
+  writeRequest,
+  writeResponse,
+} from "@quorate/protos/codecs";
+import { decodeJson, encodeJson } from "../base/commands.ts";
+import type { Slot } from "./forwarding-session.ts";
+
+// The messages between a node and the coordinator of its transactions. They reuse the client session's encoding. Pure.
+
+/** Names the idempotency record of a request. */
+export interface RecordName {
+  /** The digests of the idempotency key and of the request. */
+  readonly key: string;
+  readonly request: string;
+  /** The digest of the request with sorted keys in its JSON inputs. Absent if they are sorted already. */
+  readonly canonical?: string | undefined;
+  /** Undefined while authentication is disabled. */
+  readonly user?: string | undefined;
+}
+
+/** Everything besides the transaction that the coordinator needs. The sender has already authorized the caller (R27). */
+export interface ForwardingHeader {
+  /** Absent for a transaction that cannot write. */
+  readonly slot?: Slot | undefined;
+  /** The id of the user, which scheduled transitions record. */
+  readonly actor?: string | undefined;
+  readonly record?: RecordName | undefined;
+  /** The code fingerprint of each machine in the transaction, by name (R30). */
+  readonly machines: readonly (readonly [name: string, fingerprint: string])[];
+}
+
+/** The first byte of a request. A change of the format needs another value. */
+const format = 1;
+
+/** The first byte of a response. `declined` and `unavailable` guarantee that the transaction had no effect, and never will. */
+export const forwardingStatus = {
+  /** A result follows. */
+  done: 1,
+  /** A result follows, and other nodes use the same registers. */
+  doneShared: 2,
+  /** The sender must run this transaction itself. */
+  declined: 3,
+  /** The sender must also choose another coordinator. */
+  unavailable: 4,
+  /** A result follows, and no other node is busy, so forwarding gains nothing. */
+  doneAlone: 5,
+} as const;
+
+/** Whether a result follows this status. */
+export function hasResult(status: number | undefined): boolean {
+  return (
+    status === forwardingStatus.done || status === forwardingStatus.doneShared || status === forwardingStatus.doneAlone
+  );
+}
+
+/** The writer is shared, because each one allocates a large buffer. */
+const writer = new WireWriter();
+
+export function encodeRequest(header: ForwardingHeader, txn: Txn<TxnStep>): Buffer {
+  const json = encodeJson(header);
+  const prefix = Buffer.of(format, 0, 0, 0, 0);
+  prefix.writeUInt32BE(json.length, 1);
+  writer.reset();
+  writeRequest(writer, 0, 0, txn);
+  return Buffer.concat([prefix, json, writer.finish()]);
+}
+
+/** Throws if the request is malformed or has an unknown format. */
+export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonly txn: Txn<TxnStep> } {
+  const bytes = bufferOf(request);
+  if (bytes[0] !== format) throw new TypeError(`a relayed request must have format ${format}, got ${bytes[0]}`);
+  const end = 5 + bytes.readUInt32BE(1);
+  const txn = readRequests(bytes.subarray(end))[0]?.operation;
+  if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
+  return { ...decodeJson<ForwardingHeader>(bytes.subarray(5, end)), txn };
+}
+
+export function encodeResult(result: SessionResult): Buffer {
+  writer.reset();
+  writeResponse(writer, 0, result);
+  return writer.finish();
+}
+
+export function decodeResult(bytes: Uint8Array): SessionResult | undefined {
+  return readResponses(bufferOf(bytes)).responses[0]?.result;
+}
+
+function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, byteLength);
+}

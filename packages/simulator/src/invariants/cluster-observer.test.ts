@@ -1,0 +1,45 @@
+import { type ConfigurationId, type ConfigurationEntry, enterJoint } from "@quorate/membership";
+import { describe, expect, it } from "vitest";
+import { InvariantHarness, ballot, historyTo, register } from "./invariant-harness.test-support.ts";
+import { onlyMembersVote } from "./only-members-vote.ts";
+
+describe("ClusterObserver: a write near the adoption of a joint configuration", () => {
+  const chain = historyTo("a", "b", "c");
+  const stable = chain[2].configuration;
+  if (stable.kind !== "stable") throw new Error("the chain must end with a stable configuration");
+  const joint: ConfigurationEntry = {
+    configuration: enterJoint(stable, stable.members.slice(1), "c4" as ConfigurationId),
+    ballot: ballot(3, 4),
+  };
+  const vote = ballot(3, 9);
+  const write = { k: register(vote, vote, "x") };
+
+  function harnessWithThreeMembers(): InvariantHarness {
+    const harness = new InvariantHarness(onlyMembersVote());
+    for (const node of ["a", "b", "c"]) harness.adopt(node, chain);
+    return harness;
+  }
+
+  it("counts as possibly completing a quorum if it shares a batch with the adoption", () => {
+    const harness = harnessWithThreeMembers();
+    harness.write("a", write);
+    harness.write("b", write, [joint]);
+    expect(harness.observer.possiblyChosen("k")).toEqual(vote);
+    // It may also have been a copy, so the catch-up is not required to transfer it to the new members.
+    expect(harness.observer.chosen.get("k")).toBeUndefined();
+  });
+
+  it("is not possibly chosen if only one of three stores has it", () => {
+    const harness = harnessWithThreeMembers();
+    harness.write("b", write, [joint]);
+    expect(harness.observer.possiblyChosen("k")).toBeUndefined();
+  });
+
+  it("counts as a copy, not a vote, if it comes after the adoption", () => {
+    const harness = harnessWithThreeMembers();
+    harness.write("a", write);
+    harness.write("b", {}, [joint]);
+    harness.write("b", write);
+    expect(harness.observer.possiblyChosen("k")).toBeUndefined();
+  });
+});

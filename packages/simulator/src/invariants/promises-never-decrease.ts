@@ -1,0 +1,29 @@
+import { compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/synod";
+import { type DurableStep, promiseOf } from "./cluster-observer.ts";
+import type { Invariant } from "./invariant.ts";
+
+/** The acceptor's rule and R14: a store's promises, accepted ballots and floor never decrease. */
+export function promisesNeverDecrease(): Invariant {
+  return {
+    name: "promises and floors never fall",
+    rule: "Acceptor, R14",
+    onDurable: ({ store, writes, before }: DurableStep) => {
+      if (compareBallots(store.floor, before.floor) < 0) {
+        return `the floor of ${store.node} fell from ${formatBallot(before.floor)} to ${formatBallot(store.floor)}`;
+      }
+      for (const [key, previous, current] of writes) {
+        const [promised, now] = [promiseOf(previous, before.floor), promiseOf(current, store.floor)];
+        // A recreated register must carry its earlier promise.
+        if (compareBallots(now, promised) < 0) {
+          return `the promise of ${key} on ${store.node} fell from ${formatBallot(promised)} to ${formatBallot(now)}`;
+        }
+        const accepted = previous?.accepted ?? zeroBallot;
+        // The floor replaces a collected value, even if a promise followed in the same batch.
+        if (current !== undefined && compareBallots(maxBallot(current.accepted, store.floor), accepted) < 0) {
+          return `the accepted ballot of ${key} on ${store.node} fell below ${formatBallot(accepted)}`;
+        }
+      }
+      return undefined;
+    },
+  };
+}

@@ -1,0 +1,136 @@
+import { OperationError, type Replica } from "@quorate/replica";
+import { decodeEnvelope } from "@quorate/replica/steps";
+import type { KeyState } from "./operations.ts";
+import { compareRevisions } from "./invariants/revisions-increase.ts";
+import type { Stream } from "./random.ts";
+import { textOf } from "./text.ts";
+import type { ActorOptions } from "./cluster.ts";
+import type { SimNode } from "./world/node.ts";
+import type { Workload } from "./workload.ts";
+
+type ReplicaWatch = ReturnType<Replica["watch"]>;
+type WatchEvent = NonNullable<Awaited<ReturnType<ReplicaWatch["next"]>>>[number];
+
+export interface WatchCheckerOptions extends ActorOptions {
+  readonly name: string;
+  readonly workload: Pick<Workload, "beginReadOfAllKeys">;
+}
+
+/** The delay between attempts to open a watch. */
+const pauseMs = 50;
+
+/** A client that watches all keys, moving from node to node, and checks the watch guarantees (R22). */
+export class WatchChecker {
+  readonly name: string;
+  readonly #options: WatchCheckerOptions;
+  readonly #state = new Map<string, KeyState>();
+  /** The newest revision received for each key, including deleted keys. */
+  readonly #newest = new Map<string, string>();
+  /** Completes the pending read of all keys when the requested progress event arrives. */
+  #completeRead: ((state: ReadonlyMap<string, KeyState>) => void) | undefined;
+  #position: string | undefined;
+
+  constructor(options: WatchCheckerOptions) {
+    this.name = options.name;
+    this.#options = options;
+  }
+
+  /** Watches indefinitely. The run does not wait for this promise. */
+  async run(): Promise<void> {
+    const { stream, time } = this.#options;
+    for (let turn = 0; ; turn++) {
+      const node = this.#pickNode(stream);
+      if (node !== undefined) await this.#watchAt(node, stream.fork(`turn ${turn}`));
+      await time.sleep(pauseMs);
+    }
+  }
+
+  /** Describes how the watched state differs from the registers on a disk, or returns undefined if they match. */
+  differenceTo({ disk }: SimNode): string | undefined {
+    const keys = new Set([...this.#state.keys(), ...disk.image.registers.keys()]);
+    for (const key of keys) {
+      if (key.startsWith("\u0000")) continue;
+      const value = disk.image.registers.get(key)?.value;
+      const payload = value && decodeEnvelope(value).payload;
+      const [stored, received] = [payload && textOf(payload), this.#state.get(key)?.content];
+      if (stored !== received)
+        return `${this.name} last received ${received ?? "nothing"} for ${key}, but the key is ${stored ?? "absent"}`;
+    }
+    return undefined;
+  }
+
+  #pickNode(stream: Stream): SimNode | undefined {
+    // Release 0.1.0 has no watches.
+    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
+    return eligible.length === 0 ? undefined : stream.pick(eligible);
+  }
+
+  async #watchAt(node: SimNode, stream: Stream): Promise<void> {
+    const { cluster, workload } = this.#options;
+    if (stream.chance(0.2)) this.#position = undefined;
+    const after = this.#position;
+    if (after === undefined) this.#state.clear();
+    this.#completeRead = workload.beginReadOfAllKeys(this.name);
+    try {
+      const open = (replica: Replica) =>
+        Promise.resolve().then(() => replica.watch({ from: "", end: undefined, after }));
+      const watch = await cluster.call(node, open);
+      for (let remaining = stream.between(1, 60); remaining > 0; remaining--) {
+        const events = await cluster.call(node, () => watch.next());
+        if (events === undefined) return;
+        for (const event of events) this.#applyEvent(event);
+        if (this.#completeRead === undefined && stream.chance(0.2)) {
+          this.#completeRead = workload.beginReadOfAllKeys(this.name);
+          watch.progress();
+        }
+      }
+      watch.close();
+    } catch (error) {
+      const isInternalError = error instanceof OperationError && error.reason === "INTERNAL";
+      if (isInternalError) this.#options.watch.reportViolation("watches end as the rules say", "R22", error.message);
+    }
+  }
+
+  #applyEvent(event: WatchEvent): void {
+    const { watch } = this.#options;
+    this.#position = event.position;
+    switch (event.kind) {
+      case "put": {
+        const { key, current } = event;
+        const { revision } = current;
+        const newest = this.#newest.get(key);
+        // After a reset, the same revision may be delivered again.
+        const isOld = newest !== undefined && compareRevisions(revision, newest) < (this.#state.has(key) ? 1 : 0);
+        const [epoch, counter] = revision.split(".").map(Number) as [number, number];
+        const chosen = watch.witness.possiblyChosen(key);
+        const isChosen = chosen !== undefined && (chosen.epoch - epoch || chosen.counter - counter) >= 0;
+        if (!isChosen)
+          watch.reportViolation(
+            "watchers hear only of what is chosen",
+            "R22",
+            `${this.name} received revision ${revision} of ${key}, which is not chosen`,
+          );
+        if (isOld)
+          watch.reportViolation(
+            "revisions grow for watchers",
+            "R22",
+            `${this.name} received revision ${revision} of ${key} after ${newest}`,
+          );
+        this.#newest.set(key, revision);
+        this.#state.set(key, { revision, content: textOf(current.payload) });
+        return;
+      }
+      case "delete":
+        this.#state.delete(event.key);
+        return;
+      case "reset":
+        this.#state.clear();
+        return;
+      case "synced":
+      case "progress":
+        watch.reach(event.kind === "synced" ? "all keys were watched" : "a watcher asked how far it is");
+        this.#completeRead?.(this.#state);
+        this.#completeRead = undefined;
+    }
+  }
+}

@@ -1,0 +1,161 @@
+import type { Configuration, Frame } from "@quorate/replica";
+import type { Disk, DurableBatch } from "../world/disk.ts";
+import { allInvariants } from "../invariants/index.ts";
+import type { Invariant, ClientResult } from "../invariants/invariant.ts";
+import type { Endpoint } from "../world/network.ts";
+import { CoverageTracker } from "./coverage-tracker.ts";
+import type { Situation } from "./situations.ts";
+import type { Trace } from "../trace.ts";
+import { ClusterObserver } from "../invariants/cluster-observer.ts";
+
+/** An invariant violation: the invariant, the protocol rules behind it, what was observed, and the virtual time. */
+export interface Violation {
+  /** The name of the violated invariant. */
+  readonly invariant: string;
+  readonly rule: string;
+  readonly detail: string;
+  readonly atMs: number;
+}
+
+/** Observes every event of a run: checks the invariants, counts faults and records situations. */
+export class InvariantMonitor {
+  readonly witness: ClusterObserver = new ClusterObserver();
+  readonly faults: Map<string, number> = new Map();
+  readonly #invariants: readonly Invariant[];
+  readonly #coverage: CoverageTracker = new CoverageTracker(this.witness);
+  readonly #trace: Trace;
+  readonly #now: () => number;
+  #violation: Violation | undefined;
+
+  constructor(trace: Trace, now: () => number, retainedLinks?: number) {
+    this.#invariants = allInvariants(retainedLinks);
+    this.#trace = trace;
+    this.#now = now;
+  }
+
+  get violation(): Violation | undefined {
+    return this.#violation;
+  }
+
+  /** The situations that were reached. */
+  get situations(): ReadonlySet<Situation> {
+    return this.#coverage.reached;
+  }
+
+  durable(disk: Disk, batch: DurableBatch): void {
+    this.#trace.note(
+      "durable",
+      disk.node,
+      disk.image.sequence,
+      () => describeBatch(batch),
+      () => ({
+        registers: batch.writes.map(([key, , after]) => ({
+          key,
+          promised: after?.promised,
+          accepted: after?.accepted,
+        })),
+        meta: batch.meta.map(([name]) => name),
+      }),
+    );
+    const step = this.witness.durable(disk, batch);
+    if (step === undefined) return;
+    this.#coverage.onDurable(step);
+    for (const invariant of this.#invariants)
+      this.#reportIfViolated(invariant, invariant.onDurable?.(step, this.witness));
+  }
+
+  sent(frame: Frame, from: Endpoint, to: string, isOlder: boolean): void {
+    const { length } = frame.messages;
+    this.#trace.note(
+      "send",
+      from.node,
+      length,
+      () => `to ${to}: ${describeFrame(frame)}`,
+      () => traceDataOf(frame, to),
+    );
+    this.witness.asked(frame);
+    this.#coverage.onSent(frame);
+    for (const invariant of this.#invariants)
+      this.#reportIfViolated(invariant, invariant.onSent?.(frame, this.witness, isOlder));
+    for (const message of frame.messages) {
+      if (message.kind !== "answer" || message.body.kind !== "accepted") continue;
+      const request = this.witness.questionOf(message.process, message.attempt);
+      if (request?.kind === "accept") this.witness.accepted(request.key, request.ballot, frame.from.store);
+    }
+  }
+
+  arrived(frame: Frame, to: Endpoint, disk: Disk): void {
+    const text = () => `from ${frame.from.node}: ${describeFrame(frame)}`;
+    this.#trace.note("arrive", to.node, frame.epoch, text, () => traceDataOf(frame, to.address));
+    this.#coverage.onArrived(frame, to.owner.name);
+    const store = this.witness.storeOn(disk);
+    if (store === undefined) return;
+    for (const invariant of this.#invariants) invariant.onArrived?.(frame, store);
+  }
+
+  reconfigured(configuration: Configuration): void {
+    for (const each of this.#invariants)
+      this.#reportIfViolated(each, each.onReconfigured?.(configuration, this.witness));
+  }
+
+  told(told: ClientResult): void {
+    if (told.isNew && told.revision !== undefined && !told.revision.endsWith(".0")) {
+      this.reach("several operations shared a round");
+    }
+    for (const invariant of this.#invariants) this.#reportIfViolated(invariant, invariant.onClientResult?.(told));
+  }
+
+  reach(situation: Situation): void {
+    this.#coverage.reach(situation);
+  }
+
+  fault(kind: string, where: string): void {
+    if (kind === "very-late-duplicate") this.reach("a copy arrived when all was over");
+    this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
+    this.#trace.note("fault", where, 0, () => kind);
+  }
+
+  /** Reports a violation found outside the registered invariants. Only the first violation is kept. */
+  reportViolation(invariant: string, rule: string, detail: string): void {
+    if (this.#violation !== undefined) return;
+    this.#violation = { invariant, rule, detail, atMs: this.#now() };
+    this.#trace.note("violation", invariant, 0, () => detail);
+  }
+
+  #reportIfViolated({ name, rule }: Invariant, problem: string | undefined): void {
+    if (problem !== undefined) this.reportViolation(name, rule, problem);
+  }
+}
+
+function describeBatch({ writes, meta }: DurableBatch): string {
+  const keys = writes.map(([key, , after]) => {
+    const ballot = after && `${after.promised.epoch}.${after.promised.counter}/${after.accepted.counter}`;
+    return `${printableKey(key)}=${ballot ?? "removed"}`;
+  });
+  return [...keys, ...meta.map(([name]) => name)].join(" ");
+}
+
+/** Formats a frame's epoch and messages. */
+function describeFrame({ epoch, messages }: Frame): string {
+  const texts = messages.map((message) => {
+    const { body, attempt } = message;
+    const key = "key" in body ? ` ${printableKey(body.key)}` : "";
+    const ballot = "ballot" in body ? ` ${body.ballot.epoch}.${body.ballot.counter}` : "";
+    const why = body.kind === "refused" ? ` ${body.why}` : "";
+    return `${body.kind}#${attempt}${key}${ballot}${why}`;
+  });
+  return `@${epoch} ${texts.join(", ")}`;
+}
+
+/** Returns a frame's data for the trace, with each value replaced by its length. */
+function traceDataOf({ messages, ...header }: Frame, to: string): unknown {
+  const bodies = messages.map((message) => {
+    const { value, ...body } = { value: undefined, ...message.body } as { readonly value?: Uint8Array };
+    return { ...message, body: { ...body, valueBytes: value?.length } };
+  });
+  return { ...header, address: to, messages: bodies };
+}
+
+function printableKey(key: string): string {
+  return key.replace("\u0000", "");
+}

@@ -1,0 +1,168 @@
+/// <reference lib="dom" />
+import type { Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
+import { press, region } from "./support/page-actions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { type Contrast, measureContrasts } from "./support/contrast.ts";
+import { expectText, expectEventually } from "./support/assertions.ts";
+import { editor, editorText } from "./support/editors.ts";
+
+const browserFixture = useBrowser();
+const CONTRAST_MIN = 4.5;
+const phone = { width: 390, height: 844 };
+const desktop = { width: 1280, height: 800 };
+/** Each page, with the panel whose presence shows that it has loaded. */
+const pages = [
+  ["#code", "Network"],
+  ["#lessons", undefined],
+  ["#lesson=joint", "Lesson"],
+  ["#lesson=witness", "Cluster diagram"],
+  ["#cluster", "Membership"],
+  ["#trace", undefined],
+] as const;
+
+describe.each(pages)("accessibility of the page %s", (hash, panel) => {
+  it("labels every control, has enough contrast in both themes, and fits a phone and a desktop", async () => {
+    const page = await openPage(hash, panel);
+    expect(await findUnlabelledControls(page)).toEqual([]);
+    if (panel === "Network") await populatePanels(page);
+    if (panel === "Lesson") for (let step = 0; step < 2; step++) await press(page, "Lesson", "Finish step");
+    for (const viewport of [desktop, phone]) {
+      await page.setViewportSize(viewport);
+      await waitForRepaint(page);
+      for (const colorScheme of ["light", "dark"] as const) {
+        await page.emulateMedia({ colorScheme });
+        expect((await measureContrasts(page)).length).toBeGreaterThan(3);
+        await expectEventually(() => findLowContrastTexts(page)).toEqual([]);
+      }
+      expect(await findOverflowingElements(page), `${viewport.width} px`).toEqual([]);
+    }
+  });
+});
+
+it("reaches the Network panel's buttons with Tab and activates one with Enter", async () => {
+  const page = await openPage("#code", "Network");
+  await press(page, "Lee", "Start");
+  await press(page, "Lee", "To next message");
+  const first = region(page, "Network").getByRole("button", { name: "Deliver prepare 100 · Lee → A0" });
+  for (let count = 0; !(await first.evaluate((button) => button === document.activeElement)); count++) {
+    expect(count).toBeLessThan(60);
+    await page.keyboard.press("Tab");
+  }
+  const ring = await first.evaluate((button) => getComputedStyle(button).outlineStyle);
+  expect(ring).not.toBe("none");
+  await page.keyboard.press("Enter");
+  await expectText(page, "Acceptors", "A0 launch");
+});
+
+it("moves the focus out of a code editor on Tab without changing its text", async () => {
+  const page = await openPage("#code", "Network");
+  const before = await editorText(page, "Engine");
+  await editor(page, "Engine").focus();
+  await page.keyboard.press("Tab");
+  expect(await editor(page, "Engine").evaluate((text) => text.contains(document.activeElement))).toBe(false);
+  expect(await editorText(page, "Engine")).toBe(before);
+});
+
+it("is usable on a phone, with the panels in tabs and the controls in a bottom bar", async () => {
+  const page = await browserFixture.visit("#code", { viewport: phone, hasTouch: true, isMobile: true });
+  const bar = region(page, "Selected general");
+  await bar.getByRole("button", { name: "Start", exact: true }).tap();
+  await bar.getByRole("button", { name: "To next message", exact: true }).tap();
+  await page.getByRole("tab", { name: "Network", exact: true }).tap();
+  const deliver = region(page, "Network").getByRole("button", { name: "Deliver prepare 100 · Lee → A0" });
+  await deliver.tap();
+  const box = await deliver
+    .or(region(page, "Network").getByRole("button", { name: /^Deliver / }))
+    .first()
+    .boundingBox();
+  expect(box?.height).toBeGreaterThanOrEqual(40);
+  await page.getByRole("tab", { name: "State", exact: true }).tap();
+  await expectText(page, "Acceptors", "A0 launch 100");
+  await bar.getByRole("button", { name: "Back", exact: true }).tap();
+  await expectText(page, "Acceptors", "A0 empty disk");
+  expect(await findOverflowingElements(page)).toEqual([]);
+});
+
+it("runs no animation if the user prefers reduced motion, even during a search", async () => {
+  const page = await openPage("#code", "Network");
+  await press(page, "Verdict", "Find a violation");
+  await expectText(page, "Verdict", "states/s");
+  expect(await findRunningAnimations(page)).toEqual([]);
+  await press(page, "Verdict", "Cancel");
+});
+
+it("remembers the selected theme after a reload", async () => {
+  const page = await browserFixture.visit("#code", { colorScheme: "light" });
+  const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
+  const light = await background();
+  await page.getByRole("combobox", { name: "Theme" }).selectOption("Dark");
+  await expectEventually(background).not.toBe(light);
+  const dark = await background();
+  await page.reload();
+  await expectEventually(background).toBe(dark);
+});
+
+/** Advances the run so that the panels show messages, state and operations. */
+async function populatePanels(page: Page): Promise<void> {
+  for (const key of ["s", "n", "d", "d", "d", "d", "d", "d", "n", "2", "s", "n"]) await page.keyboard.press(key);
+  await expectText(page, "Ross", /waiting for \d more/);
+}
+
+async function openPage(hash: string, panel: string | undefined): Promise<Page> {
+  const page = await browserFixture.visit(hash);
+  await (panel === undefined
+    ? page.getByRole("main")
+    : page.getByRole("region", { name: panel, exact: true, includeHidden: true })
+  )
+    .first()
+    .waitFor({ state: "attached" });
+  await page.waitForLoadState("networkidle");
+  return page;
+}
+
+/** Returns the texts whose contrast is too low. */
+async function findLowContrastTexts(page: Page): Promise<readonly Contrast[]> {
+  return (await measureContrasts(page)).filter(({ ratio }) => ratio < CONTRAST_MIN);
+}
+
+/** Waits for the next repaint, because the layout follows a resize one frame later. */
+async function waitForRepaint(page: Page): Promise<void> {
+  await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+}
+
+/** Returns the controls and panels that have no accessible name. */
+async function findUnlabelledControls(page: Page): Promise<readonly string[]> {
+  const snapshot = await page.locator("body").ariaSnapshot();
+  const lines = snapshot.split("\n").map((line) => line.trim());
+  return lines.filter((line) =>
+    /^- (button|link|textbox|combobox|checkbox|slider|region|dialog|table|img)(:| \[|$)/.test(line),
+  );
+}
+
+/** Returns the elements that overflow the right edge of the window. */
+async function findOverflowingElements(page: Page): Promise<readonly string[]> {
+  return await page.evaluate(() => {
+    const { scrollWidth = 0 } = document.scrollingElement ?? {};
+    if (scrollWidth <= innerWidth) return [];
+    const wide = [...document.querySelectorAll("body *")].filter(
+      (each) => each.getBoundingClientRect().right > innerWidth + 1,
+    );
+    return [
+      `${scrollWidth} px`,
+      ...wide.slice(0, 5).map((each) => `${each.tagName} ${each.className} ${each.textContent.slice(0, 40)}`),
+    ];
+  });
+}
+
+/** Returns the running animations. There should be none if the user prefers reduced motion. */
+async function findRunningAnimations(page: Page): Promise<readonly string[]> {
+  return await page.evaluate(() =>
+    document.getAnimations().flatMap(({ playState, effect }) => {
+      const { duration } = effect?.getComputedTiming() ?? {};
+      return playState === "running" && Number(duration) > 1
+        ? [String((effect as KeyframeEffect).target?.className)]
+        : [];
+    }),
+  );
+}

@@ -1,0 +1,68 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { globSync, readFileSync } from "node:fs";
+import { type RunResult, run } from "../../../tools/run.ts";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
+
+const startMs = 10_000;
+
+/** Lists the cgroups of containers. They belong to the host, and outlive the sandbox. */
+function containerGroups(): ReadonlySet<string> {
+  return new Set(globSync("/sys/fs/cgroup/{,*/}{docker,kubepods}"));
+}
+
+/** A sandbox with its own network, mount, PID and UTS namespaces. All of its processes end together. */
+export class Sandbox {
+  readonly #outer: ChildProcess;
+  readonly #inner: number;
+  readonly #logs: readonly string[];
+  readonly #groupsBefore: ReadonlySet<string>;
+
+  private constructor(outer: ChildProcess, inner: number, logs: readonly string[], before: ReadonlySet<string>) {
+    this.#groupsBefore = before;
+    this.#outer = outer;
+    this.#inner = inner;
+    this.#logs = logs;
+  }
+
+  /** Starts the sandbox with a Bash script, which must keep running for as long as the sandbox is needed. */
+  static async start(script: string, args: readonly string[]): Promise<Sandbox> {
+    const before = containerGroups();
+    const own = ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child", "--mount-proc"];
+    const outer = spawn("unshare", [...own, "bash", script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
+    const logs: string[] = [];
+    for (const stream of [outer.stdout, outer.stderr]) {
+      stream.setEncoding("utf8").on("data", (text: string) => {
+        logs.push(text);
+        if (logs.length > 200) logs.shift();
+      });
+    }
+    const inner = await eventually("the machine", startMs, () => {
+      const children = readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8").trim();
+      return children === "" ? undefined : Number(children.split(" ")[0]);
+    });
+    return new Sandbox(outer, inner, logs, before);
+  }
+
+  /** The script's most recent output. */
+  get log(): string {
+    return this.#logs.join("");
+  }
+
+  /** Runs a command in the sandbox. */
+  run(args: readonly string[], deadlineMs: number, env: Readonly<Record<string, string>> = {}): Promise<RunResult> {
+    const there = ["--target", String(this.#inner), "--net", "--mount", "--pid", "--uts", "--wd=/"];
+    return run("nsenter", [...there, ...args], { deadlineMs, env });
+  }
+
+  async stop(): Promise<void> {
+    const ended = new Promise((resolve) => this.#outer.once("close", resolve));
+    try {
+      process.kill(this.#inner, "SIGKILL");
+    } catch {
+      // It has already exited.
+    }
+    await ended;
+    const left = [...containerGroups()].filter((group) => !this.#groupsBefore.has(group));
+    if (left.length > 0) await run("find", [...left, "-depth", "-type", "d", "-delete"], { deadlineMs: startMs });
+  }
+}
