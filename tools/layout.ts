@@ -14,7 +14,7 @@ export interface Folder {
   readonly pure?: true;
   /**
    * The folders under `src`, lowest first: each may import only those before it. The files directly in `src` compose the
-   * layers, and no layer imports them.
+   * layers, and no layer imports them. The subfolders of a layer may be ordered too, as in `actors/alarms`.
    */
   readonly layers?: readonly string[];
   /** Packages that its tests may import, in addition to the above and to {@link testImports}. */
@@ -23,6 +23,7 @@ export interface Folder {
 
 const libraries: readonly Folder[] = [
   { path: "packages/varint", name: "@quorate/varint", imports: [], pure: true },
+  { path: "packages/primitives", name: "@quorate/primitives", imports: [], pure: true },
   { path: "packages/synod", name: "@quorate/synod", imports: [], pure: true },
   { path: "packages/membership", name: "@quorate/membership", imports: ["@quorate/synod"], pure: true },
   { path: "packages/machine", name: "@quorate/machine", imports: [], pure: true },
@@ -34,23 +35,22 @@ const libraries: readonly Folder[] = [
     pure: true,
     layers: [
       "api", // Interfaces, peer messages and errors
-      "content", // Encoding of values and stored records
+      "encoding", // Values and stored records
       "memory", // An in-memory store and transport
-      "cache", // Recently used registers
+      "cache", // Recently used registers and ranges
       "operations", // Pure evaluation of queued changes
-      "ranges", // Recently listed ranges
       "acceptor", // The Paxos acceptor and its disk writes
-      "rounds", // Sending requests and counting replies
+      "peers", // Sending requests and counting responses
       "membership", // The current configuration and its changes
       "forwarding", // Forwarding writes to a key's current proposer
       "proposer", // Client operations
       "transactions", // Multi-key transactions
-      "listing", // Lists
-      "learning", // Watches
-      "collection", // Garbage collection
+      "list",
+      "watch",
+      "gc", // Garbage collection
       "repair", // Anti-entropy
-      "cuts", // Backup
-      "archive", // Restore
+      "backup",
+      "restore",
       "testing",
     ],
   },
@@ -108,22 +108,22 @@ const libraries: readonly Folder[] = [
     layers: [
       "base",
       "auth",
-      "directory",
-      "relay",
       "kv",
       "leases",
-      "transitions",
-      "failures",
-      "alarms",
-      "machines",
-      "messages",
-      "effects",
+      "actors/transitions",
+      "actors/failures",
+      "actors/alarms",
+      "actors/instances",
+      "actors/messages",
+      "actors/effects",
       "txn",
-      "watch",
       "idempotency",
       "writes",
-      "autopilot",
+      "cluster/directory",
+      "cluster/standby",
+      "cluster/autopilot",
       "cluster",
+      "watch",
       "assembly",
       "api",
       "testing",
@@ -246,6 +246,9 @@ const deployment: Folder = {
 
 /** Every workspace folder with sources, in dependency order. */
 export const folders: readonly Folder[] = [...libraries, ...applications, deployment];
+
+/** Packages that every folder may import. */
+export const commonImports: readonly string[] = ["@quorate/primitives"];
 
 /** Packages that the tests of every folder may import. */
 export const testImports: readonly string[] = ["vitest", "fast-check", "zod", "valibot", "node:*"];

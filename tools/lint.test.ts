@@ -21,7 +21,7 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
   ["packages/replica/src/a.ts", `import "node:fs/promises";`, "no-restricted-imports"],
   ["packages/replica/src/b.ts", `import "@quorate/machine";`, "no-restricted-imports"],
   ["packages/replica/src/memory/c.ts", `import "@quorate/store-level";`, "no-restricted-imports"],
-  ["packages/replica/src/content/h.ts", `import "../rounds/exchange.ts";`, "no-restricted-imports"],
+  ["packages/replica/src/encoding/h.ts", `import "../peers/exchange.ts";`, "no-restricted-imports"],
   ["packages/replica/src/repair/i.ts", `import "../core.ts";`, "no-restricted-imports"],
   ["packages/services/src/kv/a.ts", `import "../leases/lease.ts";`, "no-restricted-imports"],
   ["packages/services/src/kv/b.ts", `import "node:net";`, "no-restricted-imports"],

@@ -65,7 +65,13 @@ export {
   storesIn,
   votersOf,
 } from "./configuration.ts";
-export { isValidSnapshot, snapshotStoresOf, mayStartRounds, membersUnchangedSince, withSnapshot } from "./backup-snapshot.ts";
+export {
+  isValidSnapshot,
+  snapshotStoresOf,
+  mayStartRounds,
+  membersUnchangedSince,
+  withSnapshot,
+} from "./backup-snapshot.ts";
 export {
   type BeginChange,
   type ChangeStep,

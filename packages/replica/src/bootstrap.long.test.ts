@@ -13,7 +13,7 @@ import {
   until,
 } from "./test-support/cluster.test-support.ts";
 import type { ControlBody, Frame } from "./api/frame.ts";
-import { configurationKey } from "./content/keys.ts";
+import { configurationKey } from "./encoding/keys.ts";
 import { startScripted } from "./test-support/scripted.test-support.ts";
 
 const seed = Number(process.env["SEED"]);

@@ -11,10 +11,10 @@ import type { Register, StoreId } from "@quorate/synod";
 import { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { Ballots } from "./acceptor/ballots.ts";
 import type { Bounds } from "./operations/bounded-change.ts";
-import { SnapshotCoordinator } from "./cuts/snapshot-coordinator.ts";
-import { WriteBarrier } from "./cuts/write-barrier.ts";
+import { SnapshotCoordinator } from "./backup/snapshot-coordinator.ts";
+import { WriteBarrier } from "./backup/write-barrier.ts";
 import { Reconfigurations } from "./membership/reconfigurations.ts";
-import { GarbageCollector } from "./collection/garbage-collector.ts";
+import { GarbageCollector } from "./gc/garbage-collector.ts";
 import {
   type DurableState,
   adoptedConfiguration,
@@ -22,26 +22,26 @@ import {
   identityMeta,
   readDurableState,
   stageOf,
-} from "./content/durable-state.ts";
-import { newId } from "./content/ids.ts";
-import { Exchange } from "./rounds/exchange.ts";
+} from "./encoding/durable-state.ts";
+import { newId } from "./encoding/ids.ts";
+import { Exchange } from "./peers/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
 import { PeerChannelReceiver } from "./forwarding/peer-channel-receiver.ts";
 import { PeerChannelSender } from "./forwarding/peer-channel-sender.ts";
 import type { Frame, FrameHeader } from "./api/frame.ts";
 import { CurrentConfiguration } from "./membership/current-configuration.ts";
 import { StartHistory } from "./acceptor/start-history.ts";
-import { Outbox } from "./rounds/outbox.ts";
-import { Peers } from "./rounds/peers.ts";
+import { Outbox } from "./peers/outbox.ts";
+import { Peers } from "./peers/peers.ts";
 import type { PeerConnection, StoreHead } from "./api/ports.ts";
 import { PromiseCache } from "./proposer/promise-cache.ts";
 import { Proposer } from "./proposer/proposer.ts";
-import { Learner } from "./learning/learner.ts";
-import { AcceptPublisher } from "./learning/accept-publisher.ts";
-import { Lister } from "./listing/lister.ts";
-import { createLockedReader } from "./listing/locked-reader.ts";
-import { SnapshotReads } from "./listing/snapshot-reads.ts";
-import { startOfLastKeys as lastPartOf } from "./ranges/last-part.ts";
+import { Learner } from "./watch/learner.ts";
+import { AcceptPublisher } from "./watch/accept-publisher.ts";
+import { Lister } from "./list/lister.ts";
+import { createLockedReader } from "./list/locked-reader.ts";
+import { SnapshotReads } from "./list/snapshot-reads.ts";
+import { startOfLastKeys as lastPartOf } from "./cache/ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
 import { Reader } from "./proposer/reader.ts";
 import { dispatchFrame } from "./frame-dispatch.ts";
@@ -50,10 +50,10 @@ import { ConfigurationRegister } from "./membership/register.ts";
 import { Repair } from "./repair/repair.ts";
 import { defaultRepairRate } from "./repair/throttle.ts";
 import type { ReplicaOptions } from "./api/replica.ts";
-import { subscribeToLocalWrites } from "./learning/local-write-subscription.ts";
+import { subscribeToLocalWrites } from "./watch/local-write-subscription.ts";
 import { hasQuorumWithFreeSpace } from "./acceptor/disk-space.ts";
-import { Rounds } from "./rounds/rounds.ts";
-import { WallClocks } from "./rounds/wall-clocks.ts";
+import { Rounds } from "./peers/rounds.ts";
+import { WallClocks } from "./peers/wall-clocks.ts";
 import { FailoverMonitor } from "./membership/failover-monitor.ts";
 import { MembershipMonitor } from "./membership/membership-monitor.ts";
 import { RestartCheck } from "./membership/restart-check.ts";

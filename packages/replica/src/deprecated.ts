@@ -19,15 +19,15 @@ export {
   type RestoreClusterOptions as FoundingOptions,
   /** @deprecated Use `restoreCluster`. */
   restoreCluster as foundCluster,
-} from "./archive/restore.ts";
+} from "./restore/restore.ts";
 export {
   /** @deprecated Use `BackupEntry`. */
   type BackupEntry as Kept,
-} from "./archive/backup-entry.ts";
+} from "./restore/backup-entry.ts";
 export {
   /** @deprecated Use `mergeStoreRegisters`. */
   mergeStoreRegisters as mergedRegisters,
-} from "./archive/merge-stores.ts";
+} from "./restore/merge-stores.ts";
 export {
   /** @deprecated Use `MemberStore`. */
   type MemberStore as Found,
@@ -35,15 +35,15 @@ export {
   type SurvivingStore as Remains,
   /** @deprecated Use `surveyStores`. */
   surveyStores as surveyOf,
-} from "./archive/survey.ts";
+} from "./restore/survey.ts";
 export {
   /** @deprecated Use `BackupResolver`. */
   BackupResolver as Settling,
-} from "./archive/backup-resolver.ts";
+} from "./restore/backup-resolver.ts";
 export {
   /** @deprecated Use `findFirstIndex`. */
   findFirstIndex as firstPlace,
-} from "./content/search.ts";
+} from "./encoding/search.ts";
 export {
   /** @deprecated Use `PendingDecision`. */
   PendingDecision as Unready,
@@ -69,7 +69,7 @@ export {
 export {
   /** @deprecated Use `snapshotFailpoints`. */
   snapshotFailpoints as cutFailpoints,
-} from "./cuts/snapshot-coordinator.ts";
+} from "./backup/snapshot-coordinator.ts";
 export {
   /** @deprecated Use `MemberReplicationLag`. */
   type MemberReplicationLag as MemberStanding,
@@ -85,7 +85,7 @@ export {
 export {
   /** @deprecated Use `copyShortLived`. */
   copyShortLived as copyBriefly,
-} from "./content/slab.ts";
+} from "./encoding/slab.ts";
 export {
   /** @deprecated Use `PeerConnection`. */
   type PeerConnection as Link,

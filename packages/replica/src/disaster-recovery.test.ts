@@ -1,9 +1,9 @@
 import type { NodeId } from "@quorate/membership";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { mergeStoreRegisters } from "./archive/merge-stores.ts";
-import { BackupResolver } from "./archive/backup-resolver.ts";
-import { type SurvivingStore, type Survey, surveyStores } from "./archive/survey.ts";
-import { decodeText } from "./content/text.ts";
+import { mergeStoreRegisters } from "./restore/merge-stores.ts";
+import { BackupResolver } from "./restore/backup-resolver.ts";
+import { type SurvivingStore, type Survey, surveyStores } from "./restore/survey.ts";
+import { decodeText } from "./encoding/text.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "./forwarding/forwarding.test-support.ts";
 import { accepted, append, proposalOf, rivalEnvelope } from "./proposer/proposer.test-support.ts";
 import type { Sent } from "./test-support/scripted.test-support.ts";
-import { encodeText } from "./content/text.ts";
+import { encodeText } from "./encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {

@@ -7,10 +7,10 @@ import { type Bounded, type Bounds, boundChange, valueLimitOf } from "./operatio
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
 import type { Clock } from "./api/ports.ts";
-import { stageOf } from "./content/durable-state.ts";
+import { stageOf } from "./encoding/durable-state.ts";
 import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
 import type { CurrentConfiguration } from "./membership/current-configuration.ts";
-import { checkKey } from "./content/keys.ts";
+import { checkKey } from "./encoding/keys.ts";
 import type { Proposer } from "./proposer/proposer.ts";
 
 export interface ForwardReceiverOptions {

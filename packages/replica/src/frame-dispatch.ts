@@ -6,15 +6,15 @@ import { LostDataError } from "./api/error.ts";
 import type { ResponseBody, Frame, FrameHeader } from "./api/frame.ts";
 import type { Clock, PeerConnection } from "./api/ports.ts";
 import { peerProtocol } from "./api/protocol.ts";
-import type { GarbageCollector } from "./collection/garbage-collector.ts";
+import type { GarbageCollector } from "./gc/garbage-collector.ts";
 import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 import type { ForwardReceiver } from "./forward-receiver.ts";
 import type { PeerChannelReceiver } from "./forwarding/peer-channel-receiver.ts";
 import type { Repair } from "./repair/repair.ts";
-import type { Exchange } from "./rounds/exchange.ts";
-import type { Outbox } from "./rounds/outbox.ts";
-import type { Peers } from "./rounds/peers.ts";
-import type { WallClocks } from "./rounds/wall-clocks.ts";
+import type { Exchange } from "./peers/exchange.ts";
+import type { Outbox } from "./peers/outbox.ts";
+import type { Peers } from "./peers/peers.ts";
+import type { WallClocks } from "./peers/wall-clocks.ts";
 
 /** The components of a replica that process incoming frames. */
 export interface ReceivingParts {

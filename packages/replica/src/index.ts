@@ -6,13 +6,13 @@ export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQ
 export type { PeerChannel, PeerChannelHandler } from "./api/peer-channel.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
 export type { Watch, WatchEvent, WatchFilter, WatchQuery } from "./api/watching.ts";
-export { type RestoredCluster, type RestoreClusterOptions, restoreCluster } from "./archive/restore.ts";
-export type { BackupEntry } from "./archive/backup-entry.ts";
-export { mergeStoreRegisters } from "./archive/merge-stores.ts";
-export { type MemberStore, type SurvivingStore, type Survey, surveyStores } from "./archive/survey.ts";
-export { BackupResolver } from "./archive/backup-resolver.ts";
-export { keyAfter, withPrefix } from "./content/ranges.ts";
-export { findFirstIndex } from "./content/search.ts";
+export { type RestoredCluster, type RestoreClusterOptions, restoreCluster } from "./restore/restore.ts";
+export type { BackupEntry } from "./restore/backup-entry.ts";
+export { mergeStoreRegisters } from "./restore/merge-stores.ts";
+export { type MemberStore, type SurvivingStore, type Survey, surveyStores } from "./restore/survey.ts";
+export { BackupResolver } from "./restore/backup-resolver.ts";
+export { keyAfter, withPrefix } from "./encoding/ranges.ts";
+export { findFirstIndex } from "./encoding/search.ts";
 export { PendingDecision } from "./api/pending-decision.ts";
 export { openReplica } from "./open-replica.ts";
 export { defaultReplicaLimits } from "./default-limits.ts";
@@ -39,15 +39,15 @@ export type {
   PeerResponse,
 } from "./api/frame.ts";
 export { isFrameReadableBy, isRequestBody, isReadableBy, leastPeerProtocol, peerProtocol } from "./api/protocol.ts";
-export { snapshotFailpoints } from "./cuts/snapshot-coordinator.ts";
+export { snapshotFailpoints } from "./backup/snapshot-coordinator.ts";
 export { repairFailpoint } from "./repair/repair.ts";
 export { transactionFailpoints } from "./transactions/lock-resolver.ts";
 export type { MemberReplicationLag, ReplicationLag } from "./api/replication-lag.ts";
 export type { RepairRate } from "./api/replica.ts";
-export { ChurnMap } from "./content/churn-map.ts";
-export { copyShortLived, copyOf } from "./content/slab.ts";
-export { readVarint, varintLength, writeVarint } from "./content/varint.ts";
-export { compareKeys, isReserved, reservedPrefix } from "./content/keys.ts";
+export { ChurnMap } from "./encoding/churn-map.ts";
+export { copyShortLived, copyOf } from "./encoding/slab.ts";
+export { readVarint, varintLength, writeVarint } from "./encoding/varint.ts";
+export { compareKeys, isReserved, reservedPrefix } from "./encoding/keys.ts";
 export type {
   AcceptorStore,
   Clock,

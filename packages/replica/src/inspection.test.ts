@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { type TestNode } from "./test-support/cluster.test-support.ts";
 import { OperationError } from "./api/error.ts";
-import { configurationKey } from "./content/keys.ts";
+import { configurationKey } from "./encoding/keys.ts";
 import type { AcceptorStore } from "./api/ports.ts";
 import type { RegisterPage, RegistersQuery } from "./api/replica.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";

@@ -1,10 +1,10 @@
-import type { GarbageCollector } from "./collection/garbage-collector.ts";
-import { type Envelope, decodeEnvelope, revisionOf } from "./content/envelope.ts";
+import type { GarbageCollector } from "./gc/garbage-collector.ts";
+import { type Envelope, decodeEnvelope, revisionOf } from "./encoding/envelope.ts";
 import { OperationError } from "./api/error.ts";
-import { compareKeys, isReserved, reservedEnd } from "./content/keys.ts";
+import { compareKeys, isReserved, reservedEnd } from "./encoding/keys.ts";
 import type { AcceptorStore, StorePage } from "./api/ports.ts";
 import type { RegisterPage, RegistersQuery, StoredContent, StoredRegister } from "./api/replica.ts";
-import { encodeText } from "./content/text.ts";
+import { encodeText } from "./encoding/text.ts";
 
 /** Throws INVALID_ARGUMENT if the query is invalid. */
 export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyBytesMax: number): void {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { OperationError } from "./api/error.ts";
-import { type SurvivingStore, surveyStores } from "./archive/survey.ts";
+import { type SurvivingStore, surveyStores } from "./restore/survey.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import type { TestNode } from "./test-support/cluster.test-support.ts";
 import { type WitnessCluster, startWitnessCluster } from "./test-support/witness.test-support.ts";

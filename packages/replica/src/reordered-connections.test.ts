@@ -8,7 +8,7 @@ import { withOneWayLatency } from "./test-support/latency.test-support.ts";
 import { openReplica } from "./open-replica.ts";
 import type { Random } from "./api/ports.ts";
 import type { Replica } from "./api/replica.ts";
-import { decodeText } from "./content/text.ts";
+import { decodeText } from "./encoding/text.ts";
 
 const [clients, turns, keys] = [48, 20, 8];
 const members = ["n1", "n2", "n3"].map((name) => ({ node: name as NodeId, address: `memory://${name}` }));

@@ -1,8 +1,8 @@
 import type { NodeId } from "@quorate/membership";
 import { expect, it, onTestFinished } from "vitest";
-import { restoreCluster } from "./archive/restore.ts";
-import type { BackupEntry } from "./archive/backup-entry.ts";
-import { encodeText } from "./content/text.ts";
+import { restoreCluster } from "./restore/restore.ts";
+import type { BackupEntry } from "./restore/backup-entry.ts";
+import { encodeText } from "./encoding/text.ts";
 import { createMemoryDisk, createMemoryStore } from "./memory/index.ts";
 import { startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 

@@ -1,6 +1,6 @@
 import { votersOf } from "@quorate/membership";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
-import { stageOf } from "./content/durable-state.ts";
+import { stageOf } from "./encoding/durable-state.ts";
 import { OperationError } from "./api/error.ts";
 import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 

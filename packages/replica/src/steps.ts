@@ -2,8 +2,8 @@
 export { adopt } from "./acceptor/adoption.ts";
 export { Ballots } from "./acceptor/ballots.ts";
 export type { Change, Current, Decision } from "./api/change.ts";
-export { decodeConfiguration, encodeConfiguration } from "./content/configuration-codec.ts";
-export type { DurableState } from "./content/durable-state.ts";
+export { decodeConfiguration, encodeConfiguration } from "./encoding/configuration-codec.ts";
+export type { DurableState } from "./encoding/durable-state.ts";
 export {
   type Envelope,
   decodeEnvelope,
@@ -11,11 +11,11 @@ export {
   encodeEnvelope,
   hasTransactionState,
   isTombstone,
-} from "./content/envelope.ts";
-export type { SecondaryUpdate, Lock, TransactionState, Position } from "./content/transaction-state.ts";
+} from "./encoding/envelope.ts";
+export type { SecondaryUpdate, Lock, TransactionState, Position } from "./encoding/transaction-state.ts";
 export { Fence } from "./acceptor/fence.ts";
 export type { ResponseBody, ControlBody, FencedBody } from "./api/frame.ts";
-export { configurationKey } from "./content/keys.ts";
+export { configurationKey } from "./encoding/keys.ts";
 export {
   type TransactionStep,
   type OperationsInput,
@@ -41,7 +41,7 @@ export {
 export {
   /** @deprecated Use `hasTransactionState`. */
   hasTransactionState as hasMarks,
-} from "./content/envelope.ts";
+} from "./encoding/envelope.ts";
 export {
   /** @deprecated Use `SecondaryUpdate`. */
   type SecondaryUpdate as Finish,
@@ -49,7 +49,7 @@ export {
   type Lock as Hold,
   /** @deprecated Use `TransactionState`. */
   type TransactionState as Marks,
-} from "./content/transaction-state.ts";
+} from "./encoding/transaction-state.ts";
 export {
   /** @deprecated Use `ResponseBody`. */
   type ResponseBody as AnswerBody,

@@ -2,13 +2,13 @@
 
 export * from "./index.ts";
 export * as autopilotOperations from "./api/operations/autopilot.ts";
-export { isSurvey } from "./autopilot/survey.ts";
-export type { AutopilotStatus } from "./autopilot/status.ts";
+export { isSurvey } from "./cluster/autopilot/survey.ts";
+export type { AutopilotStatus } from "./cluster/autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
 export * as failureOperations from "./api/operations/failures.ts";
 export * as effectOperations from "./api/operations/effects.ts";
-export { isAnnouncement } from "./effects/announcements.ts";
-export { isDeliveryRequest } from "./messages/dispatcher.ts";
+export { isAnnouncement } from "./actors/effects/announcements.ts";
+export { isDeliveryRequest } from "./actors/messages/dispatcher.ts";
 export * as kvOperations from "./api/operations/kv.ts";
 export * as leaseOperations from "./api/operations/leases.ts";
 export * as lockOperations from "./api/operations/locks.ts";
@@ -42,24 +42,24 @@ export { registerOfKey, quoteForMessage } from "./kv/kv.ts";
 export { LeaseAges } from "./leases/ages.ts";
 export { leasePrefix } from "./leases/content.ts";
 export { RestoredFences } from "./leases/fencing-tokens.ts";
-export { parseJson } from "./machines/execute.ts";
-export { type Run, remoteChange } from "./transitions/evaluation.ts";
-export type { TransitionHost } from "./transitions/hosted-machine.ts";
-export { parseMachineVersion } from "./transitions/tag.ts";
-export { FailureLog } from "./transitions/failure-log.ts";
-export type { TransitionResult, RunnerRejection, RunnerResult, Start } from "./transitions/transition-result.ts";
+export { parseJson } from "./actors/instances/execute.ts";
+export { type Run, remoteChange } from "./actors/transitions/evaluation.ts";
+export type { TransitionHost } from "./actors/transitions/hosted-machine.ts";
+export { parseMachineVersion } from "./actors/transitions/tag.ts";
+export { FailureLog } from "./actors/transitions/failure-log.ts";
+export type { TransitionResult, RunnerRejection, RunnerResult, Start } from "./actors/transitions/transition-result.ts";
 export { decodeRequest } from "./txn/forwarding-messages.ts";
 export { startAuthorizedWatch } from "./watch/authorized-watch.ts";
 export { type Subscription, type WatchNotification, type WatchRequest, beginWatch } from "./watch/watch.ts";
 export { Watchers } from "./watch/watchers.ts";
 export { type ReceivedOperation, isProxied } from "./api/proxied.ts";
 export { presentsKey } from "./auth/peer-keys.ts";
-export type { ClusterView, NodeRole } from "./directory/local-role.ts";
-export type { Connect } from "./relay/port.ts";
-export type { ProxiedRequest } from "./relay/voter-proxy.ts";
-export { type Retirement, queryRetirement } from "./relay/retirement.ts";
-export { viewOf } from "./relay/view.ts";
-export { type Tag, parseTag } from "./transitions/tag.ts";
+export type { ClusterView, NodeRole } from "./cluster/directory/local-role.ts";
+export type { Connect } from "./cluster/standby/port.ts";
+export type { ProxiedRequest } from "./cluster/standby/voter-proxy.ts";
+export { type Retirement, queryRetirement } from "./cluster/standby/retirement.ts";
+export { viewOf } from "./cluster/standby/view.ts";
+export { type Tag, parseTag } from "./actors/transitions/tag.ts";
 export { machinePrefix } from "./base/instance-register.ts";
 export { randomUuid } from "./base/random.ts";
 
@@ -101,11 +101,11 @@ export {
 export {
   /** @deprecated Use `parseMachineVersion`. */
   parseMachineVersion as versionIn,
-} from "./transitions/tag.ts";
+} from "./actors/transitions/tag.ts";
 export {
   /** @deprecated Use `TransitionResult`. */
   type TransitionResult as Ran,
-} from "./transitions/transition-result.ts";
+} from "./actors/transitions/transition-result.ts";
 export {
   /** @deprecated Use `startAuthorizedWatch`. */
   startAuthorizedWatch as watchFor,
@@ -117,8 +117,8 @@ export {
 export {
   /** @deprecated Use `ProxiedRequest`. */
   type ProxiedRequest as RelayedRequest,
-} from "./relay/voter-proxy.ts";
+} from "./cluster/standby/voter-proxy.ts";
 export {
   /** @deprecated Use `queryRetirement`. */
   queryRetirement as askAboutRetirement,
-} from "./relay/retirement.ts";
+} from "./cluster/standby/retirement.ts";

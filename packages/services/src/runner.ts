@@ -1,7 +1,7 @@
 // The jobs that the services give to a machine runner. The sandbox process loads only this entry point.
 
-export * from "./transitions/fingerprint.ts";
-export * from "./transitions/job.ts";
+export * from "./actors/transitions/fingerprint.ts";
+export * from "./actors/transitions/job.ts";
 
 // The names under which earlier releases exported these symbols.
 export {
@@ -11,4 +11,4 @@ export {
   serializeCheckResult as checkedText,
   /** @deprecated Use `describeMachine`. */
   describeMachine as factsOf,
-} from "./transitions/job.ts";
+} from "./actors/transitions/job.ts";

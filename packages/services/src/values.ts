@@ -5,7 +5,7 @@ export { findLossyJson } from "./base/json-text.ts";
 export { payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";
 export { type NodeUrl, UrlError, formatUrl, isLoopback, isWildcard, parseListenUrl, parsePeerUrl } from "./base/url.ts";
-export { validateZone } from "./directory/zone.ts";
+export { validateZone } from "./cluster/directory/zone.ts";
 
 // The names under which earlier releases exported these symbols.
 export {
@@ -15,4 +15,4 @@ export {
 export {
   /** @deprecated Use `validateZone`. */
   validateZone as zoneProblem,
-} from "./directory/zone.ts";
+} from "./cluster/directory/zone.ts";

@@ -2,7 +2,12 @@ import { type BackupSnapshot, type BackupSnapshotEntry, OperationError } from "@
 import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
 import { bankModel } from "./watching/bank-model.ts";
-import { type SnapshotValue, findCausalityViolation, historyBefore, resolveSnapshot } from "./watching/snapshot-check.ts";
+import {
+  type SnapshotValue,
+  findCausalityViolation,
+  historyBefore,
+  resolveSnapshot,
+} from "./watching/snapshot-check.ts";
 import { checkSnapshotHistory } from "./watching/history-check.ts";
 import { keyModel } from "./watching/model.ts";
 import type { ActorOptions } from "./cluster.ts";

@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/replica/src/archive/";
+const folder = "packages/replica/src/restore/";
 
 /** Mutants of restore and disaster recovery. */
 export const archive: readonly Mutant[] = [

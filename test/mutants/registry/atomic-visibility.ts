@@ -1,15 +1,15 @@
 import { type Killer, type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/replica/src/learning";
+const folder = "packages/replica/src/watch";
 const staging = `${folder}/staging.ts`;
 const closure = `${folder}/closure.ts`;
 const watcher = `${folder}/watcher.ts`;
 const client = "packages/client/src/watching";
-const snapshots = "packages/replica/src/listing/snapshot-reads.ts";
+const snapshots = "packages/replica/src/list/snapshot-reads.ts";
 
 const byStaging = (test: string): Killer => byTest(`${folder}/staging.test.ts`, test);
 const byClient = (test: string): Killer => byTest(`${client}/groups.test.ts`, test);
-const bySnapshots = (test: string): Killer => byTest("packages/replica/src/listing/snapshot-reads.test.ts", test);
+const bySnapshots = (test: string): Killer => byTest("packages/replica/src/list/snapshot-reads.test.ts", test);
 
 /** Mutants of the atomic visibility of transactions to watches and snapshots. */
 export const atomicVisibility: readonly Mutant[] = [

@@ -67,7 +67,7 @@ export const ballots: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/rounds/rounds.test.ts",
+      "packages/replica/src/peers/rounds.test.ts",
       "a ballot of epoch 2 in a message of epoch 3 is refused",
     ),
   },

@@ -11,7 +11,7 @@ export const clientFaults: readonly Mutant[] = [
     breaks: "during a deployment, older code delivers a message of newer code and drops its new field",
     rewrites: [
       {
-        file: "packages/services/src/transitions/internal-call.ts",
+        file: "packages/services/src/actors/transitions/internal-call.ts",
         from: "if (newer !== undefined)",
         to: "if (false)",
       },

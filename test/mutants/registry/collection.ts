@@ -52,7 +52,7 @@ export const collection: readonly Mutant[] = [
     breaks: "a re-created key is garbage collected as if it were deleted",
     rewrites: [
       {
-        file: "packages/replica/src/collection/tombstone-round.ts",
+        file: "packages/replica/src/gc/tombstone-round.ts",
         from: "if (value === undefined || !isTombstone(value)) return",
         to: "if (value === undefined) return",
       },
@@ -140,7 +140,7 @@ export const collection: readonly Mutant[] = [
     breaks: "the accept of a collection carries a promise for a next round",
     rewrites: [
       {
-        file: "packages/replica/src/collection/tombstone-round.ts",
+        file: "packages/replica/src/gc/tombstone-round.ts",
         from: "{ ballot, value, next: undefined }, acceptances",
         to: "{ ballot, value, next: ballots.draw(quorumContext.context.epoch) }, acceptances",
       },
@@ -153,7 +153,7 @@ export const collection: readonly Mutant[] = [
     breaks: "a re-created register has no record of earlier garbage collection",
     rewrites: [
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: "  return { ...emptyEnvelope, forgotten: maxBallot(floor, epochBefore) };",
         to: "  return floor.epoch > epochBefore.epoch + 1 ? { ...emptyEnvelope, forgotten: floor } : emptyEnvelope;",
       },
@@ -166,7 +166,7 @@ export const collection: readonly Mutant[] = [
     breaks: "a re-created register ignores the floor that its quorum reported",
     rewrites: [
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: "  return { ...emptyEnvelope, forgotten: maxBallot(floor, epochBefore) };",
         to: "  return { ...emptyEnvelope, forgotten: floor.epoch < 0 ? floor : epochBefore };",
       },
@@ -179,12 +179,12 @@ export const collection: readonly Mutant[] = [
     breaks: "a re-created register treats operations from any older epoch as new",
     rewrites: [
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: "  return { ...emptyEnvelope, forgotten: maxBallot(floor, epochBefore) };",
         to: "  return { ...emptyEnvelope, forgotten: epochBefore.epoch < 0 ? epochBefore : floor };",
       },
     ],
-    killer: byTest("packages/replica/src/content/envelope.test.ts", "for an absent register with a later epoch"),
+    killer: byTest("packages/replica/src/encoding/envelope.test.ts", "for an absent register with a later epoch"),
   },
   {
     name: "tombstone-not-copied",
@@ -198,8 +198,8 @@ export const collection: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/acceptor/store-requests.ts",
-        from: 'import { digestOf } from "../content/digest.ts";',
-        to: 'import { digestOf } from "../content/digest.ts";\nimport { isTombstone } from "../content/envelope.ts";',
+        from: 'import { digestOf } from "../encoding/digest.ts";',
+        to: 'import { digestOf } from "../encoding/digest.ts";\nimport { isTombstone } from "../encoding/envelope.ts";',
       },
     ],
     killer: bySimulator(100),
@@ -223,13 +223,13 @@ export const collection: readonly Mutant[] = [
     breaks: "operations that arrive during a collection attempt wait for its slowest member",
     rewrites: [
       {
-        file: "packages/replica/src/rounds/rounds.ts",
+        file: "packages/replica/src/peers/rounds.ts",
         from: "      void options.until?.then(() => phase.end());\n",
         to: "",
       },
     ],
     killer: byTest(
-      "packages/replica/src/collection/collector-contention.test.ts",
+      "packages/replica/src/gc/collector-contention.test.ts",
       "yields to a local operation that arrives during its",
     ),
   },
@@ -237,7 +237,7 @@ export const collection: readonly Mutant[] = [
     name: "collectors-in-step",
     rule: "R14",
     breaks: "all members collect the same key concurrently and preempt each other",
-    rewrites: [{ file: "packages/replica/src/collection/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
+    rewrites: [{ file: "packages/replica/src/gc/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
     killer: bySimulator(100),
   },
 ];

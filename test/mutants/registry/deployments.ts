@@ -8,7 +8,7 @@ const [call, commit, poll, results, resolve] = [
   "effects/results",
   "failures/resolve",
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string, string];
-const waiting = `${services}/transitions/waiting.test.ts`;
+const waiting = `${services}/actors/transitions/waiting.test.ts`;
 const alarms = "packages/testing/src/alarms.test.ts";
 const test = "packages/testing/src/deployment.test.ts";
 
@@ -63,14 +63,14 @@ export const deployments: readonly Mutant[] = [
     name: "waiting-message-takes-locks",
     rule: "R33",
     breaks: "a message that waits for space locks its receiver at every retry",
-    rewrites: [{ file: `${services}/messages/deliver.ts`, from: "route.isWaitingForReceiver ?", to: "false ?" }],
+    rewrites: [{ file: `${services}/actors/messages/deliver.ts`, from: "route.isWaitingForReceiver ?", to: "false ?" }],
     killer: byTest(waiting, "a message"),
   },
   {
     name: "waiting-alarm-writes",
     rule: "R24",
     breaks: "an alarm that waits for space starts a round at every retry",
-    rewrites: [{ file: `${services}/alarms/fire.ts`, from: "!node.alarms.isWaiting(register)", to: "true" }],
+    rewrites: [{ file: `${services}/actors/alarms/fire.ts`, from: "!node.alarms.isWaiting(register)", to: "true" }],
     killer: byTest(waiting, "an alarm"),
   },
   {
@@ -84,14 +84,16 @@ export const deployments: readonly Mutant[] = [
     name: "alarm-drifts",
     rule: "R24",
     breaks: "the due time of an alarm is rounded up to 200 ms",
-    rewrites: [{ file: `${services}/alarms/alarm-scheduler.ts`, from: "#tasks.setPunctual(", to: "#tasks.set(" }],
+    rewrites: [
+      { file: `${services}/actors/alarms/alarm-scheduler.ts`, from: "#tasks.setPunctual(", to: "#tasks.set(" },
+    ],
     killer: byTest(alarms, "drifts"),
   },
   {
     name: "error-expires-with-rejection",
     rule: "R35",
     breaks: "a rejection makes the failure of an earlier error expire",
-    rewrites: [{ file: `${services}/failures/content.ts`, from: " && hadError !== true", to: "" }],
+    rewrites: [{ file: `${services}/actors/failures/content.ts`, from: " && hadError !== true", to: "" }],
     killer: byTest(
       alarms,
       "expires a day after its last occurrence, and never if any occurrence was an unexpected error",
@@ -102,6 +104,6 @@ export const deployments: readonly Mutant[] = [
     rule: "R35",
     breaks: "work that was accepted at a limit cannot be retried",
     rewrites: [{ file: resolve, from: "describeAlarmExcess(counted)", to: "describeAlarmExcess(tag)" }],
-    killer: byTest(`${services}/failures/limits.test.ts`, "the largest alarm"),
+    killer: byTest(`${services}/actors/failures/limits.test.ts`, "the largest alarm"),
   },
 ];

@@ -128,7 +128,7 @@ export const durability: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/rounds/rounds.test.ts",
+      "packages/replica/src/peers/rounds.test.ts",
       "is rejected and not adopted when it appears in a request",
     ),
   },

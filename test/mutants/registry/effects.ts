@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/services/src/effects";
+const folder = "packages/services/src/actors/effects";
 const xstate = "packages/xstate/src";
 const [results, poll] = [`${folder}/results.ts`, `${folder}/poll.ts`];
 const [resultTests, pollTests] = [`${folder}/results.long.test.ts`, `${folder}/poll.long.test.ts`];
@@ -13,7 +13,7 @@ export const effects: readonly Mutant[] = [
     breaks: "a result runs its transition without checking, in the same change, that the effect is pending",
     rewrites: [
       {
-        file: "packages/services/src/transitions/consume-work.ts",
+        file: "packages/services/src/actors/transitions/consume-work.ts",
         from: "remaining.length < effects.length",
         to: "remaining.length <= effects.length",
       },

@@ -189,7 +189,7 @@ export const failover: readonly Mutant[] = [
     breaks: "a list that is running when its node is suspended continues there",
     rewrites: [
       {
-        file: "packages/replica/src/listing/lister.ts",
+        file: "packages/replica/src/list/lister.ts",
         from: '      if (currentConfiguration.role === "suspended") throw suspendedError();\n',
         to: "",
       },
@@ -202,12 +202,12 @@ export const failover: readonly Mutant[] = [
     breaks: "a snapshot is retried on a node that was removed, whose store no longer sees deletions",
     rewrites: [
       {
-        file: "packages/replica/src/listing/snapshot-reads.ts",
+        file: "packages/replica/src/list/snapshot-reads.ts",
         from: '    if (currentConfiguration.role !== "voter") return false;\n',
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/listing/snapshot-reads.test.ts", "fails on a node that was removed"),
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "fails on a node that was removed"),
   },
   {
     name: "cut-names-witness",
@@ -215,7 +215,7 @@ export const failover: readonly Mutant[] = [
     breaks: "a backup asks the witness to take a snapshot",
     rewrites: [
       {
-        file: "packages/replica/src/cuts/snapshot-coordinator.ts",
+        file: "packages/replica/src/backup/snapshot-coordinator.ts",
         from: "votersIn(members).filter(",
         to: "members.toReversed().filter(",
       },
@@ -228,7 +228,7 @@ export const failover: readonly Mutant[] = [
     breaks: "a rescue from the witness and the suspended voter reports no loss",
     rewrites: [
       {
-        file: "packages/replica/src/archive/survey.ts",
+        file: "packages/replica/src/restore/survey.ts",
         from: "isQuorum(dataQuorum(configuration), [...providedStores])",
         to: "isQuorum({ groups: [membersOf(configuration).map(({ store }) => store)] }, [...providedStores])",
       },

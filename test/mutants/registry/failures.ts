@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
-const test = `${services}/failures/failures.test.ts`;
+const test = `${services}/actors/failures/failures.test.ts`;
 const [fire, list, resolve, consume] = [
   "alarms/fire",
   "failures/list",

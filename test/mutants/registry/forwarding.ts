@@ -74,7 +74,7 @@ export const forwarding: readonly Mutant[] = [
         to: '    const applied = presence.kind !== "unknown" ?',
       },
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: "assert(each.number < entry.number,",
         to: "assert(each.number <= entry.number,",
       },

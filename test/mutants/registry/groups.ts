@@ -26,7 +26,9 @@ export const groups: readonly Mutant[] = [
     name: "group-revision-not-stored",
     rule: "R15, R23",
     breaks: "a commit record loses the revisions and versions that were reported for the group's transactions",
-    rewrites: [{ file: "packages/replica/src/content/transaction-state.ts", from: "{ ...write, assigned }", to: "write" }],
+    rewrites: [
+      { file: "packages/replica/src/encoding/transaction-state.ts", from: "{ ...write, assigned }", to: "write" },
+    ],
     killer: bySimulator(400),
   },
   {
@@ -120,9 +122,11 @@ export const groups: readonly Mutant[] = [
     name: "group-restored-as-one-write",
     rule: "R23, R25",
     breaks: "a backup counts a committed group's writes to a locked key as one",
-    rewrites: [{ file: "packages/replica/src/archive/backup-resolver.ts", from: "write.assigned?.version ?? ", to: "" }],
+    rewrites: [
+      { file: "packages/replica/src/restore/backup-resolver.ts", from: "write.assigned?.version ?? ", to: "" },
+    ],
     killer: byTest(
-      "packages/replica/src/archive/backup-resolver.test.ts",
+      "packages/replica/src/restore/backup-resolver.test.ts",
       "uses the version that a group commit assigned to a key that is still locked",
     ),
   },

@@ -1,6 +1,6 @@
 import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
-const folder = "packages/replica/src/learning";
+const folder = "packages/replica/src/watch";
 const file = `${folder}/follower.ts`;
 const finder = `${folder}/finder.ts`;
 const watcher = `${folder}/watcher.ts`;

@@ -1,9 +1,9 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
-const commit = `${services}/transitions/commit.ts`;
-const commitTest = `${services}/transitions/commit.test.ts`;
-const lifecycleTest = `${services}/machines/lifecycle.test.ts`;
+const commit = `${services}/actors/transitions/commit.ts`;
+const commitTest = `${services}/actors/transitions/commit.test.ts`;
+const lifecycleTest = `${services}/actors/instances/lifecycle.test.ts`;
 
 /** Mutants of how the pending work of an instance is stored, and survives deletion and restore. */
 export const lifecycle: readonly Mutant[] = [
@@ -38,7 +38,11 @@ export const lifecycle: readonly Mutant[] = [
     rule: "R27",
     breaks: "a client can call an internal transition",
     rewrites: [
-      { file: `${services}/machines/execute.ts`, from: "machine.internal?.includes(transition) === true", to: "false" },
+      {
+        file: `${services}/actors/instances/execute.ts`,
+        from: "machine.internal?.includes(transition) === true",
+        to: "false",
+      },
     ],
     killer: byTest(
       lifecycleTest,
@@ -51,7 +55,7 @@ export const lifecycle: readonly Mutant[] = [
     breaks: "a client's delete discards the undelivered messages of the instance",
     rewrites: [
       {
-        file: `${services}/machines/delete-state.ts`,
+        file: `${services}/actors/instances/delete-state.ts`,
         from: "deletionWrite(parseTag(current.tag))",
         to: "deletionWrite({})",
       },
@@ -87,9 +91,9 @@ export const lifecycle: readonly Mutant[] = [
     name: "repeat-overtaken-by-absence",
     rule: "R22",
     breaks: "a late response that reports a key as absent overrides a later write that caused no event",
-    rewrites: [{ file: "packages/replica/src/learning/view.ts", from: "Math.max(at, repeatedAt)", to: "at" }],
+    rewrites: [{ file: "packages/replica/src/watch/view.ts", from: "Math.max(at, repeatedAt)", to: "at" }],
     killer: byTest(
-      "packages/replica/src/learning/view.test.ts",
+      "packages/replica/src/watch/view.test.ts",
       "reports no change for repeated content, but still rejects an older result that the key is absent",
     ),
   },
@@ -99,18 +103,18 @@ export const lifecycle: readonly Mutant[] = [
     breaks: "restoring one instance discards its undelivered messages",
     rewrites: [
       {
-        file: `${services}/machines/put-state.ts`,
+        file: `${services}/actors/instances/put-state.ts`,
         from: "mergePendingWork(parseTag(stored?.tag), restored)",
         to: "restored",
       },
     ],
-    killer: byTest(`${services}/machines/put-state.test.ts`, "keeps the undelivered messages"),
+    killer: byTest(`${services}/actors/instances/put-state.test.ts`, "keeps the undelivered messages"),
   },
   {
     name: "restore-forges-message",
     rule: "R27",
     breaks: "a user restores a message to an instance that the user does not administer",
-    rewrites: [{ file: `${services}/machines/put-state.ts`, from: "if (wanted.length > 0)", to: "if (false)" }],
+    rewrites: [{ file: `${services}/actors/instances/put-state.ts`, from: "if (wanted.length > 0)", to: "if (false)" }],
     killer: byTest(
       "apps/node/src/integration/access.test.ts",
       "limit restored messages to instances that the user administers, and attribute them to that user",

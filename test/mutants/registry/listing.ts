@@ -1,7 +1,7 @@
 import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
-const file = "packages/replica/src/listing/pass.ts";
-const snapshots = "packages/replica/src/listing/snapshot-reads.ts";
+const file = "packages/replica/src/list/pass.ts";
+const snapshots = "packages/replica/src/list/snapshot-reads.ts";
 
 /** Mutants of key listings and range snapshots. */
 export const listing: readonly Mutant[] = [
@@ -31,7 +31,7 @@ export const listing: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/listing/pass.test.ts",
+      "packages/replica/src/list/pass.test.ts",
       "stops at the lowest page end, because that store may have more keys",
     ),
   },
@@ -41,13 +41,13 @@ export const listing: readonly Mutant[] = [
     breaks: "a member with different data is treated as identical",
     rewrites: [
       {
-        file: "packages/replica/src/listing/page-requests.ts",
+        file: "packages/replica/src/list/page-requests.ts",
         from: "sum !== undefined && page.sum === sum",
         to: "sum !== undefined && page.keys.length === 0",
       },
     ],
     killer: byTest(
-      "packages/replica/src/listing/page-requests.test.ts",
+      "packages/replica/src/list/page-requests.test.ts",
       "does not treat a peer's page as identical if its checksum differs or it ends early",
     ),
   },
@@ -57,13 +57,13 @@ export const listing: readonly Mutant[] = [
     breaks: "writes made while a range is read from disk are missing from the cached range",
     rewrites: [
       {
-        file: "packages/replica/src/ranges/range-cache.ts",
+        file: "packages/replica/src/cache/ranges/range-cache.ts",
         from: "    for (const { written } of this.#pendingReads) written.set(key, register);\n",
         to: "",
       },
     ],
     killer: byTest(
-      "packages/replica/src/ranges/range-cache.test.ts",
+      "packages/replica/src/cache/ranges/range-cache.test.ts",
       "always matches the store under random writes and concurrent listings",
     ),
   },
@@ -72,7 +72,7 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: byTest("packages/replica/src/listing/snapshot-reads.test.ts", "retries until two consecutive passes agree"),
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "retries until two consecutive passes agree"),
   },
   {
     name: "tombstones-not-compared",
@@ -86,7 +86,7 @@ export const listing: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/listing/snapshot-reads.test.ts",
+      "packages/replica/src/list/snapshot-reads.test.ts",
       "retries if a tombstone's revision changed or is unknown",
     ),
   },
@@ -96,7 +96,7 @@ export const listing: readonly Mutant[] = [
     breaks: "a key that was created, deleted and collected between two passes goes undetected",
     rewrites: [{ file: snapshots, from: "deletions.count === since || ", to: "true || " }],
     killer: byTest(
-      "packages/replica/src/listing/snapshot-reads.test.ts",
+      "packages/replica/src/list/snapshot-reads.test.ts",
       "retries if the local store accepted a tombstone meanwhile, since a key may have been created and collected",
     ),
   },
@@ -105,6 +105,9 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "the passes of a snapshot may span two epochs, in one of which other members collect keys",
     rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
-    killer: byTest("packages/replica/src/listing/snapshot-reads.test.ts", "retries if the epoch changed between the passes"),
+    killer: byTest(
+      "packages/replica/src/list/snapshot-reads.test.ts",
+      "retries if the epoch changed between the passes",
+    ),
   },
 ];

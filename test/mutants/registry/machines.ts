@@ -11,7 +11,7 @@ export const machines: readonly Mutant[] = [
     breaks: "a forwarded transition runs on any local machine of the same name, even if its code differs",
     rewrites: [
       {
-        file: "packages/services/src/transitions/commands.ts",
+        file: "packages/services/src/actors/transitions/commands.ts",
         from: "machine?.fingerprint === fingerprint ?",
         to: "machine !== undefined && fingerprint !== undefined ?",
       },
@@ -72,13 +72,13 @@ export const machines: readonly Mutant[] = [
     breaks: "a transition's result for one state overwrites a different state",
     rewrites: [
       {
-        file: "packages/services/src/transitions/evaluation.ts",
+        file: "packages/services/src/actors/transitions/evaluation.ts",
         from: "(this.#cached.isFinal || isSameContent(this.#cached, content))",
         to: "(this.#cached.isFinal || content !== undefined)",
       },
     ],
     killer: byTest(
-      "packages/services/src/transitions/evaluation.test.ts",
+      "packages/services/src/actors/transitions/evaluation.test.ts",
       "has its result reused only for the state that it was computed from",
     ),
   },

@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const pathOf = (name: string): string => `packages/services/src/messages/${name}.ts`;
+const pathOf = (name: string): string => `packages/services/src/actors/messages/${name}.ts`;
 const [applyTest, deliveryTest, loadTest] = [pathOf("apply.test"), pathOf("delivery.test"), pathOf("load.long.test")];
 
 /** Mutants of message delivery between state machine instances. */

@@ -60,13 +60,13 @@ export const outcomes: readonly Mutant[] = [
     breaks: "an evicted entry leaves no trace in `forgotten`",
     rewrites: [
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: "    forgotten: maxBallot(envelope.forgotten, evicted.ballot),",
         to: "    forgotten: envelope.forgotten,",
       },
     ],
     killer: byTest(
-      "packages/replica/src/content/envelope.test.ts",
+      "packages/replica/src/encoding/envelope.test.ts",
       "evicts the origins with the lowest ballots, and records the highest evicted ballot",
     ),
   },

@@ -3,7 +3,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 const wrongDisk = "packages/replica/src/wrong-disk.test.ts";
 const fullDisks = "packages/services/src/cluster/full-disks.long.test.ts";
-const expiry = "packages/services/src/directory/expiry.long.test.ts";
+const expiry = "packages/services/src/cluster/directory/expiry.long.test.ts";
 
 /** Mutants of recovery from abnormal cluster states. */
 export const recovery: readonly Mutant[] = [
@@ -80,13 +80,13 @@ export const recovery: readonly Mutant[] = [
     breaks: "a running voter is removed because its previous process was marked as leaving",
     rewrites: [
       {
-        file: "packages/services/src/autopilot/content.ts",
+        file: "packages/services/src/cluster/autopilot/content.ts",
         from: "observer !== store || process === flaggingProcess",
         to: "true",
       },
     ],
     killer: byTest(
-      "packages/services/src/autopilot/autopilot.long.test.ts",
+      "packages/services/src/cluster/autopilot/autopilot.long.test.ts",
       "is not removed because of a stale leaving flag after all nodes restart",
     ),
   },
@@ -96,7 +96,7 @@ export const recovery: readonly Mutant[] = [
     breaks: "one voter's clock expires the invitation of a replaced voter",
     rewrites: [
       {
-        file: "packages/services/src/directory/directory.ts",
+        file: "packages/services/src/cluster/directory/directory.ts",
         from: "const nowMs = replica().time?.();",
         to: "const nowMs = clock.wall?.();",
       },
@@ -107,7 +107,9 @@ export const recovery: readonly Mutant[] = [
     name: "directory-stamped-by-own-clock",
     rule: "R24",
     breaks: "one slow clock shortens the invitation of a replaced voter",
-    rewrites: [{ file: "packages/services/src/directory/directory.ts", from: "replica().timeAtMost?.() ?? ", to: "" }],
+    rewrites: [
+      { file: "packages/services/src/cluster/directory/directory.ts", from: "replica().timeAtMost?.() ?? ", to: "" },
+    ],
     killer: byTest(expiry, "one clock is behind"),
   },
   {
@@ -116,12 +118,12 @@ export const recovery: readonly Mutant[] = [
     breaks: "a copy of a running standby takes over its entry",
     rewrites: [
       {
-        file: "packages/services/src/directory/directory.ts",
+        file: "packages/services/src/cluster/directory/directory.ts",
         from: "    await this.#rejectCopy(node, deadline);\n",
         to: "",
       },
     ],
-    killer: byTest("packages/services/src/directory/reuse.long.test.ts", "rejects a copy"),
+    killer: byTest("packages/services/src/cluster/directory/reuse.long.test.ts", "rejects a copy"),
   },
   {
     name: "upgrade-refused-while-suspended",

@@ -119,7 +119,7 @@ export const repair: readonly Mutant[] = [
     breaks: "stores with the same keys count as equal regardless of their accepted ballots",
     rewrites: [
       {
-        file: "packages/replica/src/content/digest.ts",
+        file: "packages/replica/src/encoding/digest.ts",
         from: "    hash.number(counter);\n    hash.text(proposer);\n",
         to: "",
       },

@@ -72,13 +72,13 @@ export const roles: readonly Mutant[] = [
     breaks: "only the voters' clocks count, so two cannot outvote a wrong one",
     rewrites: [
       {
-        file: "packages/replica/src/rounds/wall-clocks.ts",
+        file: "packages/replica/src/peers/wall-clocks.ts",
         from: "membersOf(configuration).filter(",
         to: "membersOf(configuration).filter(({ role }) => role === undefined).filter(",
       },
     ],
     killer: byTest(
-      "packages/replica/src/rounds/witness-clock.test.ts",
+      "packages/replica/src/peers/witness-clock.test.ts",
       "forms a majority with one voter against another voter whose clock is off by",
     ),
   },

@@ -133,7 +133,7 @@ export const rounds: readonly Mutant[] = [
     breaks: "a response is counted for any attempt that is waiting for that store",
     rewrites: [
       {
-        file: "packages/replica/src/rounds/exchange.ts",
+        file: "packages/replica/src/peers/exchange.ts",
         from: "    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
         to: "    const latest = [...this.#pending.keys()].findLast((each) => this.#pending.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
       },

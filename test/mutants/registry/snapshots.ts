@@ -2,7 +2,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const rules = "packages/membership/src/backup-snapshot.ts";
 const modelTest = "packages/simulator/src/explorer/snapshots.test.ts";
-const replicaTest = "packages/replica/src/cuts/backup-snapshots.test.ts";
+const replicaTest = "packages/replica/src/backup/backup-snapshots.test.ts";
 
 /** Mutants of the snapshot that a backup is read from. */
 export const snapshots: readonly Mutant[] = [
@@ -67,7 +67,7 @@ export const snapshots: readonly Mutant[] = [
     breaks: "a backup reads the snapshot of only one member",
     rewrites: [
       {
-        file: "packages/replica/src/cuts/snapshot-reader.ts",
+        file: "packages/replica/src/backup/snapshot-reader.ts",
         from: "mergeSnapshotPages([toSnapshotPage(page), ...(await parts)])",
         to: "mergeSnapshotPages([toSnapshotPage(page)])",
       },
@@ -80,7 +80,7 @@ export const snapshots: readonly Mutant[] = [
     breaks: "rounds wait indefinitely for an unresponsive snapshotting store",
     rewrites: [
       {
-        file: "packages/replica/src/cuts/write-barrier.ts",
+        file: "packages/replica/src/backup/write-barrier.ts",
         from: "    this.#cancelAbandonTimer = clock.after(timeoutMs, () => this.#abandonSnapshot(adopted));\n",
         to: "",
       },
@@ -109,13 +109,13 @@ export const snapshots: readonly Mutant[] = [
     breaks: "a backup shares a snapshot that was proposed before the backup was requested",
     rewrites: [
       {
-        file: "packages/replica/src/cuts/snapshot-queue.ts",
+        file: "packages/replica/src/backup/snapshot-queue.ts",
         from: "this.#shareSnapshot(await this.#options.attempt(), requests);",
         to: "this.#shareSnapshot(await this.#options.attempt(), [...this.#waiting]);",
       },
     ],
     killer: byTest(
-      "packages/replica/src/cuts/concurrent-snapshots.test.ts",
+      "packages/replica/src/backup/concurrent-snapshots.test.ts",
       "a request never shares a snapshot that was proposed before the request arrived",
     ),
   },
@@ -125,13 +125,13 @@ export const snapshots: readonly Mutant[] = [
     breaks: "a snapshot counts as valid because its members have saved their data for a later snapshot",
     rewrites: [
       {
-        file: "packages/replica/src/cuts/snapshot-coordinator.ts",
+        file: "packages/replica/src/backup/snapshot-coordinator.ts",
         from: "    if (this.#options.currentConfiguration.configuration?.id !== next.id) throw preemptedError();\n",
         to: "",
       },
     ],
     killer: byTest(
-      "packages/replica/src/cuts/concurrent-snapshots.test.ts",
+      "packages/replica/src/backup/concurrent-snapshots.test.ts",
       "a snapshot is not confirmed by the store snapshots of a later epoch",
     ),
   },

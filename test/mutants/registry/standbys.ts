@@ -1,12 +1,12 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/services/src";
-const [content, directory] = [`${folder}/directory/content.ts`, `${folder}/directory/directory.ts`];
-const [identity, retirement] = [`${folder}/relay/identity.ts`, `${folder}/relay/retirement.ts`];
-const directoryTest = `${folder}/directory/directory.long.test.ts`;
-const registrationTest = `${folder}/relay/registration.test.ts`;
-const relayTest = `${folder}/relay/voter-proxy.test.ts`;
-const retirementTest = `${folder}/relay/retirement.test.ts`;
+const [content, directory] = [`${folder}/cluster/directory/content.ts`, `${folder}/cluster/directory/directory.ts`];
+const [identity, retirement] = [`${folder}/cluster/standby/identity.ts`, `${folder}/cluster/standby/retirement.ts`];
+const directoryTest = `${folder}/cluster/directory/directory.long.test.ts`;
+const registrationTest = `${folder}/cluster/standby/registration.test.ts`;
+const relayTest = `${folder}/cluster/standby/voter-proxy.test.ts`;
+const retirementTest = `${folder}/cluster/standby/retirement.test.ts`;
 
 /** Mutants of the standby directory, of request proxying, and of the return of a removed member. */
 export const standbys: readonly Mutant[] = [
@@ -47,7 +47,7 @@ export const standbys: readonly Mutant[] = [
     name: "relay-repeats-an-unknown-outcome",
     rule: "G2",
     breaks: "a proxied write whose outcome is unknown goes to a second voter, and is applied twice",
-    rewrites: [{ file: `${folder}/relay/voters.ts`, from: 'outcome === "not-applied" && ', to: "" }],
+    rewrites: [{ file: `${folder}/cluster/standby/voters.ts`, from: 'outcome === "not-applied" && ', to: "" }],
     killer: byTest(relayTest, "is not repeated after"),
   },
   {
@@ -63,7 +63,7 @@ export const standbys: readonly Mutant[] = [
     breaks: "the pending writes of a proxied session that fails are applied twice",
     rewrites: [
       {
-        file: `${folder}/relay/session.ts`,
+        file: `${folder}/cluster/standby/session.ts`,
         from: 'how.kind === "ok" ? { kind: "unsent" } : how',
         to: '{ kind: "unsent" }',
       },
@@ -131,7 +131,11 @@ export const standbys: readonly Mutant[] = [
     rule: "R27",
     breaks: "a token that a client registered for a voter's store has the rights of a node after `auth enable`",
     rewrites: [
-      { file: `${folder}/relay/registration.ts`, from: " && entry?.tokenHash === this.#ownTokenHash", to: "" },
+      {
+        file: `${folder}/cluster/standby/registration.ts`,
+        from: " && entry?.tokenHash === this.#ownTokenHash",
+        to: "",
+      },
     ],
     killer: byTest(registrationTest, "is revoked by the voter"),
   },

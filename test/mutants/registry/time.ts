@@ -98,13 +98,13 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is considered due by the local clock alone",
     rewrites: [
       {
-        file: "packages/replica/src/rounds/wall-clocks.ts",
+        file: "packages/replica/src/peers/wall-clocks.ts",
         from: "return this.#clusterTime(majorityTime);",
         to: "return this.#clock.wall?.() ?? this.#clusterTime(majorityTime);",
       },
     ],
     killer: byTest(
-      "packages/replica/src/rounds/wall-clocks.test.ts",
+      "packages/replica/src/peers/wall-clocks.test.ts",
       "R24: the cluster time is the time that a majority of the members' clocks has reached",
     ),
   },
@@ -114,13 +114,13 @@ export const time: readonly Mutant[] = [
     breaks: "a node that has just started picks one of two clocks, although a peer knows all three",
     rewrites: [
       {
-        file: "packages/replica/src/rounds/wall-clocks.ts",
+        file: "packages/replica/src/peers/wall-clocks.ts",
         from: "if (isUnsure && this.#agreed !== undefined)",
         to: "if (!isUnsure && this.#agreed !== undefined)",
       },
     ],
     killer: byTest(
-      "packages/replica/src/rounds/wall-clocks.test.ts",
+      "packages/replica/src/peers/wall-clocks.test.ts",
       "R24: a restarted node adopts the cluster time from a member that knows all clocks",
     ),
   },
@@ -136,7 +136,7 @@ export const time: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/services/src/machines/execute.test.ts",
+      "packages/services/src/actors/instances/execute.test.ts",
       "R24: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early",
     ),
   },
@@ -159,13 +159,13 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is mistaken for one that was set later under the same name",
     rewrites: [
       {
-        file: "packages/services/src/transitions/consume-work.ts",
+        file: "packages/services/src/actors/transitions/consume-work.ts",
         from: "return alarm !== undefined && isSameAlarm(alarm, expected) ?",
         to: "return alarm !== undefined && expected !== undefined ?",
       },
     ],
     killer: byTest(
-      "packages/services/src/alarms/fire.test.ts",
+      "packages/services/src/actors/alarms/fire.test.ts",
       "R24: an alarm fires once even if several nodes fire it concurrently",
     ),
   },
@@ -285,7 +285,7 @@ export const time: readonly Mutant[] = [
     breaks: "a transition runs although an alarm of its instance is due",
     rewrites: [
       {
-        file: "packages/services/src/machines/execute.ts",
+        file: "packages/services/src/actors/instances/execute.ts",
         from: "const dueBy = dueByOf(register);",
         to: "const dueBy = undefined;",
       },
@@ -298,12 +298,12 @@ export const time: readonly Mutant[] = [
     breaks: "a forwarded transition runs although an alarm is due",
     rewrites: [
       {
-        file: "packages/services/src/transitions/commands.ts",
+        file: "packages/services/src/actors/transitions/commands.ts",
         from: "unlessAlarmDue(change, dueBy)",
         to: "unlessAlarmDue(change, undefined)",
       },
     ],
-    killer: byTest("packages/services/src/alarms/catch-up.test.ts", "a forwarded transition"),
+    killer: byTest("packages/services/src/actors/alarms/catch-up.test.ts", "a forwarded transition"),
   },
   {
     name: "transaction-overtakes-alarm",
@@ -311,7 +311,7 @@ export const time: readonly Mutant[] = [
     breaks: "a transaction runs although an alarm is due",
     rewrites: [
       {
-        file: "packages/services/src/alarms/catch-up.ts",
+        file: "packages/services/src/actors/alarms/catch-up.ts",
         from: "if (due.size > 0) throw",
         to: "if (due.size < 0) throw",
       },
@@ -324,13 +324,13 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is identified by its operation alone, whichever attempt set it",
     rewrites: [
       {
-        file: "packages/services/src/transitions/tag.ts",
+        file: "packages/services/src/actors/transitions/tag.ts",
         from: '["set", "at", "transition", "input", "by"]',
         to: '["set"]',
       },
     ],
     killer: byTest(
-      "packages/services/src/alarms/fire.test.ts",
+      "packages/services/src/actors/alarms/fire.test.ts",
       "R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm",
     ),
   },
@@ -369,13 +369,13 @@ export const time: readonly Mutant[] = [
     breaks: "an older version of a machine changes a state that a newer one wrote",
     rewrites: [
       {
-        file: "packages/services/src/transitions/inline.ts",
+        file: "packages/services/src/actors/transitions/inline.ts",
         from: "if (written > version) return",
         to: "if (written > version + 1_000) return",
       },
     ],
     killer: byTest(
-      "packages/services/src/transitions/inline.test.ts",
+      "packages/services/src/actors/transitions/inline.test.ts",
       "R30: migrates a state that an earlier version wrote, and does not change one that a newer version wrote",
     ),
   },

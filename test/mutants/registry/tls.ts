@@ -34,7 +34,9 @@ export const tls: readonly Mutant[] = [
     name: "client-called-a-node",
     rule: "R27",
     breaks: "any certificate from an authority that nodes and clients share is treated as a node's certificate",
-    rewrites: [{ file: "apps/node/src/net/tls/verify-caller.ts", from: "if (lack !== undefined)", to: 'if (lack === "")' }],
+    rewrites: [
+      { file: "apps/node/src/net/tls/verify-caller.ts", from: "if (lack !== undefined)", to: 'if (lack === "")' },
+    ],
     killer: nodesOnly,
   },
   {

@@ -16,7 +16,7 @@ export const transactions: readonly Mutant[] = [
         to: "return lock === undefined || lock.home !== undefined ?",
       },
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
@@ -34,7 +34,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
@@ -117,7 +117,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "a deleted key is garbage collected although it has a lock or commit record",
     rewrites: [
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: "if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;",
         to: "if (hasFlag(format, taggedFlag)) return false;",
       },
@@ -162,12 +162,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "a listing returns a key's value from before a committed transaction",
     rewrites: [
       {
-        file: "packages/replica/src/listing/lister.ts",
+        file: "packages/replica/src/list/lister.ts",
         from: "    if (content.transactionState?.lock !== undefined) return undefined;\n",
         to: "",
       },
       {
-        file: "packages/replica/src/content/envelope.ts",
+        file: "packages/replica/src/encoding/envelope.ts",
         from: '  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },

@@ -13,7 +13,11 @@ export const truncation: readonly Mutant[] = [
     rule: "T1",
     breaks: "`since` is derived from the retained configuration entries, so that truncation makes reads rewrite keys",
     rewrites: [
-      { file: "packages/membership/src/backup-snapshot.ts", from: "  if (last.since !== undefined) return last.since;\n", to: "" },
+      {
+        file: "packages/membership/src/backup-snapshot.ts",
+        from: "  if (last.since !== undefined) return last.since;\n",
+        to: "",
+      },
     ],
     killer: byTest(absence, "reads a key without rewriting it"),
   },
@@ -43,7 +47,7 @@ export const truncation: readonly Mutant[] = [
     breaks: "a restart forgets the stored retirement",
     rewrites: [
       {
-        file: "packages/replica/src/content/durable-state.ts",
+        file: "packages/replica/src/encoding/durable-state.ts",
         from: "      ...(identity.retired === undefined ? {} : { retired: identity.retired }),\n",
         to: "",
       },
@@ -72,7 +76,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T3",
     breaks: "a rescue reads a store that was removed and added again",
     rewrites: [
-      { file: "packages/replica/src/archive/survey.ts", from: " || wasRemoved(state, configuration)", to: "" },
+      { file: "packages/replica/src/restore/survey.ts", from: " || wasRemoved(state, configuration)", to: "" },
     ],
     killer: byTest(steps, "is simulated by disaster recovery, which excludes a store that the jump would retire"),
   },

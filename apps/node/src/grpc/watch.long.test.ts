@@ -4,7 +4,7 @@ import { type WatchCreate, type WatchRequest, type WatchResponseReceived, client
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { execute } from "@quorate/services/machines/execute";
+import { execute } from "@quorate/services/actors/instances/execute";
 import { putKey } from "@quorate/services/kv/kv";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";

@@ -1,5 +1,5 @@
 import { Validator } from "@seriousme/openapi-schema-validator";
-import { encodeFailure } from "@quorate/services/failures/content";
+import { encodeFailure } from "@quorate/services/actors/failures/content";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { problemSchema } from "./problem.ts";

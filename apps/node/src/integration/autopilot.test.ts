@@ -1,5 +1,5 @@
 import { connect } from "@quorate/client";
-import { Autopilot } from "@quorate/services/autopilot/autopilot";
+import { Autopilot } from "@quorate/services/cluster/autopilot/autopilot";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";

@@ -1,7 +1,7 @@
 import { connectWith } from "@quorate/client/local";
 import { services } from "@quorate/protos/contract";
 import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
-import type { CallEvents } from "@quorate/services/relay/port";
+import type { CallEvents } from "@quorate/services/cluster/standby/port";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { readHolder } from "@quorate/services/leases/lock";
 import { describe, expect, it, onTestFinished, vi } from "vitest";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@quorate/services/testing/platform.test-support";
-import { FailureLog } from "@quorate/services/transitions/failure-log";
+import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
 import { openMachines } from "./hosted-machines.ts";

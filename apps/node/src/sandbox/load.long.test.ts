@@ -30,7 +30,8 @@ const load = async (...files: string[]): Promise<Loaded | undefined> => (await l
 /** Loads each set of files in a child process, because the test runner resolves modules differently. */
 async function loadEach(deployments: readonly (readonly string[])[]): Promise<readonly Loaded[]> {
   const loader = new URL("./load.ts", import.meta.url).href;
-  const fingerprint = new URL("../../../../packages/services/src/transitions/fingerprint.ts", import.meta.url).href;
+  const fingerprint = new URL("../../../../packages/services/src/actors/transitions/fingerprint.ts", import.meta.url)
+    .href;
   const script = `
     import { loadMachines } from ${JSON.stringify(loader)};
     import { fingerprintOf } from ${JSON.stringify(fingerprint)};

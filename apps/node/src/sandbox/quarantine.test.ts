@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Step } from "@quorate/services/transitions/job";
+import type { Step } from "@quorate/services/actors/transitions/job";
 import { Quarantine, type TransitionAttempt } from "./quarantine.ts";
 
 function attemptOf(input: string, state: string): TransitionAttempt {

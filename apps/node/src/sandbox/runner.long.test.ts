@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { type Logger, pino } from "pino";
 import { beforeAll, describe, expect, it } from "vitest";
-import { FailureLog } from "@quorate/services/transitions/failure-log";
+import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { Runner, type Subject } from "./runner.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 

@@ -2,7 +2,14 @@ import type { ChangeEvent, ChangeResult, Effect } from "../change.ts";
 import { type ChangeState, stepName } from "./change-state.ts";
 import { type Configuration, type ConfigurationEntry, type Member, type NodeId } from "../configuration.ts";
 import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordinator.ts";
-import { type FakeCluster, cluster, configurationIds, limits, member, changeRequest } from "./fake-cluster.test-support.ts";
+import {
+  type FakeCluster,
+  cluster,
+  configurationIds,
+  limits,
+  member,
+  changeRequest,
+} from "./fake-cluster.test-support.ts";
 
 const stepsMax = 5_000;
 

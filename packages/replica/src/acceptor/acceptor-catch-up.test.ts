@@ -1,9 +1,9 @@
 import { absurdJump, zeroBallot } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, changeTo, cluster, memberOf, startMember } from "../test-support/acceptor.test-support.ts";
-import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import { configurationKey } from "../content/keys.ts";
+import { configurationKey } from "../encoding/keys.ts";
 
 // Tests R5, R7 and R18 on a single store, as the source and as the target of a catch-up.
 

@@ -8,10 +8,10 @@ import {
   memberOf,
   startMember,
 } from "../test-support/acceptor.test-support.ts";
-import { identityMeta, readDurableState } from "../content/durable-state.ts";
-import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { identityMeta, readDurableState } from "../encoding/durable-state.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import { configurationKey } from "../content/keys.ts";
+import { configurationKey } from "../encoding/keys.ts";
 
 // Tests R14 on a single store: which registers it removes, when, and how it raises its floor.
 

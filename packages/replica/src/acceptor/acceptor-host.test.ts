@@ -10,7 +10,7 @@ import {
   startMember,
 } from "../test-support/acceptor.test-support.ts";
 import type { ControlBody, FencedBody } from "../api/frame.ts";
-import { configurationKey } from "../content/keys.ts";
+import { configurationKey } from "../encoding/keys.ts";
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 const prepare = (key: string, counter: number, epoch = 1): FencedBody => ({

@@ -2,14 +2,14 @@ import { type Configuration, type Copies, type ConfigurationEntry, findMember } 
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
 import { adopt, handleFormatLevel, reserve } from "./adoption.ts";
 import type { Ballots } from "./ballots.ts";
-import { type DurableState, type Identity, adoptedConfiguration, identityMeta } from "../content/durable-state.ts";
+import { type DurableState, type Identity, adoptedConfiguration, identityMeta } from "../encoding/durable-state.ts";
 import { OperationError } from "../api/error.ts";
 import { Fence } from "./fence.ts";
 import { type RepairResult, applyRepairCopies } from "./copies.ts";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Sighting } from "../api/frame.ts";
-import { isReserved } from "../content/keys.ts";
-import { Deletions } from "../ranges/deletions.ts";
-import { RangeCache } from "../ranges/range-cache.ts";
+import { isReserved } from "../encoding/keys.ts";
+import { Deletions } from "../cache/ranges/deletions.ts";
+import { RangeCache } from "../cache/ranges/range-cache.ts";
 import type { StartHistory } from "./start-history.ts";
 import type { AcceptorStore, Clock, Observer, StoreHead } from "../api/ports.ts";
 import { serveFromStore } from "./store-requests.ts";

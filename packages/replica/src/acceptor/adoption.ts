@@ -18,7 +18,7 @@ import {
   historyEntryMeta,
   historyEntryName,
   stageOf,
-} from "../content/durable-state.ts";
+} from "../encoding/durable-state.ts";
 import type { ResponseBody, ControlBody } from "../api/frame.ts";
 import { type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./reporters.ts";
 import type { PendingBatch } from "./pending-batch.ts";

@@ -10,7 +10,7 @@ import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { ResponseBody } from "../api/frame.ts";
 import type { StoreSnapshot } from "../api/ports.ts";
-import { reservedEnd } from "../content/keys.ts";
+import { reservedEnd } from "../encoding/keys.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { type BackupRequest, BackupSnapshots, openSnapshotsMax } from "./backup-snapshots.ts";
 

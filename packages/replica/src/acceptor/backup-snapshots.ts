@@ -2,7 +2,7 @@ import { type Configuration, snapshotStoresOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";
-import { scanRange } from "../ranges/range-scan.ts";
+import { scanRange } from "../cache/ranges/range-scan.ts";
 import { skipReservedKeys } from "./store-requests.ts";
 import type { Vote } from "./vote.ts";
 

@@ -1,8 +1,8 @@
 import type { Ballot } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, cluster, startMember } from "../test-support/acceptor.test-support.ts";
-import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import { configurationKey } from "../content/keys.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
+import { configurationKey } from "../encoding/keys.ts";
 
 // Tests how a store applies the values that repair copies from another member (R29).
 

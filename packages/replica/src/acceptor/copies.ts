@@ -1,8 +1,8 @@
 import type { Configuration, Copies } from "@quorate/membership";
 import { type Ballot, accept, compareBallots, fill, isAbsent, zeroBallot } from "@quorate/synod";
-import { isTombstone } from "../content/envelope.ts";
+import { isTombstone } from "../encoding/envelope.ts";
 import type { ResponseBody } from "../api/frame.ts";
-import { isReserved } from "../content/keys.ts";
+import { isReserved } from "../encoding/keys.ts";
 import { type Reporters, checkBallotCounter } from "./reporters.ts";
 import type { PendingBatch } from "./pending-batch.ts";
 

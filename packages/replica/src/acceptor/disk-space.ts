@@ -1,7 +1,7 @@
 import { type Ballot, type Quorum, type StoreId, isQuorum, sameBallot } from "@quorate/synod";
-import { decodeContent, hasTransactionState } from "../content/envelope.ts";
+import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
 import { type ControlBody, type FencedBody, type Rejection, requestKinds } from "../api/frame.ts";
-import { isReserved } from "../content/keys.ts";
+import { isReserved } from "../encoding/keys.ts";
 import type { FreeSpace } from "../api/ports.ts";
 import type { PendingBatch } from "./pending-batch.ts";
 

@@ -9,8 +9,8 @@ import {
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
-import type { DurableState } from "../content/durable-state.ts";
-import { configurationKey } from "../content/keys.ts";
+import type { DurableState } from "../encoding/durable-state.ts";
+import { configurationKey } from "../encoding/keys.ts";
 import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
 import { Fence } from "./fence.ts";
 

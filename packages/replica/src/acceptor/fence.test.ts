@@ -2,7 +2,7 @@ import type { ConfigurationEntry } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { ballotOf, changeTo, cluster, growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
-import type { DurableState, Identity } from "../content/durable-state.ts";
+import type { DurableState, Identity } from "../encoding/durable-state.ts";
 import { Fence } from "./fence.ts";
 import type { ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
 

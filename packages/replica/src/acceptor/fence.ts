@@ -6,9 +6,9 @@ import {
   findMember,
   newestLevel,
 } from "@quorate/membership";
-import { type DurableState, adoptedConfiguration, stageOf } from "../content/durable-state.ts";
+import { type DurableState, adoptedConfiguration, stageOf } from "../encoding/durable-state.ts";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Rejection } from "../api/frame.ts";
-import { configurationKey } from "../content/keys.ts";
+import { configurationKey } from "../encoding/keys.ts";
 
 /** The base version of frames and records. Nodes with different versions cannot be in one cluster. */
 export const formatVersion = 2;

@@ -1,5 +1,5 @@
 import { type Ballot, type Register, type Slot, assert, sameBallot } from "@quorate/synod";
-import { type MetaEntry, floorMeta } from "../content/durable-state.ts";
+import { type MetaEntry, floorMeta } from "../encoding/durable-state.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
 

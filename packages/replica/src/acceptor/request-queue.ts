@@ -1,6 +1,6 @@
 import type { Register } from "@quorate/synod";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
-import { configurationKey } from "../content/keys.ts";
+import { configurationKey } from "../encoding/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
 import type { PendingBatch } from "./pending-batch.ts";

@@ -1,6 +1,6 @@
 import { type Configuration, findMember } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { type MetaEntry, seenMeta } from "../content/durable-state.ts";
+import { type MetaEntry, seenMeta } from "../encoding/durable-state.ts";
 import type { Sighting } from "../api/frame.ts";
 import { mayShareStart, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";

@@ -1,10 +1,10 @@
 import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
-import { newId } from "../content/ids.ts";
+import { newId } from "../encoding/ids.ts";
 import { StartHistory } from "./start-history.ts";
 import type { MetaName } from "../api/ports.ts";
-import { decodeText } from "../content/text.ts";
+import { decodeText } from "../encoding/text.ts";
 
 const seed = Number(process.env["SEED"]);
 console.info(`opening tests: SEED=${seed}`);

@@ -1,7 +1,7 @@
 import { type ProposerId, assert } from "@quorate/synod";
-import type { MetaEntry } from "../content/durable-state.ts";
+import type { MetaEntry } from "../encoding/durable-state.ts";
 import type { MetaName, StoreHead } from "../api/ports.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** One start of the store: the process id or its prefix, and the last batch found on disk. */
 interface Start {

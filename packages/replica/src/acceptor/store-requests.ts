@@ -1,11 +1,11 @@
 import type { Ballot } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import { compareKeys, isWithin, reservedEnd } from "../content/keys.ts";
-import { toScanPage } from "../content/pages.ts";
+import { compareKeys, isWithin, reservedEnd } from "../encoding/keys.ts";
+import { toScanPage } from "../encoding/pages.ts";
 import type { AcceptorStore, StorePage } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
-import { digestOf } from "../content/digest.ts";
-import { type StoreRanges, scanRange } from "../ranges/range-scan.ts";
+import { digestOf } from "../encoding/digest.ts";
+import { type StoreRanges, scanRange } from "../cache/ranges/range-scan.ts";
 import type { RegisterBody } from "./vote.ts";
 
 /** The requests that are served from the store, once all earlier steps are durable. */

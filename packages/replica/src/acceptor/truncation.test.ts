@@ -14,10 +14,10 @@ import {
 } from "@quorate/membership";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { surveyStores } from "../archive/survey.ts";
+import { surveyStores } from "../restore/survey.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../content/durable-state.ts";
-import { configurationKey } from "../content/keys.ts";
+import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../encoding/durable-state.ts";
+import { configurationKey } from "../encoding/keys.ts";
 import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
 import { adopt } from "./adoption.ts";
 import { Ballots } from "./ballots.ts";

@@ -12,11 +12,11 @@ import {
   unreachable,
   zeroBallot,
 } from "@quorate/synod";
-import { encodeConfiguration } from "../content/configuration-codec.ts";
+import { encodeConfiguration } from "../encoding/configuration-codec.ts";
 import type { ResponseBody, ControlBody, FencedBody, Rejection } from "../api/frame.ts";
-import { isTombstone } from "../content/envelope.ts";
+import { isTombstone } from "../encoding/envelope.ts";
 import { storeCatchUpCopies } from "./copies.ts";
-import { configurationKey, isReserved } from "../content/keys.ts";
+import { configurationKey, isReserved } from "../encoding/keys.ts";
 import { type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./reporters.ts";
 import type { PendingBatch } from "./pending-batch.ts";
 

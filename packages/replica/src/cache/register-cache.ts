@@ -1,8 +1,8 @@
 import type { Register } from "@quorate/synod";
-import { ByteReader, ByteWriter } from "../content/bytes.ts";
+import { ByteReader, ByteWriter } from "../encoding/bytes.ts";
 import { ClockCache } from "./clock-cache.ts";
 import { PackedMap, entryBytesMax } from "./packed-map.ts";
-import { copyOf } from "../content/slab.ts";
+import { copyOf } from "../encoding/slab.ts";
 
 /**
  * The measured overhead of a cached register in bytes, excluding its key and value: its objects, map entry and buffer

@@ -11,13 +11,13 @@ import {
 } from "@quorate/synod";
 import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
-import type { Exchange } from "../rounds/exchange.ts";
+import type { Exchange } from "../peers/exchange.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
-import type { Peers } from "../rounds/peers.ts";
+import type { Peers } from "../peers/peers.ts";
 import type { Clock } from "../api/ports.ts";
 import { SharedKeyDetector } from "./shared-key-detector.ts";
 import { type ForwardTimeouts, isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";

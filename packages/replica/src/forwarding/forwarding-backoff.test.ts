@@ -2,7 +2,7 @@ import type { Ballot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { changeTo } from "../test-support/acceptor.test-support.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import { encodeEnvelope } from "../content/envelope.ts";
+import { encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, RequestBody } from "../api/frame.ts";
 import { type Forwarding, processOf, startForwarding } from "./forwarding.test-support.ts";
 import { append, rivalEnvelope } from "../proposer/proposer.test-support.ts";

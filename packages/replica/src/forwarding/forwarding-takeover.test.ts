@@ -1,7 +1,7 @@
 import { zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import type { Envelope } from "../content/envelope.ts";
+import type { Envelope } from "../encoding/envelope.ts";
 import {
   type Forwarding,
   attemptedReply,
@@ -11,7 +11,7 @@ import {
 } from "./forwarding.test-support.ts";
 import { accepted, promised, proposalOf, rivalBallot, rivalEnvelope } from "../proposer/proposer.test-support.ts";
 import type { Sent } from "../test-support/scripted.test-support.ts";
-import { encodeText } from "../content/text.ts";
+import { encodeText } from "../encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {

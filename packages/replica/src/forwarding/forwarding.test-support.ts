@@ -2,13 +2,13 @@ import type { Member } from "@quorate/membership";
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import type { Applied, Change } from "../api/change.ts";
 import type { Command, Commands } from "../api/command.ts";
-import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { OperationError } from "../api/error.ts";
 import type { ResponseBody, ForwardBody, ForwardReply } from "../api/frame.ts";
 import { append, promised } from "../proposer/proposer.test-support.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** Returns the process id of a scripted peer. */
 export const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as ProposerId;

@@ -9,7 +9,7 @@ import {
   startForwarding,
 } from "./forwarding.test-support.ts";
 import { accepted, promised } from "../proposer/proposer.test-support.ts";
-import { decodeText } from "../content/text.ts";
+import { decodeText } from "../encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {

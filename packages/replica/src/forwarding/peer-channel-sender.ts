@@ -3,8 +3,8 @@ import type { Ballot, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { PeerChannel } from "../api/peer-channel.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Exchange } from "../rounds/exchange.ts";
-import type { Peers } from "../rounds/peers.ts";
+import type { Exchange } from "../peers/exchange.ts";
+import type { Peers } from "../peers/peers.ts";
 import { isNear } from "./preference.ts";
 
 export interface PeerChannelSenderOptions {

@@ -1,8 +1,8 @@
 import { findMember } from "@quorate/membership";
 import { type Ballot, sameBallot } from "@quorate/synod";
-import type { Exchange } from "../rounds/exchange.ts";
+import type { Exchange } from "../peers/exchange.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Peers } from "../rounds/peers.ts";
+import type { Peers } from "../peers/peers.ts";
 import type { Clock } from "../api/ports.ts";
 import { forwardTimeoutsOf } from "./preference.ts";
 

@@ -1,7 +1,7 @@
 import { type Configuration, type Member, votersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
-import type { Peers } from "../rounds/peers.ts";
+import type { Peers } from "../peers/peers.ts";
 
 /** The round-trip time up to which it makes no difference to clients which of two nodes applies their operations. */
 const closeMs = 2;

@@ -1,7 +1,7 @@
 import { type Ballot, zeroBallot } from "@quorate/synod";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, memberOf } from "../test-support/acceptor.test-support.ts";
-import { type Envelope, emptyEnvelope } from "../content/envelope.ts";
+import { type Envelope, emptyEnvelope } from "../encoding/envelope.ts";
 import { CopyRounds } from "./copy-rounds.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";

@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
-import type { Exchange } from "../rounds/exchange.ts";
+import type { Exchange } from "../peers/exchange.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 import type { Clock } from "../api/ports.ts";

@@ -15,13 +15,13 @@ import {
 } from "@quorate/membership";
 import { type StoreId, assert, unanimityOf } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import type { Context, Exchange } from "../rounds/exchange.ts";
-import { stageOf } from "../content/durable-state.ts";
+import type { Context, Exchange } from "../peers/exchange.ts";
+import { stageOf } from "../encoding/durable-state.ts";
 import { missingEntries } from "../acceptor/fence.ts";
 import type { Frame, Rejection } from "../api/frame.ts";
-import type { QuorumContext } from "../rounds/phase.ts";
+import type { QuorumContext } from "../peers/phase.ts";
 import type { Clock } from "../api/ports.ts";
-import { SnapshotGate } from "../rounds/snapshot-gate.ts";
+import { SnapshotGate } from "../peers/snapshot-gate.ts";
 
 /** The minimum interval between two sends of the configuration history to a lagging member. */
 const historyResendMs = 100;

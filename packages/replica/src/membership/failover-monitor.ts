@@ -19,9 +19,9 @@ import {
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
-import { configurationKey } from "../content/keys.ts";
-import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
-import type { Peers } from "../rounds/peers.ts";
+import { configurationKey } from "../encoding/keys.ts";
+import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
+import type { Peers } from "../peers/peers.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import type { Reconfigurations } from "./reconfigurations.ts";

@@ -1,7 +1,7 @@
 import type { Role } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import type { FreeSpace } from "../api/ports.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import {
   type WitnessCluster,

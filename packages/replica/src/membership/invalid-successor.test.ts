@@ -3,7 +3,7 @@ import { absurdJump } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ballotOf, changeTo, memberOf } from "../test-support/acceptor.test-support.ts";
 import type { ResponseBody } from "../api/frame.ts";
-import { configurationKey } from "../content/keys.ts";
+import { configurationKey } from "../encoding/keys.ts";
 import { type ScriptedMember, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 let node: ScriptedMember;

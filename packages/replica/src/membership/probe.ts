@@ -1,7 +1,7 @@
 import type { ProbeResponse } from "@quorate/membership";
 import type { Clock } from "../api/ports.ts";
-import type { Exchange } from "../rounds/exchange.ts";
-import type { Peers } from "../rounds/peers.ts";
+import type { Exchange } from "../peers/exchange.ts";
+import type { Peers } from "../peers/peers.ts";
 
 /** A probe names no cluster, so that a blank store or a store of another cluster answers it too. */
 const anyCluster = { cluster: "", epoch: 0, configuration: "" };

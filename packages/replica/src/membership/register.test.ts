@@ -3,7 +3,7 @@ import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { growthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { Ballots } from "../acceptor/ballots.ts";
-import { decodeConfiguration, encodeConfiguration } from "../content/configuration-codec.ts";
+import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
 import { ConfigurationRegister } from "./register.ts";
 
 const { first, last } = growthHistory([memberOf("a"), memberOf("b")]);

@@ -1,10 +1,10 @@
 import type { Configuration, ConfigurationId, ConfigurationEntry } from "@quorate/membership";
 import { assert } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { decodeConfiguration, encodeConfiguration } from "../content/configuration-codec.ts";
+import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
-import { configurationKey } from "../content/keys.ts";
-import type { Rounds } from "../rounds/rounds.ts";
+import { configurationKey } from "../encoding/keys.ts";
+import type { Rounds } from "../peers/rounds.ts";
 
 /** The outcome of a round on the configuration register. */
 export type RegisterResult =

@@ -7,8 +7,8 @@ import {
   registerQuorum,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
-import type { Context, Exchange } from "../rounds/exchange.ts";
-import { configurationKey } from "../content/keys.ts";
+import type { Context, Exchange } from "../peers/exchange.ts";
+import { configurationKey } from "../encoding/keys.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** The retry interval for members that have not answered. */

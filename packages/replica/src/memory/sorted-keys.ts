@@ -1,5 +1,5 @@
-import { compareKeys } from "../content/keys.ts";
-import { findFirstIndex } from "../content/search.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { findFirstIndex } from "../encoding/search.ts";
 
 /** Longer runs are split, so that an insertion moves at most this many keys. */
 const runMax = 512;

@@ -2,7 +2,7 @@ import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { type Bounded, boundChange, unwrapResult } from "./bounded-change.ts";
 import type { Applied, Change } from "../api/change.ts";
-import { type Envelope, emptyEnvelope } from "../content/envelope.ts";
+import { type Envelope, emptyEnvelope } from "../encoding/envelope.ts";
 import { type QueuedOperation, applyOperations } from "./operation.ts";
 
 const origin = "origin-a" as ProposerId;

@@ -4,7 +4,7 @@ import type { Command, Commands } from "../api/command.ts";
 import type { Frame } from "../api/frame.ts";
 import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 

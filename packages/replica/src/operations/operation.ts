@@ -1,6 +1,6 @@
 import { type Ballot, type ProposerId, ballotBefore, sameBallot } from "@quorate/synod";
 import type { Applied, Change, Decision } from "../api/change.ts";
-import type { Lock, TransactionState, Position, Write } from "../content/transaction-state.ts";
+import type { Lock, TransactionState, Position, Write } from "../encoding/transaction-state.ts";
 import {
   type Envelope,
   absentEnvelope,
@@ -8,7 +8,7 @@ import {
   presenceOf,
   recordApplied,
   revisionOf,
-} from "../content/envelope.ts";
+} from "../encoding/envelope.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 
 /** A round that carried an operation. */

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Change, Current } from "../api/change.ts";
 import { append } from "../proposer/proposer.test-support.ts";
-import { decodeText } from "../content/text.ts";
+import { decodeText } from "../encoding/text.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 

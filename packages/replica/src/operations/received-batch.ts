@@ -2,7 +2,7 @@ import type { ConfigurationId } from "@quorate/membership";
 import { type Ballot, type ProposerId, compareBallots, maxBallot, zeroBallot } from "@quorate/synod";
 import type { Bounded } from "./bounded-change.ts";
 import type { Change } from "../api/change.ts";
-import { type Envelope, type Presence, currentOf, presenceOf, recordApplied } from "../content/envelope.ts";
+import { type Envelope, type Presence, currentOf, presenceOf, recordApplied } from "../encoding/envelope.ts";
 import type { ForwardReply, ForwardedResult, ForwardedOutput } from "../api/frame.ts";
 import { toApplied, applyWrite } from "./operation.ts";
 import { PendingDecision } from "../api/pending-decision.ts";

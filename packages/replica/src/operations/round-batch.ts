@@ -1,6 +1,6 @@
 import type { Ballot } from "@quorate/synod";
 import { type ReceivedBatch, type BatchStep, applyReceivedBatches } from "./received-batch.ts";
-import type { Envelope } from "../content/envelope.ts";
+import type { Envelope } from "../encoding/envelope.ts";
 import type { Operation } from "./key-queue.ts";
 import { type OperationsResult, applyOperations } from "./operation.ts";
 import { type PendingDecision, precomputeQueuedChanges } from "../api/pending-decision.ts";

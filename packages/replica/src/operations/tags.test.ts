@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from "vitest";
-import { encodeText } from "../content/text.ts";
+import { encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 

@@ -2,7 +2,7 @@ import { ballotBefore } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Change } from "../api/change.ts";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import type { Envelope } from "../content/envelope.ts";
+import type { Envelope } from "../encoding/envelope.ts";
 import {
   type ScriptedProposer,
   type PendingAppend,

@@ -6,7 +6,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/received-batch.ts";
 import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
-import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { decodeEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { DominantOwner } from "./dominant-owner.ts";
 import { speculate } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
@@ -20,10 +20,10 @@ import {
   withdrawAll,
 } from "../operations/key-queue.ts";
 import { PendingTransactionStep } from "../operations/operation.ts";
-import type { QuorumContext, InTime } from "../rounds/phase.ts";
+import type { QuorumContext, InTime } from "../peers/phase.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
-import type { Rounds } from "../rounds/rounds.ts";
+import type { Rounds } from "../peers/rounds.ts";
 import type { Settlement } from "./settlement.ts";
 import type { PendingDecision } from "../api/pending-decision.ts";
 

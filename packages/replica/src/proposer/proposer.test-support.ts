@@ -1,11 +1,11 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import type { Applied, Change } from "../api/change.ts";
-import { type Envelope, decodeEnvelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { type Envelope, decodeEnvelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { OperationError } from "../api/error.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** Returns a ballot of a competing proposer. */
 export const rivalBallot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });

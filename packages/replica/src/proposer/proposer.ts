@@ -6,7 +6,7 @@ import type { Applied, Change, Current } from "../api/change.ts";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { DominantOwner } from "./dominant-owner.ts";
 import { OperationError } from "../api/error.ts";
-import { ChurnMap } from "../content/churn-map.ts";
+import { ChurnMap } from "../encoding/churn-map.ts";
 import type { Forwarder, Owner, ForwardedBatch } from "../forwarding/forwarder.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import {
@@ -26,7 +26,7 @@ import { type KeyRoundsOptions, type OperationCounter, KeyRounds } from "./key-r
 import type { Clock, Observer, Random } from "../api/ports.ts";
 import type { PromiseCache } from "./promise-cache.ts";
 import type { LockedBy, WaitingTransactionStep } from "../operations/operation.ts";
-import type { Rounds } from "../rounds/rounds.ts";
+import type { Rounds } from "../peers/rounds.ts";
 import { Settlement } from "./settlement.ts";
 
 export interface ProposerLimits extends BackoffLimits {

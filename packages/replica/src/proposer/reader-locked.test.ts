@@ -2,7 +2,7 @@ import { type ProposerId, type StoreId, quorumOf } from "@quorate/synod";
 import { expect, it } from "vitest";
 import type { Delays, SlowOperation } from "../api/delays.ts";
 import type { ReplicaEvent } from "../api/ports.ts";
-import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Reader } from "./reader.ts";
 

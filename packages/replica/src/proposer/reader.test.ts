@@ -1,6 +1,6 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type Envelope, emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { OperationError } from "../api/error.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { type ScriptedMember, startScriptedMember } from "../test-support/scripted.test-support.ts";

@@ -2,15 +2,15 @@ import { type ReadVerdict, type StoreId, isQuorum } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
 import { type Delays, reportSlowOperation } from "../api/delays.ts";
-import { type Content, currentOf, decodeContent } from "../content/envelope.ts";
+import { type Content, currentOf, decodeContent } from "../encoding/envelope.ts";
 import { OperationError } from "../api/error.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
-import type { InTime } from "../rounds/phase.ts";
-import type { ReadOptions, Rounds } from "../rounds/rounds.ts";
-import { copyForCaller } from "../content/slab.ts";
-import type { Lock } from "../content/transaction-state.ts";
+import type { InTime } from "../peers/phase.ts";
+import type { ReadOptions, Rounds } from "../peers/rounds.ts";
+import { copyForCaller } from "../encoding/slab.ts";
+import type { Lock } from "../encoding/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
 
 export interface ReaderOptions {
@@ -98,9 +98,7 @@ export class Reader {
     const { host, rounds, currentConfiguration } = this.#options;
     const cached = host.cachedRegisterOf(key);
     const options =
-      onResponse === undefined
-        ? { deadline, cached }
-        : { deadline, cached, needsAllMembers: true, onResponse };
+      onResponse === undefined ? { deadline, cached } : { deadline, cached, needsAllMembers: true, onResponse };
     return rounds.read(currentConfiguration.dataQuorumContext(), key, options);
   }
 

@@ -1,6 +1,6 @@
 import type { Clock } from "../api/ports.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
-import { currentOf } from "../content/envelope.ts";
+import { currentOf } from "../encoding/envelope.ts";
 import type { Batch } from "../operations/round-batch.ts";
 import type { KeyQueue } from "../operations/key-queue.ts";
 

@@ -1,6 +1,6 @@
 import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type StoreId, compareBallots } from "@quorate/synod";
-import { compareKeys, isWithin } from "../content/keys.ts";
+import { compareKeys, isWithin } from "../encoding/keys.ts";
 import type { StorePage } from "../api/ports.ts";
 import { type MissingRegister, differenceOf } from "./difference.ts";
 

@@ -1,7 +1,7 @@
 import { type Register, zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
-import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { differenceOf } from "./difference.ts";
 
 const live = Uint8Array.of(1);

@@ -1,8 +1,8 @@
 import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type Register, compareBallots, isZeroBallot, zeroBallot } from "@quorate/synod";
-import { compareKeys, isWithin } from "../content/keys.ts";
+import { compareKeys, isWithin } from "../encoding/keys.ts";
 import type { StorePage } from "../api/ports.ts";
-import { isLive } from "../content/digest.ts";
+import { isLive } from "../encoding/digest.ts";
 
 /** A register that another store accepted at a higher ballot, or that this store does not have. */
 export interface MissingRegister {

@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import { type StoreId, compareBallots } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import type { Context } from "../rounds/exchange.ts";
+import type { Context } from "../peers/exchange.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { RepairRequests } from "./requests.ts";

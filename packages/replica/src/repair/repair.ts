@@ -1,11 +1,11 @@
 import { type Member, suspendedIn } from "@quorate/membership";
 import { type ProposerId, type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import type { Exchange } from "../rounds/exchange.ts";
+import type { Exchange } from "../peers/exchange.ts";
 import type { Frame } from "../api/frame.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import { reservedEnd } from "../content/keys.ts";
-import type { QuorumContext } from "../rounds/phase.ts";
+import { reservedEnd } from "../encoding/keys.ts";
+import type { QuorumContext } from "../peers/phase.ts";
 import type { AcceptorStore, Clock, Failpoint } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { RepairRate } from "../api/replica.ts";

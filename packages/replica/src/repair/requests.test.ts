@@ -2,7 +2,7 @@ import type { Member, NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
-import type { Context } from "../rounds/exchange.ts";
+import type { Context } from "../peers/exchange.ts";
 import { RepairRequests } from "./requests.ts";
 
 const member: Member = { node: "n2" as NodeId, store: "s2" as StoreId, address: "http://n2" };

@@ -1,10 +1,10 @@
 import type { Copies, Member } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
-import type { Context, Exchange } from "../rounds/exchange.ts";
+import type { Context, Exchange } from "../peers/exchange.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
-import { digestOf } from "../content/digest.ts";
+import { digestOf } from "../encoding/digest.ts";
 import type { PeerComparison, LocalRange } from "./anti-entropy-pass.ts";
 
 /**

@@ -14,7 +14,7 @@ import { AcceptorHost, type AcceptorHostOptions } from "../acceptor/acceptor-hos
 import { Ballots } from "../acceptor/ballots.ts";
 import { readStore } from "../core.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
-import { AcceptPublisher } from "../learning/accept-publisher.ts";
+import { AcceptPublisher } from "../watch/accept-publisher.ts";
 import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import type { AcceptorStore, ReplicaEvent, StoreBatch } from "../api/ports.ts";

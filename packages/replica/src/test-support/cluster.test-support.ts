@@ -11,7 +11,7 @@ import type { AcceptorStore, Clock, Failpoint, Random, ReplicaEvent, Transport }
 import type { Commands } from "../api/command.ts";
 import type { Delays } from "../api/delays.ts";
 import type { WriteSubscription, Replica, ReplicaLimits } from "../api/replica.ts";
-import { encodeText } from "../content/text.ts";
+import { encodeText } from "../encoding/text.ts";
 
 /** A real-time clock. The tests of this package wait for conditions, never for a fixed time. */
 const realClock: Clock = {

@@ -1,6 +1,6 @@
 import type { Change } from "../api/change.ts";
 import type { Command, Commands } from "../api/command.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** Increments a decimal counter and outputs its new value. */
 export const increment: Change<string> = (current) => {

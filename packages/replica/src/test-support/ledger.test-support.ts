@@ -2,7 +2,7 @@ import { compareBallots } from "@quorate/synod";
 import type { Change, Current } from "../api/change.ts";
 import type { Outcome } from "../api/error.ts";
 import type { Frame } from "../api/frame.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** The output of a change that the ledger tracks. */
 export type LedgerOutput =

@@ -1,7 +1,7 @@
 import { type TestCluster, type TestClusterOptions, type TestNode, startTestCluster } from "./cluster.test-support.ts";
 import type { Applied, Change } from "../api/change.ts";
 import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** A cluster in virtual time. Waiting costs a test no real time, and a busy machine does not slow the cluster down. */
 export interface VirtualCluster extends TestCluster {

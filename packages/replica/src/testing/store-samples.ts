@@ -1,7 +1,7 @@
 import type { Ballot, Register } from "@quorate/synod";
-import { compareKeys } from "../content/keys.ts";
+import { compareKeys } from "../encoding/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
-import { encodeText } from "../content/text.ts";
+import { encodeText } from "../encoding/text.ts";
 import { assertSame } from "./same.ts";
 
 /** Returns a register whose value was accepted at the given ballot counter. */

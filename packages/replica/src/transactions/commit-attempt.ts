@@ -1,16 +1,9 @@
 import { OperationError } from "../api/error.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
-import type { SecondaryUpdate, Lock, Write } from "../content/transaction-state.ts";
+import type { SecondaryUpdate, Lock, Write } from "../encoding/transaction-state.ts";
 import type { WaitingTransactionStep } from "../operations/operation.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import {
-  type LockResult,
-  type Locked,
-  commitStep,
-  abortUnlessCommitted,
-  unlockStep,
-  lockStep,
-} from "./steps.ts";
+import { type LockResult, type Locked, commitStep, abortUnlessCommitted, unlockStep, lockStep } from "./steps.ts";
 import { LockGate } from "./lock-gate.ts";
 import { type OnKey, type LockResolver, cleanupTimeoutMs } from "./lock-resolver.ts";
 import type { Turns } from "./turns.ts";

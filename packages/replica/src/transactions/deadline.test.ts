@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { emptyEnvelope } from "../content/envelope.ts";
+import { emptyEnvelope } from "../encoding/envelope.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { withDeadline } from "./with-deadline.ts";

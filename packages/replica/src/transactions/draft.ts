@@ -1,8 +1,8 @@
 import type { Current } from "../api/change.ts";
 import type { Contents, Resolution } from "../api/transaction.ts";
-import { revisionOf } from "../content/envelope.ts";
-import type { Position, Write } from "../content/transaction-state.ts";
-import { copyOf } from "../content/slab.ts";
+import { revisionOf } from "../encoding/envelope.ts";
+import type { Position, Write } from "../encoding/transaction-state.ts";
+import { copyOf } from "../encoding/slab.ts";
 import type { Locked } from "./steps.ts";
 import { writeBytesOf } from "./resolution.ts";
 

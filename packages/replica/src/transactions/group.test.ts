@@ -3,7 +3,7 @@ import type { SlowStep } from "../api/delays.ts";
 import type { Message } from "../api/frame.ts";
 import type { Failpoint, Transport } from "../api/ports.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { evaluationMs } from "./evaluation.ts";

@@ -1,5 +1,5 @@
-import { compareKeys } from "../content/keys.ts";
-import type { Write } from "../content/transaction-state.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import type { Write } from "../encoding/transaction-state.ts";
 import { CommitAttempt, type CommitAttemptOptions, isOutcomeUnknown, asNotApplied } from "./commit-attempt.ts";
 import type { Draft } from "./draft.ts";
 import { type EvaluationResult, Evaluation, type EvaluationOptions } from "./evaluation.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Failpoint } from "../api/ports.ts";
 import type { Contents, Resolution } from "../api/transaction.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 import { Proposer } from "../proposer/proposer.ts";
 import { Reader } from "../proposer/reader.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";

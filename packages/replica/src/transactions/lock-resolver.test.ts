@@ -1,6 +1,6 @@
 import type { Register } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { Lock } from "../content/transaction-state.ts";
+import type { Lock } from "../encoding/transaction-state.ts";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { LockResolver } from "./lock-resolver.ts";

@@ -1,6 +1,6 @@
 import type { Current } from "../api/change.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
-import { copyForCaller } from "../content/slab.ts";
+import { copyForCaller } from "../encoding/slab.ts";
 import { isSameInput } from "./single-key.ts";
 import type { OnKey } from "./lock-resolver.ts";
 

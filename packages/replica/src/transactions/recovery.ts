@@ -1,6 +1,6 @@
 import type { Register } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
-import type { TransactionState } from "../content/transaction-state.ts";
+import type { TransactionState } from "../encoding/transaction-state.ts";
 import { type LockResolver, storedTransactionState } from "./lock-resolver.ts";
 
 export interface TransactionRecoveryOptions {

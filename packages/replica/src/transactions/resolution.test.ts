@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { emptyEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { validateResolution } from "./resolution.ts";
 
 const mebibyte = 1024 * 1024;

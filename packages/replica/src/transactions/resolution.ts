@@ -1,6 +1,6 @@
 import { OperationError } from "../api/error.ts";
 import type { Resolution } from "../api/transaction.ts";
-import { textBytes } from "../content/text.ts";
+import { textBytes } from "../encoding/text.ts";
 import { type Bounds, checkPayload, valueLimitOf } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {

@@ -1,5 +1,5 @@
 import type { Current } from "../api/change.ts";
-import { type Envelope, currentOf } from "../content/envelope.ts";
+import { type Envelope, currentOf } from "../encoding/envelope.ts";
 import {
   type SecondaryUpdate,
   type Lock,
@@ -7,7 +7,7 @@ import {
   type Position,
   type Write,
   transactionStateOf,
-} from "../content/transaction-state.ts";
+} from "../encoding/transaction-state.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 
 /** The steps of a transaction (R23). Each is a pure function that changes one register. */

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
 import type { Current } from "../api/change.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 

@@ -3,7 +3,7 @@ import type { Register } from "@quorate/synod";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { OperationError } from "../api/error.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
-import { type Lock, assignedLevel } from "../content/transaction-state.ts";
+import { type Lock, assignedLevel } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
 import type { Transform } from "../api/transaction.ts";
-import { decodeText, encodeText } from "../content/text.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
 import { type TestNode, seededRandom } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 

@@ -5,7 +5,7 @@ import type { RequestContext } from "../assembly/services.ts";
 import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { updateUsers } from "../auth/update-users.ts";
-import { readPendingAlarms } from "../machines/execute.ts";
+import { readPendingAlarms } from "../actors/instances/execute.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { txn } from "./operations/kv.ts";
 import { Pipeline } from "./pipeline.ts";

@@ -2,7 +2,7 @@ import type { services } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import type { RequiredPermission } from "../auth/rights.ts";
 import type { TraceHeaders } from "../base/tracing.ts";
-import type { ProxiedRequest } from "../relay/voter-proxy.ts";
+import type { ProxiedRequest } from "../cluster/standby/voter-proxy.ts";
 
 /** Declares who may call an operation. */
 export interface AccessRule<Input> {

@@ -1,11 +1,11 @@
 import { type AnyMachine, compareAndSetChange, defineMachine, deleteChange, putChange, reject } from "@quorate/machine";
 import type { Change, Command, Current } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { forwardableMachines } from "../transitions/inline.test-support.ts";
-import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
+import type { HostedMachine } from "../actors/transitions/hosted-machine.ts";
 import { createCommandHandler } from "./services.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "../kv/commands.ts";
-import { transitionCommand } from "../transitions/commands.ts";
+import { transitionCommand } from "../actors/transitions/commands.ts";
 
 const counter = defineMachine({
   name: "counter",

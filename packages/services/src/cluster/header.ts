@@ -1,8 +1,8 @@
 import { type Configuration, type Member, type Role, roleOf } from "@quorate/membership";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
-import type { Directory } from "../directory/directory.ts";
-import type { LocalRole } from "../directory/local-role.ts";
+import type { Directory } from "./directory/directory.ts";
+import type { LocalRole } from "./directory/local-role.ts";
 
 /**
  * What a node knows about its cluster. A standby has no configuration, only the view that it last received from a

@@ -3,7 +3,7 @@ import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { instanceRegister, machinePrefix } from "../base/instance-register.ts";
-import { parseTag } from "../transitions/tag.ts";
+import { parseTag } from "../actors/transitions/tag.ts";
 import { toWireMembers, requireMembership } from "./header.ts";
 import { invalidArgument } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";

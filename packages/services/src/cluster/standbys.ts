@@ -1,7 +1,7 @@
 import type { Configuration } from "@quorate/membership";
 import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
-import type { Directory } from "../directory/directory.ts";
+import type { Directory } from "./directory/directory.ts";
 import { type WireMember, membershipOf } from "./header.ts";
 import type { ChangeOptions, MembershipChange } from "./membership.ts";
 

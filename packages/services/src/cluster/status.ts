@@ -1,13 +1,13 @@
 import { type Configuration, type Progress, levelOf, votersOf } from "@quorate/membership";
 import { type CollectionStatus, type MemberReplicationLag, OperationError } from "@quorate/replica";
-import type { NodeRole } from "../directory/local-role.ts";
+import type { NodeRole } from "./directory/local-role.ts";
 import { type ClusterContext, currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
 import type { HostDiagnostics } from "./host.ts";
 import { failuresToleratedBy } from "./tolerance.ts";
 import { ServiceError } from "../base/error.ts";
-import type { Machines } from "../transitions/hosted-machine.ts";
-import type { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
+import type { Machines } from "../actors/transitions/hosted-machine.ts";
+import type { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
 import type { AuthContext } from "../auth/context.ts";
 
 /** The dependencies of the node's status. */

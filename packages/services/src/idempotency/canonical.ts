@@ -1,5 +1,5 @@
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
-import { parseJson } from "../machines/execute.ts";
+import { parseJson } from "../actors/instances/execute.ts";
 
 /**
  * Rewrites the inputs of a transaction's transitions with sorted keys and without white space, because a client may

@@ -6,7 +6,7 @@ import { system } from "../auth/caller.ts";
 import { invalidArgument } from "../base/error.ts";
 import { type Condition, checkText, quoteForMessage, describeKey, conditionFailedError } from "../kv/kv.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
-import { visibleContent } from "../transitions/tag.ts";
+import { visibleContent } from "../actors/transitions/tag.ts";
 import { type Operation, type Plan, planTransaction, type TxnContext } from "../txn/plan.ts";
 import type { RecordName } from "../txn/forwarding-messages.ts";
 import { type TxnResult, type Recorder, unwrapResult, runPlan } from "../txn/txn.ts";

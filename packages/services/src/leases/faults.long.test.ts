@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { execute, readState } from "../machines/execute.ts";
+import { execute, readState } from "../actors/instances/execute.ts";
 import { transact } from "../txn/txn.ts";
 import { grantLease, readLease, renewLease } from "./lease.ts";
 import { acquireLock, acquireOrLeave, releaseLock } from "./lock.ts";

@@ -1,5 +1,5 @@
 import { type Clock, type Guest, type ServiceEnvironment, runService, streamOf } from "@quorate/simulator/services";
-import { forwardableMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import type { NodeChanges } from "../testing/memory-node.test-support.ts";
 import { ServiceError } from "../base/error.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";

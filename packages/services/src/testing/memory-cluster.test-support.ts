@@ -3,7 +3,7 @@ import { type NodeId, defaultReplicaLimits, openReplica } from "@quorate/replica
 import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
-import { forwardableMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import { realClock as clock, realRandom as random, silentLog as log } from "./platform.test-support.ts";
 
 /** The members of a cluster in this process, each for a caller without credentials. */

@@ -11,7 +11,7 @@ import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quora
 import { streamOf } from "@quorate/simulator/services";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
-import { forwardableMachines } from "../transitions/inline.test-support.ts";
+import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import { silentLog as log } from "./platform.test-support.ts";
 
 /** A clock that jumps to the next timer whenever nothing else can run. */

@@ -2,8 +2,8 @@ import { type SessionFailure, services } from "@quorate/protos/codecs";
 import { inProcessConnection } from "../api/rpc/in-process.ts";
 import { RpcServer } from "../api/rpc/server.ts";
 import type { RequestContext } from "../assembly/services.ts";
-import type { Metadata, NodeConnection } from "../relay/port.ts";
-import { type Callee, type UnaryMethod, callUnary } from "../relay/unary.ts";
+import type { Metadata, NodeConnection } from "../cluster/standby/port.ts";
+import { type Callee, type UnaryMethod, callUnary } from "../cluster/standby/unary.ts";
 import { VirtualCluster, type VirtualClusterOptions } from "./virtual-cluster.test-support.ts";
 
 export const connectionDropped: SessionFailure = {

@@ -2,9 +2,9 @@ import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos
 import { type Moment, decodeState } from "@quorate/machine";
 import { type Current, type Decision, PendingDecision } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
-import { momentOf } from "../transitions/job.ts";
-import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
-import type { TransitionResult } from "../transitions/transition-result.ts";
+import { momentOf } from "../actors/transitions/job.ts";
+import { deletionWrite, parseTag, unlessStateless } from "../actors/transitions/tag.ts";
+import type { TransitionResult } from "../actors/transitions/transition-result.ts";
 import { type ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
 import {
@@ -15,8 +15,8 @@ import {
   migratedPayload,
   registerOfInstance,
   toTransitionError,
-} from "../machines/execute.ts";
-import type { MachineContext } from "../transitions/context.ts";
+} from "../actors/instances/execute.ts";
+import type { MachineContext } from "../actors/transitions/context.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import {
   type Expiry,

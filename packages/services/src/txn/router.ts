@@ -8,7 +8,13 @@ import { randomId } from "../base/random.ts";
 import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
 import { ForwardingLatency } from "./latency.ts";
 import { BusyNodes, OwnLoad } from "./load.ts";
-import { type ForwardingHeader, decodeResult, encodeRequest, hasResult, forwardingStatus } from "./forwarding-messages.ts";
+import {
+  type ForwardingHeader,
+  decodeResult,
+  encodeRequest,
+  hasResult,
+  forwardingStatus,
+} from "./forwarding-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./forwarding-session.ts";
 
 type TxnResult = TxnAnswer<TxnStepAnswer>;

@@ -1,10 +1,10 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
-import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../alarms/catch-up.ts";
+import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../actors/alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { phaseMsOf } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
-import { visibleContent } from "../transitions/tag.ts";
+import { visibleContent } from "../actors/transitions/tag.ts";
 import {
   type Operation,
   type Plan,

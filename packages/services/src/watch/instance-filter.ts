@@ -1,6 +1,6 @@
 import type { WatchFilter } from "@quorate/replica";
-import { isStateless, parseTag } from "../transitions/tag.ts";
-import { hasWork } from "../transitions/work-limits.ts";
+import { isStateless, parseTag } from "../actors/transitions/tag.ts";
+import { hasWork } from "../actors/transitions/work-limits.ts";
 
 /** Hides the bookkeeping of messages and effects from the watchers of instances. */
 export const instanceFilter: WatchFilter = {

@@ -6,9 +6,9 @@ import {
 } from "@quorate/protos/codecs";
 import type { Caller } from "../auth/caller.ts";
 import { ServiceError } from "../base/error.ts";
-import type { VoterProxy } from "../relay/voter-proxy.ts";
-import type { Downstream } from "../relay/stream.ts";
-import { toCallError } from "../relay/unary.ts";
+import type { VoterProxy } from "../cluster/standby/voter-proxy.ts";
+import type { Downstream } from "../cluster/standby/stream.ts";
+import { toCallError } from "../cluster/standby/unary.ts";
 import type { Subscription, WatchNotification, WatchRequest } from "./watch.ts";
 import type { Watchers } from "./watchers.ts";
 

@@ -2,13 +2,13 @@ import { decodeState } from "@quorate/machine";
 import { type KeyRange, type WatchEvent, keyAfter, withPrefix } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { instancePrefix } from "../base/instance-register.ts";
-import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import type { HostedMachine } from "../actors/transitions/hosted-machine.ts";
 import { checkText } from "../kv/kv.ts";
-import { requireMachine, migratedPayload } from "../machines/execute.ts";
+import { requireMachine, migratedPayload } from "../actors/instances/execute.ts";
 import { keyBytesMax } from "../base/context.ts";
-import type { MachineContext } from "../transitions/context.ts";
-import type { LocalRole } from "../directory/local-role.ts";
-import type { VoterProxy } from "../relay/voter-proxy.ts";
+import type { MachineContext } from "../actors/transitions/context.ts";
+import type { LocalRole } from "../cluster/directory/local-role.ts";
+import type { VoterProxy } from "../cluster/standby/voter-proxy.ts";
 import { instanceFilter } from "./instance-filter.ts";
 import type { Watchers } from "./watchers.ts";
 

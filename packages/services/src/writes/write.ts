@@ -4,8 +4,8 @@ import { type Precondition, runAsTransaction, transactOnce } from "../idempotenc
 import { type WriteResult, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
 import { type Expiry, ttlForTag } from "../leases/attach.ts";
 import { putWithLease } from "../leases/put.ts";
-import { deleteState } from "../machines/delete-state.ts";
-import { type ExecutionResult, type Execution, execute } from "../machines/execute.ts";
+import { deleteState } from "../actors/instances/delete-state.ts";
+import { type ExecutionResult, type Execution, execute } from "../actors/instances/execute.ts";
 import { type TxnResult, transact } from "../txn/txn.ts";
 import type { TxnContext } from "../txn/plan.ts";
 

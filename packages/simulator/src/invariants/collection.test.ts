@@ -1,6 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
-import { InvariantHarness, ballot, historyTo, live, binaryRegister, tombstone } from "./invariant-harness.test-support.ts";
+import {
+  InvariantHarness,
+  ballot,
+  historyTo,
+  live,
+  binaryRegister,
+  tombstone,
+} from "./invariant-harness.test-support.ts";
 
 describe("invariant: only tombstones that every member stores are garbage-collected", () => {
   const chain = historyTo("a", "b");

@@ -11,7 +11,12 @@ import type { Frame, RequestBody, PeerResponse } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Situation } from "./situations.ts";
-import { type DurableStep, type ClusterObserver, configurationKey, includesStore } from "../invariants/cluster-observer.ts";
+import {
+  type DurableStep,
+  type ClusterObserver,
+  configurationKey,
+  includesStore,
+} from "../invariants/cluster-observer.ts";
 
 /** Detects coverage points (situations) in frames and durable batches. */
 export class CoverageTracker {

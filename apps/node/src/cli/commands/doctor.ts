@@ -138,11 +138,7 @@ async function checkBeforeStart(
   session: Session,
   given: Readonly<Record<string, unknown>>,
 ): Promise<readonly Finding[]> {
-  const {
-    runPreflightChecks,
-    initialPeerUrlsOf,
-    tlsOfNode,
-  } = await import("../preflight.ts");
+  const { runPreflightChecks, initialPeerUrlsOf, tlsOfNode } = await import("../preflight.ts");
   const { readOptions } = await import("../../start/settings/options.ts");
   try {
     const options = readOptions(mergeFlagSources(given, session.shell.env));

@@ -1,7 +1,7 @@
 import { defineMachine, reject } from "@quorate/machine";
 import { pino } from "pino";
 import { describe, expect, it } from "vitest";
-import { FailureLog } from "@quorate/services/transitions/failure-log";
+import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 

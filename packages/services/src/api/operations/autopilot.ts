@@ -1,6 +1,6 @@
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
-import type { SettingsChange } from "../../autopilot/settings.ts";
-import type { AutopilotStatus } from "../../autopilot/status.ts";
+import type { SettingsChange } from "../../cluster/autopilot/settings.ts";
+import type { AutopilotStatus } from "../../cluster/autopilot/status.ts";
 import type { Operation, Service } from "../operation.ts";
 import { parseUint64 } from "./fields.ts";
 

@@ -4,17 +4,17 @@ import type { RequestContext } from "../../assembly/services.ts";
 import { machinePermission } from "../../auth/required-permissions.ts";
 import { invalidArgument } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
-import { parseOutput } from "../../effects/output.ts";
-import { type ClaimedEffect, type Poll, poll as pollEffects, workerPermission } from "../../effects/poll.ts";
-import { completeEffect, failEffect } from "../../effects/results.ts";
-import { workerKey } from "../../effects/worker-lease.ts";
+import { parseOutput } from "../../actors/effects/output.ts";
+import { type ClaimedEffect, type Poll, poll as pollEffects, workerPermission } from "../../actors/effects/poll.ts";
+import { completeEffect, failEffect } from "../../actors/effects/results.ts";
+import { workerKey } from "../../actors/effects/worker-lease.ts";
 import { checkSize, checkText } from "../../kv/kv.ts";
 import { checkTtl } from "../../leases/lease.ts";
-import { requireMachine, parseJson, registerOfInstance } from "../../machines/execute.ts";
-import { decodeStamp } from "../../transitions/code-stamp.ts";
+import { requireMachine, parseJson, registerOfInstance } from "../../actors/instances/execute.ts";
+import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
 
-export { unstorableOutput } from "../../effects/output.ts";
+export { unstorableOutput } from "../../actors/effects/output.ts";
 
 /** The longest that one poll waits. */
 export const waitMsMax = 30_000;

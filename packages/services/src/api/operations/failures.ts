@@ -2,10 +2,10 @@ import { anyUser, machinePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission, Right } from "../../auth/rights.ts";
 import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
 import type { WorkKind } from "../../base/work-counters.ts";
-import type { FailedWork } from "../../failures/content.ts";
-import { parseFailureId } from "../../failures/failure-id.ts";
-import { type FailureQuery, type ListedFailure, listFailures as list } from "../../failures/list.ts";
-import * as failures from "../../failures/resolve.ts";
+import type { FailedWork } from "../../actors/failures/content.ts";
+import { parseFailureId } from "../../actors/failures/failure-id.ts";
+import { type FailureQuery, type ListedFailure, listFailures as list } from "../../actors/failures/list.ts";
+import * as failures from "../../actors/failures/resolve.ts";
 import type { Operation, Service } from "../operation.ts";
 
 /** A failure as it is sent. A field that does not apply to its kind is undefined. */

@@ -1,8 +1,8 @@
-import { type NamedAlarm, parseTag } from "../../transitions/tag.ts";
+import { type NamedAlarm, parseTag } from "../../actors/transitions/tag.ts";
 import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
-import * as machines from "../../machines/execute.ts";
-import { type StateEntry, listStates as listInstances } from "../../machines/list-states.ts";
-import { readPendingWork } from "../../machines/pending-work.ts";
+import * as machines from "../../actors/instances/execute.ts";
+import { type StateEntry, listStates as listInstances } from "../../actors/instances/list-states.ts";
+import { readPendingWork } from "../../actors/instances/pending-work.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";

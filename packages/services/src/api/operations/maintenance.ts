@@ -3,7 +3,7 @@ import { inspectStored } from "../../cluster/inspect.ts";
 import { requireMembership, toWireMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
-import { putState } from "../../machines/put-state.ts";
+import { putState } from "../../actors/instances/put-state.ts";
 import type { Operation, Service } from "../operation.ts";
 import { backup } from "./backup.ts";
 

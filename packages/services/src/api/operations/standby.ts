@@ -8,10 +8,10 @@ import { administrator, anyUser, everything, nothing } from "../../auth/required
 import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { UrlError, parsePeerUrl } from "../../base/url.ts";
 import { membershipOf } from "../../cluster/header.ts";
-import { type Registration, encodeDirectory } from "../../directory/content.ts";
-import type { ClusterView } from "../../directory/local-role.ts";
-import { validateZone } from "../../directory/zone.ts";
-import { viewOf, toWireView } from "../../relay/view.ts";
+import { type Registration, encodeDirectory } from "../../cluster/directory/content.ts";
+import type { ClusterView } from "../../cluster/directory/local-role.ts";
+import { validateZone } from "../../cluster/directory/zone.ts";
+import { viewOf, toWireView } from "../../cluster/standby/view.ts";
 import type { Service } from "../operation.ts";
 
 /** The maximum total length of the machine names in one directory entry. */

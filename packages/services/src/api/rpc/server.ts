@@ -31,7 +31,7 @@ import { decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.t
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { ProxiedClient, proxiedForKey } from "../../relay/identity.ts";
+import { ProxiedClient, proxiedForKey } from "../../cluster/standby/identity.ts";
 
 /** An RPC: its definition in the form that grpc-js uses, and its operation. */
 export interface Method extends Definition {

@@ -92,7 +92,8 @@ async function writeBackupFile(
   ]);
   const { clusterId: cluster, takenAt, epoch, members } = backup;
   const present = entryPagesOf(backup);
-  const differential = since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present });
+  const differential =
+    since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present });
   const about: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: takenAt.toISOString(),

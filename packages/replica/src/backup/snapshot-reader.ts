@@ -1,0 +1,181 @@
+import type { Member, NodeId, ScanPage } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot.ts";
+import { OperationError } from "../api/error.ts";
+import type { ResponseBody, ControlBody } from "../api/frame.ts";
+import type { Clock } from "../api/ports.ts";
+import { keyAfter } from "../encoding/ranges.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { Exchange } from "../peers/exchange.ts";
+import { type SnapshotPage, mergeSnapshotPages } from "./merge-pages.ts";
+
+export interface SnapshotReaderOptions extends Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
+  readonly self: StoreId;
+  readonly exchange: Pick<Exchange, "request">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "context">;
+  readonly clock: Clock;
+  readonly roundMs: number;
+  /** The members that hold a store snapshot for this backup. */
+  readonly snapshotMembers: readonly Member[];
+  /** Called once, when this reader is closed and none of its requests is outstanding. */
+  readonly onClosed: () => void;
+}
+
+type PageRequest = Omit<Extract<ControlBody, { readonly kind: "cut" }>, "kind" | "epoch">;
+
+/** A page of this node's own store, and the other members' pages for the same key range. */
+interface StartedPage {
+  readonly page: ScanPage;
+  readonly parts: Promise<readonly SnapshotPage[]>;
+  /** Resolves when the next page may begin. */
+  readonly paused: Promise<void>;
+}
+
+/**
+ * The registers per page, few enough not to affect client latency. If pages are slow anyway because the machine is
+ * busy, fewer and larger pages cost less overall.
+ */
+const pageEntries = 250;
+const largePageEntries = 1_000;
+const longMs = 30;
+
+/** The number of pages in flight, each waiting for a disk or a member. */
+const aheadMax = 4;
+
+/** The minimum interval between the starts of two pages, which leaves about half of the CPU time to clients. */
+const pageMs = 8;
+
+/** The number of attempts for an unresponsive member. Each waits for one round timeout. */
+const attemptsMax = 10;
+
+/** Reads a backup snapshot from the members that hold it (R25). */
+export class SnapshotReader implements BackupSnapshot {
+  readonly epoch: number;
+  readonly level: number;
+  readonly members: readonly NodeId[];
+  readonly registers: number;
+  readonly #options: SnapshotReaderOptions;
+  #pageEntries = pageEntries;
+  #isClosed = false;
+  readonly #outstanding = new Set<Promise<unknown>>();
+
+  constructor(options: SnapshotReaderOptions) {
+    this.#options = options;
+    this.epoch = options.epoch;
+    this.level = options.level;
+    this.members = options.snapshotMembers.map(({ node }) => node);
+    this.registers = options.registers;
+  }
+
+  async *pages(): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
+    let prefetched = this.#startPrefetch(undefined);
+    for (let started = await prefetched.shift(); started !== undefined; started = await prefetched.shift()) {
+      prefetched.push(this.#after(prefetched.at(-1) ?? Promise.resolve(started)));
+      const { page, parts } = started;
+      const { entries, end } = mergeSnapshotPages([toSnapshotPage(page), ...(await parts)]);
+      if (entries.length > 0) yield entries;
+      // Another member has more keys in this range than fit in its response, so restart the prefetch after its last
+      // key.
+      if (end !== page.end) prefetched = this.#startPrefetch(end);
+    }
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    // A member on release 0.2.0 exits if its snapshot is released while it reads a page.
+    void Promise.all(this.#outstanding).then(this.#options.onClosed);
+  }
+
+  /** Starts prefetching pages, so that they are read while the caller processes the current one. */
+  #startPrefetch(after: string | undefined): Promise<StartedPage | undefined>[] {
+    const prefetched: Promise<StartedPage | undefined>[] = [suppressUnhandledRejection(this.#startPage(after))];
+    while (prefetched.length < aheadMax)
+      prefetched.push(this.#after(prefetched.at(-1) as Promise<StartedPage | undefined>));
+    return prefetched;
+  }
+
+  #after(before: Promise<StartedPage | undefined>): Promise<StartedPage | undefined> {
+    return suppressUnhandledRejection(
+      before.then((started) =>
+        started?.page.end === undefined ? undefined : started.paused.then(() => this.#startPage(started.page.end)),
+      ),
+    );
+  }
+
+  /** Reads a page of this node's own store, and asks the others whether they hold the same. */
+  async #startPage(after: string | undefined): Promise<StartedPage> {
+    const { snapshotMembers, self, clock } = this.#options;
+    const paused = new Promise<void>((resolve) => {
+      clock.after(pageMs, resolve);
+    });
+    const request = { after, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
+    const begunMs = clock.now();
+    const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
+    this.#pageEntries = clock.now() - begunMs > longMs ? largePageEntries : pageEntries;
+    const others = snapshotMembers.filter(({ store }) => store !== self);
+    return {
+      page,
+      parts: suppressUnhandledRejection(
+        Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page))),
+      ),
+      paused,
+    };
+  }
+
+  /** Returns another member's snapshot of the page's range, or nothing if it is identical. */
+  async #fetchIfDifferent(
+    member: Member,
+    after: string | undefined,
+    { keys, end, sum }: ScanPage,
+  ): Promise<SnapshotPage> {
+    const exclusiveEnd = end === undefined ? undefined : keyAfter(end);
+    const entriesMax = Math.max(1, keys.length);
+    const theirs = await this.#page(member, { after, end: exclusiveEnd, entriesMax, sum });
+    const isSame = theirs.sum === sum && theirs.end === undefined;
+    // Keys beyond the end of the page were not compared.
+    return isSame ? { keys: [], ballots: [], values: [], end } : { ...toSnapshotPage(theirs), end: theirs.end ?? end };
+  }
+
+  async #page(member: Member, request: PageRequest): Promise<ScanPage> {
+    const { epoch } = this.#options;
+    for (let tries = 0; tries < attemptsMax && !this.#isClosed; tries++) {
+      const pending = this.#sendRequest(member, { kind: "cut", epoch, ...request });
+      this.#outstanding.add(pending);
+      const response = await pending;
+      this.#outstanding.delete(pending);
+      if (response?.kind === "scanned") return response.page;
+      if (response !== undefined) break;
+    }
+    const why = this.#isClosed ? "it was closed" : `${member.node} no longer has it or is unreachable`;
+    throw new OperationError(
+      "MEMBER_UNREACHABLE",
+      "not-applied",
+      `cannot read the snapshot for this backup (configuration epoch ${epoch}): ${why}`,
+    );
+  }
+
+  #sendRequest(member: Member, request: ControlBody): Promise<ResponseBody | undefined> {
+    const { exchange, currentConfiguration, clock, roundMs } = this.#options;
+    return new Promise((resolve) => {
+      const cancelRequest = exchange.request([member], currentConfiguration.context(), request, (_, body) => {
+        cancel();
+        resolve(body);
+      });
+      const cancel = clock.after(roundMs, () => {
+        cancelRequest();
+        resolve(undefined);
+      });
+    });
+  }
+}
+
+function toSnapshotPage({ keys, ballots, values = [], end }: ScanPage): SnapshotPage {
+  return { keys, ballots, values, end };
+}
+
+/** Prevents an unhandled rejection if a prefetched page is never requested. */
+function suppressUnhandledRejection<Result>(promise: Promise<Result>): Promise<Result> {
+  promise.catch(() => undefined);
+  return promise;
+}

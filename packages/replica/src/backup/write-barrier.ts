@@ -1,0 +1,153 @@
+import {
+  type Configuration,
+  type ConfigurationId,
+  type ConfigurationEntry,
+  membersOf,
+  votersOf,
+  withSnapshot,
+} from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { Clock, Random } from "../api/ports.ts";
+import type { Exchange } from "../peers/exchange.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { ConfigurationRegister } from "../membership/register.ts";
+
+export interface WriteBarrierOptions {
+  readonly self: StoreId;
+  readonly currentConfiguration: CurrentConfiguration;
+  readonly exchange: Pick<Exchange, "request" | "notify">;
+  readonly register: Pick<ConfigurationRegister, "decide">;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly roundMs: number;
+  /** Returns the typical latency of a Paxos phase. */
+  readonly phaseMs: () => number;
+  readonly newId: () => ConfigurationId;
+  readonly narrate: (detail: string) => void;
+  readonly onFatal: (error: Error) => void;
+}
+
+/** The retry interval, as a fraction of the round timeout. */
+const pollIntervalShare = 1 / 20;
+
+/**
+ * The wait for the members is this fraction of the round timeout, or `phases` phase latencies if longer, up to
+ * `timeoutFactorMax` round timeouts.
+ */
+const timeoutShare = 1 / 2;
+const phases = 8;
+const timeoutFactorMax = 2;
+
+/** Only the requests that may still be answered are kept, because a member may be down for days. */
+const requestsMax = (2 * timeoutFactorMax) / pollIntervalShare;
+
+/**
+ * Allows data rounds in a backup snapshot's epoch once all snapshotting stores have adopted it. If one does not
+ * respond, advances the cluster to an epoch without a snapshot (R25). Every voter does this, because the node that
+ * requested the snapshot may have failed.
+ */
+export class WriteBarrier {
+  readonly #options: WriteBarrierOptions;
+  readonly #unsubscribe: () => void;
+  /** The functions that cancel the outstanding requests. */
+  #requests: (() => void)[] = [];
+  #cancelPoll = (): void => {};
+  #cancelAbandonTimer = (): void => {};
+  #isStopped = false;
+
+  constructor(options: WriteBarrierOptions) {
+    this.#options = options;
+    this.#unsubscribe = options.currentConfiguration.onAdopted(() => this.#begin());
+    this.#begin();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#unsubscribe();
+    this.#cancelPending();
+  }
+
+  #cancelPending(): void {
+    this.#cancelPoll();
+    this.#cancelAbandonTimer();
+    for (const cancelRequest of this.#requests) cancelRequest();
+    this.#requests = [];
+  }
+
+  #begin(): void {
+    const { currentConfiguration, self, clock, random, roundMs, phaseMs } = this.#options;
+    this.#cancelPending();
+    const { adopted } = currentConfiguration;
+    if (adopted === undefined || this.#isOpen) return;
+    const rank = votersOf(adopted.configuration).findIndex(({ store }) => store === self);
+    // Only voters run data rounds, so no other store needs an open gate.
+    if (rank < 0) return;
+    this.#pollVoters();
+    // Stagger the timeouts by rank, so that usually only one member abandons the snapshot.
+    const usualMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, phases * phaseMs()));
+    const timeoutMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
+    this.#cancelAbandonTimer = clock.after(timeoutMs, () => this.#abandonSnapshot(adopted));
+  }
+
+  get #isOpen(): boolean {
+    return this.#options.currentConfiguration.gate?.isOpen ?? true;
+  }
+
+  #pollVoters(): void {
+    const { currentConfiguration, exchange, clock, roundMs } = this.#options;
+    const { gate, configuration } = currentConfiguration;
+    if (gate === undefined || gate.isOpen || configuration === undefined) return;
+    const cancelRequest = exchange.request(
+      votersOf(configuration),
+      currentConfiguration.context(),
+      { kind: "meet" },
+      (store, body) => {
+        if (body.kind !== "met") return;
+        if (body.mayBegin) gate.open();
+        else gate.recordAdoption(store);
+      },
+    );
+    this.#requests.push(cancelRequest);
+    if (this.#requests.length > requestsMax) this.#requests.shift()?.();
+    this.#cancelPoll = clock.after(roundMs * pollIntervalShare, () => this.#pollVoters());
+  }
+
+  /** Abandons the snapshot because a member has not responded. */
+  #abandonSnapshot(from: ConfigurationEntry): void {
+    const { currentConfiguration, narrate, onFatal, clock, roundMs } = this.#options;
+    const { configuration } = from;
+    if (this.#isOpen || configuration.kind !== "stable" || currentConfiguration.configuration?.id !== configuration.id)
+      return;
+    const unresponsive = currentConfiguration.gate?.missing
+      .map((store) => currentConfiguration.memberOf(store)?.node ?? store)
+      .join(", ");
+    narrate(`abandoning the backup snapshot of epoch ${configuration.epoch}: ${unresponsive} did not answer`);
+    this.#proposeSnapshotEnd(configuration).then(
+      () => {
+        if (this.#isStopped || currentConfiguration.adopted !== from) return;
+        this.#cancelAbandonTimer = clock.after(roundMs * timeoutShare, () => this.#abandonSnapshot(from));
+      },
+      (error: unknown) => onFatal(error instanceof Error ? error : new Error(String(error))),
+    );
+  }
+
+  async #proposeSnapshotEnd(configuration: Extract<Configuration, { readonly kind: "stable" }>): Promise<void> {
+    const { register, newId } = this.#options;
+    const next = withSnapshot(configuration, [], newId());
+    const result = await register.decide(configuration.id, next);
+    if (result.kind === "chosen") await adoptOnAllMembers(this.#options, result.link);
+  }
+}
+
+/** Makes all members, including this node, adopt a configuration that has the same members. */
+export async function adoptOnAllMembers(
+  { self, currentConfiguration, exchange }: Pick<WriteBarrierOptions, "self" | "currentConfiguration" | "exchange">,
+  link: ConfigurationEntry,
+): Promise<void> {
+  // Include the previous history entry, which a member may be missing.
+  const links = currentConfiguration.adopted === undefined ? [link] : [currentConfiguration.adopted, link];
+  for (const member of membersOf(link.configuration)) {
+    if (member.store !== self) exchange.notify(member, currentConfiguration.context(), { kind: "adopt", links });
+  }
+  await currentConfiguration.adopt([link]);
+}

@@ -1,0 +1,40 @@
+import type { Register } from "@quorate/synod";
+import type { KeyRange } from "../../api/listing.ts";
+import { decodeContent, isTombstone, revisionOf } from "../../encoding/envelope.ts";
+import { isInRange } from "../../encoding/ranges.ts";
+
+/** The number of deletions that are retained. An older deletion is assumed to affect every range. */
+const rememberedMax = 4_096;
+
+/** The keys whose tombstones this store accepted most recently. */
+export class Deletions {
+  readonly #keys: string[] = [];
+  /** The revisions of stored tombstones, so that accepting one again before it is collected is not a new deletion. */
+  readonly #revisions = new Map<string, string>();
+  #count = 0;
+
+  /** The number of deletions since this process started. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Called after a register was durably written or removed. */
+  onWritten(key: string, register: Register | undefined): void {
+    if (register?.value === undefined || !isTombstone(register.value)) return void this.#revisions.delete(key);
+    const revision = revisionOf(decodeContent(register.value));
+    if (this.#revisions.get(key) === revision) return;
+    const [oldest] = this.#revisions.keys();
+    if (oldest !== undefined && this.#revisions.size >= rememberedMax) this.#revisions.delete(oldest);
+    this.#revisions.set(key, revision);
+    this.#keys[this.#count++ % rememberedMax] = key;
+  }
+
+  /** Whether a key in the range may have been deleted since {@link count} was `since`. */
+  mayHaveDeletedIn(range: KeyRange, since: number): boolean {
+    if (this.#count - since > rememberedMax) return true;
+    for (let index = since; index < this.#count; index++) {
+      if (isInRange(this.#keys[index % rememberedMax] as string, range)) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,39 @@
+import type { KeyRange } from "../../api/listing.ts";
+import type { AcceptorStore } from "../../api/ports.ts";
+import { compareKeys } from "../../encoding/keys.ts";
+import { isInRange, textBefore } from "../../encoding/ranges.ts";
+
+/** The page size for a store that cannot list in reverse. */
+const pageEntries = 1_000;
+
+/**
+ * Returns the key at which a store's last registers in a range start, or the start of the range if it has too few. This
+ * is only a hint, because other stores may have more or fewer.
+ */
+export async function startOfLastKeys(
+  store: AcceptorStore,
+  { from, end }: KeyRange,
+  { entriesMax, bytesMax }: { readonly entriesMax: number; readonly bytesMax: number },
+): Promise<string> {
+  const keys = await (store.lastKeys?.(from, end, entriesMax) ??
+    scanForLastKeys(store, { from, end }, entriesMax, bytesMax));
+  return keys.length < entriesMax ? from : (keys.at(-1) ?? from);
+}
+
+/** Scans the entire range, and keeps only the last `entriesMax` keys. */
+async function scanForLastKeys(
+  store: AcceptorStore,
+  { from, end }: KeyRange,
+  entriesMax: number,
+  bytesMax: number,
+): Promise<readonly string[]> {
+  let last: string[] = [];
+  for (let after = textBefore(from); ; ) {
+    const { entries, last: isEnd } = await store.list(after, pageEntries, bytesMax, end);
+    const keys = entries.map(([key]) => key);
+    const within = keys.filter((key) => isInRange(key, { from, end }));
+    last = [...last, ...within].slice(-entriesMax);
+    after = keys.at(-1) ?? after;
+    if (isEnd || (end !== undefined && compareKeys(after, end) >= 0)) return last.toReversed();
+  }
+}

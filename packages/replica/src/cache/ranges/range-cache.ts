@@ -1,0 +1,230 @@
+import type { Register } from "@quorate/synod";
+import { compareKeys } from "../../encoding/keys.ts";
+import { isInRange, keyAfter } from "../../encoding/ranges.ts";
+import { findFirstIndex } from "../../encoding/search.ts";
+import { addToChecksum, emptySum, hashOf } from "../../encoding/checksum.ts";
+
+type Entry = readonly [key: string, register: Register];
+
+/** A cached range: all registers with a value in [`from`, `end`). An undefined `end` is unbounded. */
+interface CachedRange {
+  readonly from: string;
+  end: string | undefined;
+  entries: Entry[];
+  /** The hash of each entry (see `checksum.ts`). */
+  hashes: number[];
+  usedAt: number;
+}
+
+/** Selects the registers above `after` and below `end`, until either limit is reached. */
+export interface RangeQuery {
+  readonly after: string;
+  readonly end: string | undefined;
+  readonly entriesMax: number;
+  readonly bytesMax: number;
+}
+
+/** Registers with values, in key order, and their checksum. */
+export interface CachedPage {
+  readonly entries: readonly Entry[];
+  readonly sum: number;
+  /** The last key that the page covers, or undefined if it covers the entire requested range. */
+  readonly upTo: string | undefined;
+}
+
+/** A store read in progress, and the concurrent writes that it may miss. */
+interface PendingRead {
+  readonly written: Map<string, Register | undefined>;
+}
+
+/** The approximate memory per entry besides its key and value, including the data that listings cache for it. */
+const entryBytes = 800;
+
+/**
+ * The maximum number of writes queued for the next listing. Beyond that, rereading the store is cheaper than applying
+ * them.
+ */
+const writtenMax = 4_096;
+
+/** The maximum number of cached ranges. The byte limit is not enough, because empty ranges use no bytes. */
+const rangesMax = 256;
+
+/** A cached range with more entries is truncated, because an insertion shifts all later entries. */
+const rangeEntriesMax = 8_192;
+
+/**
+ * Caches the durable content of some ranges, so that listing them needs no disk reads. Writes are only recorded, and
+ * applied by the next listing.
+ */
+export class RangeCache {
+  readonly #bytesMax: number;
+  readonly #onBytes: (bytes: number) => void;
+  /** The cached ranges, sorted and non-overlapping. */
+  #ranges: CachedRange[] = [];
+  #bytes = 0;
+  #written: (readonly [string, Register | undefined])[] = [];
+  readonly #pendingReads = new Set<PendingRead>();
+  #uses = 0;
+
+  /** `onBytes` is called with the cache's memory usage whenever it changes. */
+  constructor(bytesMax: number, onBytes: (bytes: number) => void) {
+    this.#bytesMax = bytesMax;
+    this.#onBytes = onBytes;
+  }
+
+  /** Called after a register was durably written or removed. */
+  written(key: string, register: Register | undefined): void {
+    for (const { written } of this.#pendingReads) written.set(key, register);
+    if (this.#ranges.length === 0) return;
+    if (this.#written.push([key, register]) > writtenMax) this.#clear();
+  }
+
+  /** Returns the cached prefix of a range, or undefined if there is none. */
+  page({ after, end, entriesMax, bytesMax }: RangeQuery): CachedPage | undefined {
+    this.#applyQueuedWrites();
+    let cursor = keyAfter(after);
+    let index = this.#indexOf(cursor);
+    const entries: Entry[] = [];
+    let [sum, bytes] = [emptySum, 0];
+    for (; ; index++) {
+      const range = this.#ranges[index];
+      if (range === undefined || !isInRange(cursor, range)) break;
+      range.usedAt = ++this.#uses;
+      const endIndex = end === undefined ? range.entries.length : lowerBoundIndex(range.entries, end);
+      for (let at = lowerBoundIndex(range.entries, cursor); at < endIndex; at++) {
+        const entry = range.entries[at] as Entry;
+        bytes += bytesOf(entry);
+        if (entries.length > 0 && (entries.length === entriesMax || bytes > bytesMax)) {
+          return { entries, sum, upTo: entries.at(-1)?.[0] };
+        }
+        entries.push(entry);
+        sum = addToChecksum(sum, range.hashes[at] as number);
+      }
+      const isComplete = range.end === undefined || (end !== undefined && compareKeys(range.end, end) >= 0);
+      if (isComplete) return { entries, sum, upTo: undefined };
+      cursor = range.end as string;
+    }
+    return entries.length === 0 ? undefined : { entries, sum, upTo: entries.at(-1)?.[0] };
+  }
+
+  /** Call this before reading from the store. The returned function caches the result. */
+  beginRead(): (after: string, end: string | undefined, entries: readonly Entry[]) => void {
+    const read: PendingRead = { written: new Map() };
+    this.#pendingReads.add(read);
+    return (after, end, entries) => {
+      this.#pendingReads.delete(read);
+      this.#applyQueuedWrites();
+      this.#insertRange({ from: keyAfter(after), end, entries, written: read.written });
+    };
+  }
+
+  #insertRange({
+    from,
+    end,
+    entries,
+    written,
+  }: Pick<CachedRange, "from" | "end"> & {
+    readonly entries: readonly Entry[];
+    readonly written: ReadonlyMap<string, Register | undefined>;
+  }): void {
+    // An empty range would shadow the one that contains it.
+    if (end !== undefined && compareKeys(from, end) >= 0) return;
+    this.#clearInterval(from, end);
+    const range = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
+    this.#ranges.splice(this.#indexOf(from) + 1, 0, range);
+    this.#bytes += weightOf(range.entries);
+    for (const [key, register] of written) this.#put(key, register);
+    this.#evictToLimit();
+  }
+
+  #evictToLimit(): void {
+    while (this.#bytes > this.#bytesMax || this.#ranges.length > rangesMax) this.#drop(leastRecentlyUsed(this.#ranges));
+    this.#onBytes(this.#bytes);
+  }
+
+  /** Clears an interval: cached ranges inside it are removed, and overlapping ones are truncated or removed. */
+  #clearInterval(from: string, end: string | undefined): void {
+    const isDisjoint = (range: CachedRange): boolean =>
+      (range.end !== undefined && compareKeys(range.end, from) <= 0) ||
+      (end !== undefined && compareKeys(range.from, end) >= 0);
+    for (const range of this.#ranges.filter((each) => !isDisjoint(each))) {
+      if (compareKeys(range.from, from) < 0) this.#truncate(range, from);
+      else this.#drop(range);
+    }
+  }
+
+  #truncate(range: CachedRange, end: string): void {
+    const left = lowerBoundIndex(range.entries, end);
+    this.#bytes -= weightOf(range.entries.splice(left));
+    range.hashes.length = left;
+    range.end = end;
+  }
+
+  #drop(range: CachedRange): void {
+    this.#ranges.splice(this.#ranges.indexOf(range), 1);
+    this.#bytes -= weightOf(range.entries);
+  }
+
+  #clear(): void {
+    this.#ranges = [];
+    this.#written = [];
+    this.#bytes = 0;
+    this.#onBytes(0);
+  }
+
+  #applyQueuedWrites(): void {
+    const written = this.#written;
+    if (written.length === 0) return;
+    this.#written = [];
+    for (const [key, register] of written) this.#put(key, register);
+    this.#evictToLimit();
+  }
+
+  #put(key: string, register: Register | undefined): void {
+    const range = this.#ranges[this.#indexOf(key)];
+    if (range === undefined || !isInRange(key, range)) return;
+    const { entries, hashes } = range;
+    const at = lowerBoundIndex(entries, key);
+    const before = entries[at]?.[0] === key ? entries[at] : undefined;
+    if (before !== undefined) this.#bytes -= bytesOf(before);
+    if (register?.value === undefined) {
+      // Bare promises and collected registers are not cached.
+      if (before === undefined) return;
+      entries.splice(at, 1);
+      hashes.splice(at, 1);
+      return;
+    }
+    const entry: Entry = [key, register];
+    this.#bytes += bytesOf(entry);
+    entries.splice(at, before === undefined ? 0 : 1, entry);
+    hashes.splice(at, before === undefined ? 0 : 1, hashOfEntry(entry));
+    if (entries.length > rangeEntriesMax) this.#truncate(range, (entries[rangeEntriesMax / 2] as Entry)[0]);
+  }
+
+  /** Returns the index of the last cached range that starts at or before a key, or -1 if there is none. */
+  #indexOf(key: string): number {
+    const ranges = this.#ranges;
+    return findFirstIndex(ranges.length, (place) => compareKeys((ranges[place] as CachedRange).from, key) > 0) - 1;
+  }
+}
+
+/** Returns the index of the first entry that is not below a key. */
+function lowerBoundIndex(entries: readonly Entry[], key: string): number {
+  return findFirstIndex(entries.length, (place) => compareKeys((entries[place] as Entry)[0], key) >= 0);
+}
+
+function leastRecentlyUsed(ranges: readonly CachedRange[]): CachedRange {
+  return ranges.reduce((least, each) => (each.usedAt < least.usedAt ? each : least));
+}
+
+function hashOfEntry([key, { accepted }]: Entry): number {
+  return hashOf(key, accepted);
+}
+
+function bytesOf([key, { value }]: Entry): number {
+  return entryBytes + 2 * key.length + (value?.length ?? 0);
+}
+
+function weightOf(entries: readonly Entry[]): number {
+  return entries.reduce((sum, entry) => sum + bytesOf(entry), 0);
+}

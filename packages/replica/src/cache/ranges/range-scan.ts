@@ -1,0 +1,66 @@
+import type { ScanPage } from "@quorate/membership";
+import type { Ballot, Register } from "@quorate/synod";
+import type { FencedBody } from "../../api/frame.ts";
+import type { AcceptorStore } from "../../api/ports.ts";
+import { compareKeys } from "../../encoding/keys.ts";
+import { isInRange, keyAfter } from "../../encoding/ranges.ts";
+import { addToChecksum, emptySum, hashOf } from "../../encoding/checksum.ts";
+import type { CachedPage, RangeQuery, RangeCache } from "./range-cache.ts";
+
+type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
+
+/** The sources of a store's registers. */
+export interface StoreRanges {
+  readonly store: Pick<AcceptorStore, "list">;
+  readonly ranges: RangeCache;
+  readonly pageEntriesMax: number;
+  readonly pageBytesMax: number;
+  readonly total: () => number;
+}
+
+/** Like {@link StoreRanges}, but the cache is optional, for ranges that are read only once. */
+type Source = Omit<StoreRanges, "ranges"> & Partial<Pick<StoreRanges, "ranges">>;
+
+/** The number of extra registers that a store may have and still be compared with the requester's page in one step. */
+const sparesMax = 64;
+
+/** Returns a store's accepted values for a listing (R21), including those of all requests processed before it. */
+export async function scanRange(
+  { after = "", end, entriesMax = 1, sum: known, values }: ScanBody,
+  context: Source,
+): Promise<ScanPage> {
+  const { pageEntriesMax, pageBytesMax, total } = context;
+  const part =
+    known === undefined
+      ? { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax), bytesMax: pageBytesMax }
+      : // The requester's page was full, and the same registers may be slightly larger here.
+        { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + sparesMax, bytesMax: 2 * pageBytesMax };
+  const { entries, sum, upTo } = await readRangePage(part, context);
+  const rest = { end: upTo, total: total(), sum };
+  if (known === sum && upTo === undefined) return { keys: [], ballots: [], values: undefined, ...rest };
+  return {
+    keys: entries.map(([key]) => key),
+    ballots: entries.map(([, { accepted }]): Ballot => accepted),
+    values: values ? entries.map(([, { value }]) => value as Uint8Array) : undefined,
+    ...rest,
+  };
+}
+
+async function readRangePage(part: RangeQuery, { store, ranges }: Source): Promise<CachedPage> {
+  const known = ranges?.page(part);
+  if (known !== undefined) return known;
+  const { after, end, entriesMax, bytesMax } = part;
+  const keep = ranges?.beginRead();
+  const { entries: read, last } = await store.list(after, entriesMax, bytesMax, end);
+  const lastRead = read.at(-1)?.[0] ?? after;
+  const upTo = last || (end !== undefined && compareKeys(lastRead, end) >= 0) ? undefined : lastRead;
+  // Registers that have only a promise are not listed.
+  const range = { from: keyAfter(after), end };
+  const entries = read.filter(([key, { value }]) => value !== undefined && isInRange(key, range));
+  keep?.(after, upTo === undefined ? end : keyAfter(upTo), entries);
+  return { entries, sum: checksumOf(entries), upTo };
+}
+
+function checksumOf(entries: readonly (readonly [string, Register])[]): number {
+  return entries.reduce((sum, [key, { accepted }]) => addToChecksum(sum, hashOf(key, accepted)), emptySum);
+}

@@ -1,0 +1,295 @@
+import {
+  type Ballot,
+  type ProposerId,
+  assert,
+  compareBallots,
+  formatBallot,
+  isZeroBallot,
+  maxBallot,
+  zeroBallot,
+} from "@quorate/synod";
+import { ByteReader, ByteWriter } from "./bytes.ts";
+import type { Current } from "../api/change.ts";
+import {
+  type TransactionState,
+  type Position,
+  readTransactionState,
+  writeTransactionState,
+} from "./transaction-state.ts";
+
+/** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
+export interface AppliedEntry {
+  /** The process that submitted the operation. */
+  readonly origin: ProposerId;
+  /** The highest operation number applied. The origin's lower-numbered operations were applied earlier or abandoned. */
+  readonly number: number;
+  /** The ballot of the round that applied it. */
+  readonly ballot: Ballot;
+}
+
+/** Identifies the last transaction that wrote a register, so that watches can deliver its writes together (R32). */
+export interface Stamp {
+  /** The transaction's id. */
+  readonly transaction: string;
+  /** The revision that the transaction's write replaced. Its ballot is zero if the register had none. */
+  readonly previous: Pick<Content, "ballot" | "index">;
+}
+
+/** The visible content of a register: a payload with its revision and version, or a tombstone. */
+export interface Content {
+  /** The ballot of the round that last changed the payload. With `index`, it forms the revision. */
+  readonly ballot: Ballot;
+  /** The position of that change among the operations of its round. */
+  readonly index: number;
+  /** The number of writes since the key was created, or 0 for a tombstone. */
+  readonly version: number;
+  /** The value, or undefined for a tombstone. */
+  readonly payload: Uint8Array | undefined;
+  /** The metadata stored with the payload, if any. The next write replaces it. */
+  readonly tag?: string | undefined;
+  /** The last transaction that wrote the register. Later single-key writes and deletes keep it. */
+  readonly stamp?: Stamp;
+  /** The transaction lock and commit record, if any (R23). */
+  readonly transactionState?: TransactionState;
+}
+
+/**
+ * The immutable value that Paxos replicates for a key: its content, plus the state for detecting duplicate operations
+ * (R17).
+ */
+export interface Envelope extends Content {
+  /** The last applied operation of each recent origin. */
+  readonly entries: readonly AppliedEntry[];
+  /** Entries up to this ballot may be missing, because they were evicted or the key was garbage-collected. */
+  readonly forgotten: Ballot;
+}
+
+/** An operation that may have been applied by an earlier attempt (R17). */
+export interface InDoubtOperation {
+  readonly origin: ProposerId;
+  readonly number: number;
+  /** A ballot lower than that of every round that ever carried the operation. */
+  readonly lowerBound: Ballot;
+}
+
+/**
+ * Whether a value includes an in-doubt operation: applied by the round of `ballot`, certainly not applied, or unknown.
+ */
+export type Presence =
+  | { readonly kind: "in"; readonly ballot: Ballot }
+  | { readonly kind: "not-in" }
+  | { readonly kind: "unknown" };
+
+/**
+ * The number of origins that a register records. A higher number costs bytes in every register, and a lower one leaves
+ * more outcomes unknown.
+ */
+export const originsMax = 16;
+
+/** The format of everything that a replica keeps in its store. */
+export const formatVersion = 2;
+
+/**
+ * The flags that an envelope adds to {@link formatVersion} for its optional parts. Transaction state and tags require
+ * the transactions format level, and stamps require level 4.
+ */
+const transactionStateFlag = 1;
+const taggedFlag = 2;
+const stampedFlag = 4;
+const formatMax = formatVersion + transactionStateFlag + taggedFlag + stampedFlag;
+
+/** The envelope of a register that has never been written or garbage-collected. */
+export const emptyEnvelope: Envelope = {
+  ballot: zeroBallot,
+  index: 0,
+  version: 0,
+  payload: undefined,
+  entries: [],
+  forgotten: zeroBallot,
+};
+
+/**
+ * The envelope that a round of `epoch` starts from if its quorum found no register. `floor` is the quorum's highest
+ * floor. The envelope is empty, and records up to which ballot garbage collection may have removed history (R14, R17).
+ *
+ * Suppose an operation was applied, and its register was deleted and collected. Two rounds of the same or consecutive
+ * epochs share a store, regardless of membership changes. That store accepted the operation and now has no register, so
+ * it collected it at a ballot above the operation's, which is above the operation's lower-bound ballot, and its floor
+ * shows this. For epochs older than the previous one, no floor need remain. A new register must preserve this
+ * information, because a much later retry of the operation may find the register without an entry for it.
+ */
+export function absentEnvelope({ floor, epoch }: { readonly floor: Ballot; readonly epoch: number }): Envelope {
+  const epochBefore: Ballot = { ...zeroBallot, epoch: epoch - 1 };
+  return { ...emptyEnvelope, forgotten: maxBallot(floor, epochBefore) };
+}
+
+/**
+ * Determines whether an in-doubt operation was applied (R17). `envelope` is the value that a prepare quorum returned,
+ * or {@link absentEnvelope}.
+ */
+export function presenceOf(operation: InDoubtOperation, envelope: Envelope): Presence {
+  const notIn: Presence = { kind: "not-in" };
+  const entry = envelope.entries.find(({ origin }) => origin === operation.origin);
+  if (entry !== undefined) return entry.number >= operation.number ? { kind: "in", ballot: entry.ballot } : notIn;
+  // If the operation had been applied and its entry evicted, `forgotten` would be above its lower-bound ballot.
+  return compareBallots(envelope.forgotten, operation.lowerBound) <= 0 ? notIn : { kind: "unknown" };
+}
+
+/**
+ * Records that an origin's operation was applied. If there are too many origins, evicts the entry with the lowest
+ * ballot.
+ */
+export function recordApplied(envelope: Envelope, entry: AppliedEntry): Envelope {
+  const entries: AppliedEntry[] = [];
+  for (const each of envelope.entries) {
+    if (each.origin !== entry.origin) entries.push(each);
+    else assert(each.number < entry.number, "operations from one origin must be applied in sequence order (rule R17)");
+  }
+  entries.push(entry);
+  if (entries.length <= originsMax) return { ...envelope, entries };
+  const evicted = entries.reduce((lowest, each) => (compareBallots(each.ballot, lowest.ballot) < 0 ? each : lowest));
+  return {
+    ...envelope,
+    entries: entries.filter((each) => each !== evicted),
+    forgotten: maxBallot(envelope.forgotten, evicted.ballot),
+  };
+}
+
+/** Returns the state that a change sees in an unlocked register. A tombstone's revision is never visible. */
+export function currentOf(content: Content): Current | undefined {
+  const { payload, transactionState } = content;
+  assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");
+  return payload && new LazyCurrent(content, payload);
+}
+
+/** Computes the revision lazily, because few changes read it. */
+class LazyCurrent implements Current {
+  readonly #content: Content;
+  readonly payload: Uint8Array;
+
+  constructor(content: Content, payload: Uint8Array) {
+    this.#content = content;
+    this.payload = payload;
+  }
+
+  get version(): number {
+    return this.#content.version;
+  }
+
+  get revision(): string {
+    return revisionOf(this.#content);
+  }
+
+  get tag(): string | undefined {
+    return this.#content.tag;
+  }
+}
+
+/** Formats the revision. It increases strictly over the lifetime of the key, even across deletions. */
+export function revisionOf({ ballot, index }: Position): string {
+  return `${formatBallot(ballot)}.${index}`;
+}
+
+/** Reused for every envelope: encoding is synchronous. */
+const writer = new ByteWriter();
+
+/** Encodes an envelope as the value of a register. */
+export function encodeEnvelope(envelope: Envelope): Uint8Array {
+  const { payload, tag, stamp, entries, forgotten, transactionState } = envelope;
+  // The reset also discards the partial output of an earlier encoding that threw.
+  writer.reset();
+  writer.number(formatOf(envelope)).ballot(envelope.ballot).number(envelope.index);
+  writer.number(envelope.version).number(payload === undefined ? 0 : 1);
+  if (payload !== undefined) writer.bytes(payload);
+  if (tag !== undefined) writer.text(tag);
+  if (stamp !== undefined) writer.text(stamp.transaction).ballot(stamp.previous.ballot).number(stamp.previous.index);
+  writer.number(entries.length);
+  for (const { origin, number, ballot } of entries) writer.id(origin).number(number).ballot(ballot);
+  writer.ballot(forgotten);
+  if (transactionState !== undefined) writeTransactionState(writer, transactionState);
+  return writer.finish();
+}
+
+function formatOf({ transactionState, tag, stamp }: Envelope): number {
+  const flags = (transactionState === undefined ? 0 : transactionStateFlag) + (tag === undefined ? 0 : taggedFlag);
+  return formatVersion + flags + (stamp === undefined ? 0 : stampedFlag);
+}
+
+function hasFlag(format: number | undefined, flag: number): boolean {
+  if (format === undefined || format <= formatVersion || format > formatMax) return false;
+  return ((format - formatVersion) & flag) !== 0;
+}
+
+/** Returns whether an encoded envelope has a {@link Stamp}. */
+export function hasStamp(bytes: Uint8Array): boolean {
+  return hasFlag(bytes[0], stampedFlag);
+}
+
+/** Returns whether an encoded envelope has a transaction lock or a commit record. */
+export function hasTransactionState(bytes: Uint8Array): boolean {
+  return hasFlag(bytes[0], transactionStateFlag);
+}
+
+/** Returns whether an encoded envelope has a tag. */
+export function hasTag(bytes: Uint8Array): boolean {
+  return hasFlag(bytes[0], taggedFlag);
+}
+
+/**
+ * Returns whether the bytes encode a deleted key without a transaction lock or commit record (R23). Only such a
+ * register may be garbage-collected.
+ */
+export function isTombstone(bytes: Uint8Array): boolean {
+  try {
+    const reader = new ByteReader(bytes);
+    const format = reader.number();
+    if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;
+    // Read no further than needed, because the store calls this for every value written.
+    reader.skipFirstBallot();
+    reader.number(); // the index
+    reader.number(); // the version
+    return reader.number() === 0;
+  } catch {
+    return false;
+  }
+}
+
+/** Decodes the output of {@link encodeEnvelope}, and throws on any other input. The payload is a view of `bytes`. */
+export function decodeEnvelope(bytes: Uint8Array): Envelope {
+  const reader = new ByteReader(bytes);
+  const content = readContent(reader);
+  const count = reader.number();
+  assert(count <= originsMax, `a value envelope must record at most ${originsMax} origins, got ${count}`);
+  const entries: AppliedEntry[] = [];
+  for (let position = 0; position < count; position++) {
+    entries.push({ origin: reader.id() as ProposerId, number: reader.number(), ballot: reader.ballot() });
+  }
+  const forgotten = reader.ballot();
+  const transactionState = hasTransactionState(bytes) ? readTransactionState(reader) : undefined;
+  reader.end();
+  const envelope = { ...content, entries, forgotten };
+  return transactionState === undefined ? envelope : { ...envelope, transactionState };
+}
+
+/** Decodes the content and the transaction state. The deduplication entries are skipped where possible. */
+export function decodeContent(bytes: Uint8Array): Content {
+  // The transaction state is at the end of the envelope.
+  return hasTransactionState(bytes) ? decodeEnvelope(bytes) : readContent(new ByteReader(bytes));
+}
+
+function readContent(reader: ByteReader): Content {
+  const format = reader.number();
+  const isKnown = format >= formatVersion && format <= formatMax;
+  assert(isKnown, `value envelope format must be between ${formatVersion} and ${formatMax}, got ${format}`);
+  const [ballot, index, version] = [reader.ballot(), reader.number(), reader.number()];
+  const payload = reader.number() === 1 ? reader.bytes() : undefined;
+  assert(!isZeroBallot(ballot) || payload === undefined, "a stored payload must have a revision");
+  let content: Content = { ballot, index, version, payload };
+  if (hasFlag(format, taggedFlag)) {
+    assert(payload !== undefined, "a tagged value must have a payload");
+    content = { ballot, index, version, payload, tag: reader.text() };
+  }
+  if (!hasFlag(format, stampedFlag)) return content;
+  const stamp = { transaction: reader.text(), previous: { ballot: reader.ballot(), index: reader.number() } };
+  return { ...content, stamp };
+}

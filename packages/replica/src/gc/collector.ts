@@ -1,0 +1,205 @@
+import type { Member } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { Ballots } from "../acceptor/ballots.ts";
+import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { Clock } from "../api/ports.ts";
+import type { Proposer } from "../proposer/proposer.ts";
+import type { Rounds } from "../peers/rounds.ts";
+import type { Tombstone, Tombstones } from "./tombstones.ts";
+
+export interface TombstoneCollectorOptions {
+  readonly tombstones: Tombstones;
+  readonly currentConfiguration: CurrentConfiguration;
+  readonly proposer: Proposer;
+  readonly rounds: Rounds;
+  readonly ballots: Ballots;
+  readonly clock: Clock;
+  readonly settleMs: number;
+  readonly onError: (error: unknown) => void;
+}
+
+/** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
+const keysMax = 64;
+
+/** The maximum number of times that a removal request is sent while responses are missing. */
+const removeAttemptsMax = 3;
+
+/** The bounds of the backoff while a member does not answer. */
+const probeMsMin = 250;
+const probeMsMax = 5_000;
+
+/** A tombstone that all members accepted, and that is waiting out the settle time. */
+interface PendingRemoval extends AcceptedTombstone {
+  readonly tombstone: Tombstone;
+  readonly removeAtMs: number;
+}
+
+/** The members that block collection, and the backoff state. */
+interface Blockage {
+  readonly by: ReadonlyMap<StoreId, Member>;
+  readonly probeMs: number;
+  probeAtMs: number;
+}
+
+/**
+ * Collects the tombstones that are due (R14): gets all members to accept each at one ballot, waits for the settle time,
+ * and asks them to remove it. An attempt is one round in the key's queue. While a member is unreachable, only one key
+ * is tried at a time, with exponential backoff.
+ */
+export class TombstoneCollector {
+  readonly #options: TombstoneCollectorOptions;
+  readonly #pendingRemovals = new Map<string, PendingRemoval>();
+  #blockage: Blockage | undefined;
+  #runningAttempts = 0;
+  #removing = 0;
+  #cancelTick: (() => void) | undefined;
+  #stopped = false;
+
+  constructor(options: TombstoneCollectorOptions) {
+    this.#options = options;
+  }
+
+  /** The members that did not answer the last attempt, while any tombstone is waiting. */
+  get blockedBy(): readonly Member[] {
+    return this.#options.tombstones.size === 0 ? [] : [...(this.#blockage?.by.values() ?? [])];
+  }
+
+  /** Starts the timer that checks for due tombstones, unless it is running. */
+  wake(): void {
+    if (this.#cancelTick !== undefined || this.#stopped) return;
+    const { clock, settleMs, tombstones } = this.#options;
+    this.#cancelTick = clock.after(Math.max(1, settleMs / 8), () => {
+      this.#cancelTick = undefined;
+      this.#startDueWork();
+      if (tombstones.size > 0 || this.#pendingRemovals.size > 0) this.wake();
+    });
+  }
+
+  /** Called when a frame arrives from a store. If that store blocks collection, the next attempt comes sooner. */
+  onFrameFrom(store: StoreId): void {
+    const blockage = this.#blockage;
+    if (blockage?.by.has(store) !== true) return;
+    // Not immediately: a member may be up and still not answer collection requests.
+    const soonMs = Math.max(probeMsMin, blockage.probeMs / 4);
+    blockage.probeAtMs = Math.min(blockage.probeAtMs, this.#options.clock.now() + soonMs);
+  }
+
+  /** Restarts after a configuration change, because all current members must accept each tombstone again. */
+  restart(): void {
+    const { clock, tombstones } = this.#options;
+    this.#blockage = undefined;
+    this.#requeuePendingRemovals(clock.now());
+    if (tombstones.size > 0) this.wake();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#cancelTick?.();
+  }
+
+  #startDueWork(): void {
+    if (this.#stopped) return;
+    this.#startDueRemovals();
+    // Collection pauses in a joint configuration (R14), while a voter is suspended (W6), and if this store is not a voter.
+    if (this.#options.currentConfiguration.unanimousQuorumContext() === undefined) return;
+    const nowMs = this.#options.clock.now();
+    while (this.#runningAttempts < this.#concurrentAttemptsMax(nowMs)) {
+      const tombstone = this.#options.tombstones.takeDue(nowMs);
+      if (tombstone === undefined) return;
+      this.#runningAttempts++;
+      this.#attemptCollection(tombstone).catch((error: unknown) => this.#options.onError(error));
+    }
+  }
+
+  #concurrentAttemptsMax(nowMs: number): number {
+    if (this.#blockage === undefined) return keysMax;
+    return nowMs >= this.#blockage.probeAtMs ? 1 : 0;
+  }
+
+  async #attemptCollection(tombstone: Tombstone): Promise<void> {
+    const { proposer, currentConfiguration } = this.#options;
+    const { key } = tombstone;
+    const { configuration } = currentConfiguration.context();
+    const wasBlocked = this.#blockage !== undefined;
+    const outcome = await proposer.runIfIdle(key, (arrival) => acceptTombstoneOnAll(this.#options, key, arrival));
+    this.#runningAttempts--;
+    if (this.#stopped) return;
+    // If the configuration changed during the attempt, missing replies do not mean that members are down.
+    const hasConfigurationChanged = currentConfiguration.context().configuration !== configuration;
+    const end: TombstoneOutcome =
+      hasConfigurationChanged && outcome?.kind === "blocked"
+        ? { kind: "suspended" }
+        : (outcome ?? { kind: "contested" });
+    this.#handleOutcome(tombstone, end, wasBlocked);
+    this.#startDueWork();
+  }
+
+  #handleOutcome(tombstone: Tombstone, outcome: TombstoneOutcome, wasBlocked: boolean): void {
+    const { tombstones, clock, settleMs } = this.#options;
+    const nowMs = clock.now();
+    switch (outcome.kind) {
+      case "settled":
+        if (this.#blockage !== undefined) tombstones.restart(nowMs);
+        this.#blockage = undefined;
+        // Wait for the settle time again, so that in-doubt operations are resolved before the store's floor ballot
+        // rises above them (R17). Safety does not depend on this wait.
+        this.#pendingRemovals.set(tombstone.key, { ...outcome, tombstone, removeAtMs: nowMs + settleMs });
+        return;
+      case "no-tombstone":
+        return tombstones.dismiss(tombstone, nowMs);
+      case "contested":
+        return tombstones.release(tombstone, nowMs);
+      case "blocked":
+        this.#recordBlockage(outcome.by, wasBlocked, nowMs);
+        return tombstones.release(tombstone, tombstone.sinceMs);
+      case "suspended":
+        return tombstones.release(tombstone, tombstone.sinceMs);
+    }
+  }
+
+  #requeuePendingRemovals(nowMs: number): void {
+    for (const { tombstone } of this.#pendingRemovals.values()) this.#options.tombstones.release(tombstone, nowMs);
+    this.#pendingRemovals.clear();
+  }
+
+  #recordBlockage(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
+    // Concurrent attempts double the backoff only once.
+    const before = this.#blockage?.probeMs ?? probeMsMin / 2;
+    const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
+    // If a key were removed everywhere except on the unreachable member, all members would have to accept it again.
+    this.#requeuePendingRemovals(nowMs);
+    this.#blockage = {
+      by: new Map(by.map((member) => [member.store, member])),
+      probeMs,
+      probeAtMs: nowMs + probeMs,
+    };
+  }
+
+  #startDueRemovals(): void {
+    const nowMs = this.#options.clock.now();
+    for (const removal of this.#pendingRemovals.values()) {
+      if (this.#removing >= keysMax || removal.removeAtMs > nowMs) return;
+      this.#pendingRemovals.delete(removal.tombstone.key);
+      this.#removing++;
+      this.#remove(removal).catch((error: unknown) => this.#options.onError(error));
+    }
+  }
+
+  /**
+   * Asks all members to remove the tombstone (R14, step b). Members that miss the request collect it later by
+   * themselves.
+   */
+  async #remove({ tombstone, ballot, quorumContext }: PendingRemoval): Promise<void> {
+    const { rounds, currentConfiguration, tombstones, clock } = this.#options;
+    for (let attempt = 0; attempt < removeAttemptsMax; attempt++) {
+      if (currentConfiguration.context().configuration !== quorumContext.context.configuration) break;
+      const { kind } = await rounds.collect(quorumContext, tombstone.key, ballot);
+      if (kind !== "late" || this.#stopped) break;
+    }
+    this.#removing--;
+    if (this.#stopped) return;
+    tombstones.release(tombstone, clock.now());
+    this.#startDueRemovals();
+  }
+}

@@ -1,0 +1,80 @@
+import type { Member } from "@quorate/membership";
+import type { Ballot, StoreId } from "@quorate/synod";
+import type { Ballots } from "../acceptor/ballots.ts";
+import { isTombstone } from "../encoding/envelope.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { QuorumContext, PhaseOptions } from "../peers/phase.ts";
+import type { Rounds } from "../peers/rounds.ts";
+
+/** A tombstone that every member of a stable configuration accepted at one ballot (R14). */
+export interface AcceptedTombstone {
+  readonly kind: "settled";
+  readonly ballot: Ballot;
+  readonly quorumContext: QuorumContext;
+}
+
+export type TombstoneOutcome =
+  | AcceptedTombstone
+  /** The key is not deleted, or no member has a register for it. */
+  | { readonly kind: "no-tombstone" }
+  /** The key is in use: a local operation is waiting, or a higher ballot exists. */
+  | { readonly kind: "contested" }
+  /** These members did not respond, or rejected the request. */
+  | { readonly kind: "blocked"; readonly by: readonly Member[] }
+  /** The current configuration is joint, has a suspended voter, or does not name this store as a voter. */
+  | { readonly kind: "suspended" };
+
+/**
+ * Step (a) of R14: all members promise, the value found is a tombstone, and all accept exactly that value at one
+ * ballot. The accept asks for no next promise: a promise above the tombstone would keep it from being removed.
+ */
+export async function acceptTombstoneOnAll(
+  {
+    currentConfiguration,
+    rounds,
+    ballots,
+  }: { readonly currentConfiguration: CurrentConfiguration; readonly rounds: Rounds; readonly ballots: Ballots },
+  key: string,
+  arrival: Promise<void>,
+): Promise<TombstoneOutcome> {
+  const quorumContext = currentConfiguration.unanimousQuorumContext();
+  if (quorumContext === undefined) return { kind: "suspended" };
+  const ballot = ballots.draw(quorumContext.context.epoch);
+  const promises = new PhaseTracker(arrival);
+  const prepared = await rounds.prepare(quorumContext, key, ballot, promises);
+  if (prepared.kind !== "won") return outcomeOfFailedPhase(prepared, promises, quorumContext.members);
+  if (promises.isPreempted) return { kind: "contested" };
+  const { value } = prepared.found;
+  if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
+  const acceptances = new PhaseTracker(arrival);
+  const accepted = await rounds.accept(quorumContext, key, { ballot, value, next: undefined }, acceptances);
+  if (accepted.kind !== "won") return outcomeOfFailedPhase(accepted, acceptances, quorumContext.members);
+  return { kind: "settled", ballot, quorumContext };
+}
+
+/**
+ * Records which stores replied in a phase, and whether they voted. The phase ends early when an operation needs the
+ * key.
+ */
+class PhaseTracker implements PhaseOptions {
+  readonly until: Promise<void>;
+  readonly stores = new Map<StoreId, boolean>();
+  isPreempted = false;
+
+  constructor(arrival: Promise<void>) {
+    this.until = arrival.then(() => void (this.isPreempted = true));
+  }
+
+  readonly onResponse = (store: StoreId, counts: boolean): void => void this.stores.set(store, counts);
+}
+
+function outcomeOfFailedPhase(
+  verdict: { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" },
+  { stores, isPreempted }: PhaseTracker,
+  members: readonly Member[],
+): TombstoneOutcome {
+  if (isPreempted || (verdict.kind === "lost" && verdict.highest.counter > 0)) return { kind: "contested" };
+  const rejecting = members.filter(({ store }) => stores.get(store) === false);
+  // The first rejection ends a phase, so members that have not replied by then may be healthy.
+  return { kind: "blocked", by: rejecting.length > 0 ? rejecting : members.filter(({ store }) => !stores.has(store)) };
+}

@@ -1,0 +1,220 @@
+import { OperationError } from "../api/error.ts";
+import type { Current } from "../api/change.ts";
+import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
+import { currentOf } from "../encoding/envelope.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { textBefore } from "../encoding/ranges.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import { decodeOrThrow } from "../proposer/reader.ts";
+import { type PageRequestOptions, type PassRequest, requestQuorumPages } from "./page-requests.ts";
+import { PageBuilder, type ListedKey, entrySizeOf } from "./page.ts";
+import { type ScannedKey, type PassResult, mergeQuorumPages } from "./pass.ts";
+
+export interface ListerOptions extends PageRequestOptions {
+  readonly currentConfiguration: CurrentConfiguration;
+  readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
+  /** Estimates from the local store where the last entries of a range start. Default: the start of the range. */
+  readonly estimateTailStart?: (range: KeyRange, entriesMax: number) => Promise<string>;
+}
+
+/**
+ * The minimum number of registers that the first pass requests, since some may be tombstones. Each further pass
+ * requests twice as many.
+ */
+const passEntriesMin = 100;
+
+/** The limit of that doubling, and the pass size when an entire range is needed. Stores apply their own limits too. */
+const passEntriesMax = 1_000;
+
+/** The initial delay before a pass is retried because too many stores rejected it. It doubles with each retry. */
+const backoffMinMs = 10;
+
+/** The maximum number of concurrent individual reads in a pass. */
+const readsMax = 64;
+
+/** The limits of one page, and the callback for the keys that it covers. */
+interface PageContext {
+  readonly page: PageBuilder;
+  readonly bytesMax: number;
+  readonly deadline: number;
+  /**
+   * When to return a partial page. Skipping many deleted keys yields no entries, so progress is returned before the
+   * deadline.
+   */
+  readonly partialResultAtMs: number;
+  readonly onKey: ((keyState: ListedKey) => void) | undefined;
+}
+
+/**
+ * Lists keys by merging the pages of a quorum, with an individual read for each key on which the pages disagree (R21).
+ */
+export class Lister {
+  readonly #options: ListerOptions;
+  /** Decoded values from earlier listings. Most keys are unchanged, and the bytes are immutable. */
+  readonly #decodedCache = new WeakMap<Uint8Array, ListedKey>();
+
+  constructor(options: ListerOptions) {
+    this.#options = options;
+  }
+
+  /** See `Replica.list`. `onKey` is called for every key that the result covers, including deleted ones. */
+  async list(
+    { entriesMax, bytesMax, keysOnly = false, reverse = false, ...range }: ListQuery,
+    deadline: number,
+    onKey?: (resolveKeys: ListedKey) => void,
+  ): Promise<Listing> {
+    const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
+    const page = new PageBuilder({ entriesMax, bytesMax, keysOnly });
+    const pageContext = { page, bytesMax, deadline, partialResultAtMs, onKey };
+    const next = await (reverse ? this.#fillPageInReverse(range, pageContext) : this.#fillPage(range, pageContext));
+    return { entries: page.entries, next };
+  }
+
+  async #fillPage(
+    range: KeyRange,
+    { page, deadline, partialResultAtMs, onKey }: PageContext,
+  ): Promise<string | undefined> {
+    let least = passEntriesMin;
+    for (let after = textBefore(range.from); ; least = Math.min(2 * least, passEntriesMax)) {
+      const entriesMax = Math.max(least, page.remaining);
+      const { found, upTo } = await this.scanQuorum(range, { after, entriesMax }, deadline);
+      for (let index = 0; index < found.length; index += readsMax) {
+        for (const keyState of await this.#resolveKeys(found.slice(index, index + readsMax), deadline)) {
+          if (!page.add(keyState)) return page.lastKey;
+          onKey?.(keyState);
+        }
+      }
+      if (upTo === undefined) return undefined;
+      // The next page determines whether anything follows a full page.
+      const isDone = page.remaining <= 0 || this.#options.clock.now() > partialResultAtMs;
+      if (isDone && compareKeys(upTo, range.from) >= 0) return upTo;
+      after = upTo;
+    }
+  }
+
+  /**
+   * Fills a page in descending key order. Stores can only list in ascending order, so this lists the tail of the range,
+   * starting where the local store has about enough keys left, and then works backwards.
+   */
+  async #fillPageInReverse({ from, end }: KeyRange, pageContext: PageContext): Promise<string | undefined> {
+    const { page, partialResultAtMs, onKey } = pageContext;
+    const { clock, estimateTailStart = async () => from } = this.#options;
+    for (let before = end; ; ) {
+      const start = await estimateTailStart({ from, end: before }, Math.max(passEntriesMin, page.remaining));
+      const { reached, last } = await this.#readTail({ from: start, end: before }, pageContext);
+      for (const keyState of last.toReversed()) {
+        if (!page.add(keyState)) return page.lastKey;
+        onKey?.(keyState);
+      }
+      if (compareKeys(reached, from) <= 0) return undefined;
+      if (page.remaining <= 0 || clock.now() > partialResultAtMs) return reached;
+      before = reached;
+    }
+  }
+
+  /** Returns as many of a range's last keys as fit, and the key from which they are complete. */
+  async #readTail(
+    range: KeyRange,
+    { page, bytesMax, deadline }: PageContext,
+  ): Promise<{ readonly reached: string; readonly last: readonly ListedKey[] }> {
+    let [reached, last] = [range.from, [] as ListedKey[]];
+    for (let after = textBefore(range.from); ; ) {
+      const { found, upTo } = await this.scanQuorum(range, { after, entriesMax: passEntriesMax }, deadline);
+      for (let index = 0; index < found.length; index += readsMax) {
+        last.push(...(await this.#resolveKeys(found.slice(index, index + readsMax), deadline)));
+      }
+      // Other stores may hold far more keys than the local one, so keep only the last ones.
+      const first = firstIndexThatFits(last, Math.max(passEntriesMin, page.remaining), bytesMax);
+      if (first > 0) {
+        last = last.slice(first);
+        reached = last[0]?.key ?? reached;
+      }
+      if (upTo === undefined) return { reached, last };
+      after = upTo;
+    }
+  }
+
+  /**
+   * Returns the state of each key. Values known to be chosen are decoded directly; the other keys are read
+   * individually.
+   */
+  async #resolveKeys(found: readonly ScannedKey[], deadline: number): Promise<readonly ListedKey[]> {
+    const { reader } = this.#options;
+    // Do this first because it may throw, which would leave a started read unhandled.
+    const states = found.map(({ key, value }) => value && this.#decodeUnlocked(key, value));
+    const reads: Promise<void>[] = [];
+    for (const [index, { key }] of found.entries()) {
+      if (states[index] !== undefined) continue;
+      const read = reader.read(key, deadline);
+      reads.push(read.then((current) => void (states[index] = { key, current, tombstone: undefined })));
+    }
+    if (reads.length > 0) await Promise.all(reads);
+    return states as ListedKey[];
+  }
+
+  /**
+   * Decodes a register. Returns undefined if a transaction has locked it and may have committed (R23); it then needs a
+   * read.
+   */
+  #decodeUnlocked(key: string, value: Uint8Array): ListedKey | undefined {
+    const cached = this.#decodedCache.get(value);
+    if (cached !== undefined) return cached;
+    const content = decodeOrThrow(value);
+    if (content.transactionState?.lock !== undefined) return undefined;
+    const current = currentOf(content);
+    const keyState = {
+      key,
+      current: current && withRevision(current),
+      tombstone: current === undefined ? content : undefined,
+    };
+    this.#decodedCache.set(value, keyState);
+    return keyState;
+  }
+
+  /**
+   * Scans one page from a quorum, retrying until a quorum responds in time and in one epoch. Fails if this node is
+   * suspended.
+   */
+  async scanQuorum(range: KeyRange, request: PassRequest, deadline: number): Promise<PassResult> {
+    const { self, currentConfiguration, clock, roundMs } = this.#options;
+    for (let backoffMs = backoffMinMs; clock.now() < deadline; backoffMs = Math.min(2 * backoffMs, roundMs)) {
+      if (currentConfiguration.role === "suspended") throw suspendedError();
+      const quorumContext = currentConfiguration.dataQuorumContext();
+      const { context, quorum, since, gate } = quorumContext;
+      if (gate?.isOpen === false && !(await gate.waitUntilOpen(Math.min(deadline, clock.now() + roundMs)))) continue;
+      const pages = await requestQuorumPages(
+        this.#options,
+        quorumContext,
+        { end: range.end, ...request },
+        { deadline, backoffMs },
+      );
+      if (pages !== undefined) return mergeQuorumPages(pages, range, { self, epoch: context.epoch, since, quorum });
+    }
+    throw new OperationError(
+      "NO_QUORUM",
+      "not-applied",
+      "timed out waiting for a quorum to list the keys; it is safe to try again",
+    );
+  }
+}
+
+/** A suspended voter receives no writes, so its store can supply neither values nor deletions (R21). */
+function suspendedError(): OperationError {
+  const detail = "this node was suspended while it listed the keys; retry on a voter";
+  return new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
+}
+
+/** Computes the revision once, for all listings. */
+function withRevision({ payload, revision, version, tag }: Current): Current {
+  return { payload, revision, version, tag };
+}
+
+/** Returns the start index of the longest suffix that fits in a page. The suffix includes at least the last entry. */
+function firstIndexThatFits(all: readonly ListedKey[], entriesMax: number, bytesMax: number): number {
+  let [first, bytes] = [all.length, 0];
+  while (first > 0 && (first === all.length || (all.length - first < entriesMax && bytes <= bytesMax))) {
+    const { key, current } = all[--first] as ListedKey;
+    bytes += entrySizeOf(key, current);
+  }
+  return first;
+}

@@ -1,0 +1,104 @@
+import type { ScanPage } from "@quorate/membership";
+import { type StoreId, isQuorum } from "@quorate/synod";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
+import type { Clock } from "../api/ports.ts";
+import { keyAfter } from "../encoding/ranges.ts";
+import type { Exchange } from "../peers/exchange.ts";
+import type { QuorumContext } from "../peers/phase.ts";
+
+/** The range that a pass requests: a limited number of registers above `after` and below `end`. */
+export interface PassRequest {
+  readonly after: string;
+  readonly end?: string | undefined;
+  readonly entriesMax: number;
+  /** Selects the stores to ask. Default: all voters. */
+  readonly among?: ((store: StoreId) => boolean) | undefined;
+}
+
+export interface PageRequestOptions {
+  readonly self: StoreId;
+  readonly exchange: Pick<Exchange, "request">;
+  readonly clock: Clock;
+  /** The timeout for the pages of a quorum. */
+  readonly roundMs: number;
+}
+
+/** The fraction of the timeout to wait for the local store before the peers are queried without its checksum. */
+const localWaitShare = 1 / 8;
+
+/**
+ * Requests the pages of a quorum, including the local store if it responds. The result is undefined after a round
+ * timeout or, if too many stores rejected the request, after `backoffMs`.
+ *
+ * The local store is read first, and the others return only a checksum if they match it. Each page still includes
+ * everything that its store had accepted before the pass began.
+ */
+export function requestQuorumPages(
+  { self, exchange, clock, roundMs }: PageRequestOptions,
+  { members: all, context, quorum }: QuorumContext,
+  { among, ...part }: PassRequest,
+  { deadline, backoffMs }: { readonly deadline: number; readonly backoffMs: number },
+): Promise<ReadonlyMap<StoreId, ScanPage> | undefined> {
+  return new Promise((resolve) => {
+    const members = among === undefined ? all : all.filter(({ store }) => among(store));
+    const pages = new Map<StoreId, ScanPage>();
+    const rejecting = new Set<StoreId>();
+    const cancels: (() => void)[] = [];
+    let arePeersRequested = false;
+    const remainingMs = Math.max(0, Math.min(roundMs, deadline - clock.now()));
+    const hasQuorum = (): boolean => isQuorum(quorum, [...pages.keys()]);
+    const end = (): void => {
+      for (const cancel of cancels) cancel();
+      resolve(hasQuorum() ? pages : undefined);
+    };
+    const requestFromPeers = (): void => {
+      if (arePeersRequested) return;
+      arePeersRequested = true;
+      const others = members.filter(({ store }) => store !== self);
+      const local = pages.get(self);
+      const request = local === undefined ? scanRequest(part, false) : checksumRequest(local, part);
+      cancels.push(exchange.request(others, context, request, (store, body) => onResponse(store, body, local)));
+    };
+    const onResponse = (store: StoreId, body: ResponseBody, local?: ScanPage): void => {
+      if (body.kind === "scanned")
+        pages.set(store, local === undefined ? body.page : expandChecksumResponse(body.page, local));
+      else rejecting.add(store);
+      if (store === self) requestFromPeers();
+      // Wait for the local store too: without its values, every key would need an individual read.
+      if (hasQuorum() && (pages.has(self) || rejecting.has(self))) return end();
+      const notRejecting = members.flatMap((member) => (rejecting.has(member.store) ? [] : [member.store]));
+      // The rejecting stores may have adopted a newer configuration, which this node will learn shortly.
+      if (body.kind !== "scanned" && !isQuorum(quorum, notRejecting))
+        cancels.push(clock.after(Math.min(backoffMs, remainingMs), end));
+    };
+    cancels.push(clock.after(remainingMs, end), clock.after(remainingMs * localWaitShare, requestFromPeers));
+    const local = members.filter(({ store }) => store === self);
+    cancels.push(exchange.request(local, context, scanRequest(part, true), onResponse));
+    if (local.length === 0) requestFromPeers();
+  });
+}
+
+type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
+
+function scanRequest({ after, end, entriesMax }: PassRequest, values: boolean): ScanBody {
+  return { kind: "scan", after, values, entriesMax, ...(end === undefined ? {} : { end }) };
+}
+
+/**
+ * Builds a scan request that asks whether a store has the same keys and ballots as this page, within the page's range.
+ */
+function checksumRequest({ keys, end, sum }: ScanPage, part: PassRequest): ScanBody {
+  const covered = { ...part, end: end === undefined ? part.end : keyAfter(end), entriesMax: Math.max(1, keys.length) };
+  return { ...scanRequest(covered, false), ...(sum === undefined ? {} : { sum }) };
+}
+
+/**
+ * Converts the response to a checksum request into a full page. If the checksums match, it shares the local page's keys
+ * and ballots.
+ */
+function expandChecksumResponse(page: ScanPage, { keys, ballots, end, sum }: ScanPage): ScanPage {
+  const isSame = sum !== undefined && page.sum === sum && page.end === undefined;
+  // Keys beyond the end of the local page were not compared.
+  const { end: reached = end } = page;
+  return isSame ? { ...page, keys, ballots, end } : { ...page, end: reached };
+}

@@ -1,0 +1,278 @@
+import { OperationError } from "../api/error.ts";
+import type { KeyRange, ListQuery, ListedEntry, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
+import type { Clock } from "../api/ports.ts";
+import type { Contents } from "../api/transaction.ts";
+import { revisionOf } from "../encoding/envelope.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { keyAfter } from "../encoding/ranges.ts";
+import { addToChecksum, emptySum, hashOfRevision } from "../encoding/checksum.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { Deletions } from "../cache/ranges/deletions.ts";
+import type { Lister } from "./lister.ts";
+import { type SnapshotToken, parseSnapshotToken, formatSnapshotToken } from "./snapshot-token.ts";
+import { PageBuilder, type ListedKey } from "./page.ts";
+
+export interface SnapshotReadsOptions {
+  readonly lister: Pick<Lister, "list">;
+  readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext" | "role">;
+  /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
+  readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
+  readonly process: string;
+  readonly clock: Clock;
+}
+
+/** The maximum number of attempts at a snapshot whose keys keep changing. */
+const attemptsMax = 10;
+
+/** The number of attempts without locks, which delay no writer, before a read-only transaction is used. */
+const unlockedAttempts = 2;
+
+/** The maximum number of keys that a snapshot of a range locks. */
+const lockedMax = 128;
+
+/** A scan of a range that fits one page. */
+interface Scan {
+  readonly token: SnapshotToken;
+  readonly entries: readonly ListedEntry[];
+  /** A hash of each key's revision, including tombstones. */
+  readonly hashes: ReadonlyMap<string, number>;
+}
+
+/** The page size of the second pass, which does not keep values. */
+const comparedMax = 1_000;
+
+/** The number of individual keys that are read concurrently. */
+const concurrentKeysMax = 16;
+
+/**
+ * Lists a range atomically (R21), with two passes that must agree on every revision, including tombstones. The first
+ * ends before the second starts, so their common result was current between them.
+ *
+ * A key that is created, deleted and garbage-collected between the passes appears in neither. That is detected
+ * separately, because the local store must accept a tombstone before it is collected.
+ *
+ * If the keys keep changing, a read-only transaction reads them instead.
+ */
+export class SnapshotReads {
+  readonly #options: SnapshotReadsOptions;
+  /** Counts the keys that were listed without a revision, to give each a unique hash. */
+  #unknownRevisions = 0;
+
+  constructor(options: SnapshotReadsOptions) {
+    this.#options = options;
+  }
+
+  /** See `Replica.snapshot`. */
+  async list({ before, ...query }: SnapshotQuery, deadline: number): Promise<SnapshotPart> {
+    const { clock } = this.#options;
+    const range = { from: query.from, end: query.end };
+    const partialResultAtMs = (clock.now() + deadline) / 2;
+    for (let attempt = 1; ; attempt++) {
+      const token = before === undefined ? this.#createToken() : this.#validateToken(parseSnapshotToken(before.mark));
+      const isSecond = token.seen !== undefined;
+      const {
+        entries,
+        next,
+        sum: sent,
+      } = isSecond
+        ? { entries: [], next: undefined, sum: token.sent }
+        : await this.#listWithChecksum(
+            before === undefined ? query : { ...query, ...remainingRange(query.reverse === true, before.next) },
+            token.sent,
+            deadline,
+          );
+      if (next !== undefined) return { entries, next, mark: formatSnapshotToken({ ...token, sent }) };
+      const from = isSecond && before !== undefined ? keyAfter(before.next) : range.from;
+      const second = await this.#runSecondPass({ from, end: range.end }, token.seen ?? emptySum, {
+        deadline,
+        partialResultAtMs,
+      });
+      if (second.next !== undefined) {
+        return { entries, next: second.next, mark: formatSnapshotToken({ ...token, sent, seen: second.sum }) };
+      }
+      if (second.sum === sent && this.#hasNoHiddenChanges(token, [range]))
+        return { entries, next: undefined, mark: undefined };
+      // Parts that have already been returned cannot be retracted, so the caller must restart.
+      if (before !== undefined) throw rangeChangedError();
+      const isLate = clock.now() > partialResultAtMs;
+      const locked = attempt === unlockedAttempts || isLate ? await this.#listLocked(query, deadline) : undefined;
+      if (locked !== undefined) return { entries: locked, next: undefined, mark: undefined };
+      if (attempt === attemptsMax || clock.now() > partialResultAtMs) throw rangeChangedError();
+    }
+  }
+
+  /** Reads several keys atomically, and omits absent ones. */
+  async keys(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
+    const ranges = keys.map((key) => ({ from: key, end: keyAfter(key) }));
+    const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
+    for (let attempt = 1; ; attempt++) {
+      const token = this.#createToken();
+      const first = await this.#readEachKey(ranges, { bytesMax, keysOnly: false }, deadline);
+      const second = await this.#readEachKey(ranges, { bytesMax, keysOnly: true }, deadline);
+      if (first.sum === second.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
+      const isLate = this.#options.clock.now() > partialResultAtMs;
+      const isLocking = attempt >= unlockedAttempts || isLate;
+      const contents = isLocking ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline) : undefined;
+      if (contents !== undefined) return checkSizeLimit(entriesOf(keys, contents), bytesMax);
+      if (attempt === attemptsMax || isLate) throw rangeChangedError();
+    }
+  }
+
+  /**
+   * Reads the busy keys of a range in a read-only transaction. The transaction cannot lock keys that do not exist yet, so
+   * a scan before it and a scan after it must agree on all other keys. Resolves with undefined if they never do, or if
+   * the range needs more than one page.
+   */
+  async #listLocked(query: ListQuery, deadline: number): Promise<readonly ListedEntry[] | undefined> {
+    const { readLocked, clock } = this.#options;
+    const partialResultAtMs = (clock.now() + deadline) / 2;
+    let before = await this.#scan(query, deadline);
+    const busy = new Set(before !== undefined && before.hashes.size <= lockedMax ? before.hashes.keys() : []);
+    for (let attempt = 1; before !== undefined && busy.size <= lockedMax; attempt++) {
+      const locked = [...busy].toSorted(compareKeys);
+      const contents = await readLocked(locked, deadline);
+      const after = contents && (await this.#scan(query, deadline));
+      if (contents === undefined || after === undefined) return undefined;
+      const unlocked = before.entries.filter(({ key }) => !busy.has(key));
+      for (const key of changedKeys(before, after)) busy.add(key);
+      const isValid =
+        busy.size === locked.length && this.#hasNoHiddenChanges(before.token, rangesExcluding(query, locked));
+      if (isValid) return toSinglePage(query, [...unlocked, ...entriesOf(locked, contents)]);
+      if (attempt === attemptsMax || clock.now() > partialResultAtMs) return undefined;
+      before = after;
+    }
+    return undefined;
+  }
+
+  async #scan(query: ListQuery, deadline: number): Promise<Scan | undefined> {
+    const token = this.#createToken();
+    const hashes = new Map<string, number>();
+    const onKey = (listed: ListedKey): void => void hashes.set(listed.key, this.#hashOf(listed));
+    const { entries, next } = await this.#options.lister.list(query, deadline, onKey);
+    return next === undefined ? { token, entries, hashes } : undefined;
+  }
+
+  #createToken(): SnapshotToken {
+    const { process, deletions, currentConfiguration } = this.#options;
+    const { epoch } = currentConfiguration.dataQuorumContext().context;
+    return { process, epoch, deletions: deletions.count, sent: emptySum, seen: undefined };
+  }
+
+  #validateToken(mark: SnapshotToken): SnapshotToken {
+    if (mark.process !== this.#options.process)
+      throw rangeChangedError("it was started on another node, or this node has restarted");
+    return mark;
+  }
+
+  /** Whether the epoch is unchanged, and no key in the ranges can have been garbage-collected unseen. */
+  #hasNoHiddenChanges({ epoch, deletions: since }: SnapshotToken, ranges: readonly KeyRange[]): boolean {
+    const { deletions, currentConfiguration } = this.#options;
+    // Only a voter's store accepts every tombstone before it is collected.
+    if (currentConfiguration.role !== "voter") return false;
+    if (currentConfiguration.dataQuorumContext().context.epoch !== epoch) return false;
+    return deletions.count === since || !ranges.some((range) => deletions.mayHaveDeletedIn(range, since));
+  }
+
+  async #listWithChecksum(
+    query: Parameters<Lister["list"]>[0],
+    before: number,
+    deadline: number,
+  ): Promise<{ readonly entries: readonly ListedEntry[]; readonly next: string | undefined; readonly sum: number }> {
+    let sum = before;
+    const onKey = (listed: ListedKey): void => void (sum = addToChecksum(sum, this.#hashOf(listed)));
+    const { entries, next } = await this.#options.lister.list(query, deadline, onKey);
+    return { entries, next, sum };
+  }
+
+  /** Runs the second pass, as far as time allows. */
+  async #runSecondPass(
+    { from, end }: KeyRange,
+    before: number,
+    { deadline, partialResultAtMs }: { readonly deadline: number; readonly partialResultAtMs: number },
+  ): Promise<{ readonly sum: number; readonly next: string | undefined }> {
+    let [cursor, sum] = [from, before];
+    for (;;) {
+      const query = { from: cursor, end, entriesMax: comparedMax, bytesMax: Number.POSITIVE_INFINITY, keysOnly: true };
+      const page = await this.#listWithChecksum(query, sum, deadline);
+      sum = page.sum;
+      if (page.next === undefined || this.#options.clock.now() > partialResultAtMs) return { sum, next: page.next };
+      cursor = keyAfter(page.next);
+    }
+  }
+
+  async #readEachKey(
+    ranges: readonly KeyRange[],
+    { bytesMax, keysOnly }: { readonly bytesMax: number; readonly keysOnly: boolean },
+    deadline: number,
+  ): Promise<{ readonly entries: readonly ListedEntry[]; readonly sum: number }> {
+    const entries: ListedEntry[] = [];
+    let [sum, bytes] = [emptySum, 0];
+    for (let index = 0; index < ranges.length; index += concurrentKeysMax) {
+      const batch = ranges.slice(index, index + concurrentKeysMax);
+      const limits = { entriesMax: 1, bytesMax: Number.POSITIVE_INFINITY, keysOnly };
+      const parts = await Promise.all(
+        batch.map((range) => this.#listWithChecksum({ ...range, ...limits }, 0, deadline)),
+      );
+      for (const page of parts) {
+        sum = addToChecksum(sum, page.sum);
+        entries.push(...page.entries);
+        bytes += page.entries.reduce((total, { current }) => total + current.payload.length, 0);
+      }
+      if (bytes > bytesMax && entries.length > 1) throw tooLargeError(bytesMax);
+    }
+    return { entries, sum };
+  }
+
+  #hashOf({ key, current, tombstone }: ListedKey): number {
+    const revision = current?.revision ?? (tombstone && revisionOf(tombstone));
+    // An individual read found the key absent, which hides any further deletion. Use a unique hash, to force another
+    // attempt.
+    return hashOfRevision(key, revision ?? `unsure ${++this.#unknownRevisions}`);
+  }
+}
+
+function changedKeys(before: Scan, after: Scan): readonly string[] {
+  const keys = [...before.hashes.keys(), ...after.hashes.keys()];
+  return keys.filter((key) => before.hashes.get(key) !== after.hashes.get(key));
+}
+
+/** Returns the parts of a range between some of its keys, which must be sorted. */
+function rangesExcluding({ from, end }: KeyRange, keys: readonly string[]): readonly KeyRange[] {
+  return [from, ...keys.map(keyAfter)].map((start, index) => ({ from: start, end: keys[index] ?? end }));
+}
+
+function entriesOf(keys: readonly string[], contents: Contents): readonly ListedEntry[] {
+  return keys.flatMap((key) => {
+    const current = contents.get(key);
+    return current === undefined ? [] : [{ key, current }];
+  });
+}
+
+/** Sorts the entries into a page. Returns undefined if they do not fit. */
+function toSinglePage(query: ListQuery, entries: readonly ListedEntry[]): readonly ListedEntry[] | undefined {
+  const page = new PageBuilder({ ...query, keysOnly: query.keysOnly ?? false });
+  const sorted = entries.toSorted((a, b) => (query.reverse === true ? -1 : 1) * compareKeys(a.key, b.key));
+  return sorted.every((entry) => page.add({ ...entry, tombstone: undefined })) ? page.entries : undefined;
+}
+
+function checkSizeLimit(entries: readonly ListedEntry[], bytesMax: number): readonly ListedEntry[] {
+  const bytes = entries.reduce((total, { current }) => total + current.payload.length, 0);
+  if (bytes > bytesMax && entries.length > 1) throw tooLargeError(bytesMax);
+  return entries;
+}
+
+/** Returns the bounds of the rest of a range after a cursor, in either direction. */
+function remainingRange(isReverse: boolean, next: string): Partial<KeyRange> {
+  return isReverse ? { end: next } : { from: keyAfter(next) };
+}
+
+function rangeChangedError(why = "its keys kept changing"): OperationError {
+  const detail = `cannot read a consistent snapshot of the range: ${why}; try again`;
+  return new OperationError("RANGE_CHANGED", "not-applied", detail);
+}
+
+function tooLargeError(bytesMax: number): OperationError {
+  const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
+  return new OperationError("VALUE_TOO_LARGE", "not-applied", detail, { limit: String(bytesMax) });
+}

@@ -1,0 +1,251 @@
+import type { Member } from "@quorate/membership";
+import type { ProposerId, StoreId } from "@quorate/synod";
+import type {
+  ResponseBody,
+  ControlBody,
+  FencedBody,
+  ForwardBody,
+  Frame,
+  FrameHeader,
+  Message,
+  RelayBody,
+  PeerResponse,
+} from "../api/frame.ts";
+import { ChurnMap } from "../encoding/churn-map.ts";
+import type { Outbox } from "./outbox.ts";
+import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
+
+/** The cluster and the sender's current configuration, as named in a request. */
+export type Context = Omit<FrameHeader, "to">;
+
+/** Receives each store's first reply. Replies from another cluster, store or configuration are ignored (R12). */
+export type OnResponse = (store: StoreId, body: ResponseBody) => void;
+
+/**
+ * Called for every reply, including late ones. `sentAtMs` is the request's send time, if it is recent enough to be
+ * known.
+ */
+export type OnAnyResponse = (store: StoreId, attempt: number, sentAtMs: number | undefined) => void;
+
+interface PendingRequest {
+  readonly context: Context;
+  /** The stores that have not responded yet. */
+  readonly waiting: (StoreId | "")[];
+  readonly onResponse: OnResponse;
+  /** Whether a store may respond several times, until the attempt is cancelled. */
+  readonly isOpen: boolean;
+}
+
+/** See {@link Exchange.open}. */
+export interface OpenAttempt {
+  readonly send: (body: FencedBody | ForwardBody | RelayBody) => void;
+  readonly cancel: () => void;
+}
+
+/** The number of recent attempts whose send time is kept. */
+const timedMax = 1024;
+
+/** Bounds the map of connections by store. A cluster has far fewer stores. */
+const storesMax = 64;
+
+/** Delivers a request to the local acceptor, without the network. */
+export type SendToSelf = (
+  header: FrameHeader,
+  body: FencedBody | ControlBody,
+  respond: (body: ResponseBody) => void,
+) => void;
+
+/**
+ * Sends requests to stores and matches their replies. An attempt is one request to a set of stores. Attempt numbers are
+ * never reused, so a late reply cannot match a later attempt.
+ */
+export class Exchange {
+  readonly #self: StoreId;
+  readonly #process: ProposerId;
+  readonly #transport: Transport;
+  readonly #outbox: Outbox;
+  readonly #sendToSelf: SendToSelf;
+  readonly #clock: Clock;
+  readonly #onAnyResponse: OnAnyResponse;
+  /** The connection on which each store's last frame arrived. */
+  readonly #inboundConnections = new Map<StoreId, PeerConnection>();
+  readonly #pending = new ChurnMap<number, PendingRequest>();
+  readonly #sentAtMs = new Float64Array(timedMax);
+  #lastAttempt = 0;
+  #lastContext: Context | undefined;
+  /** The cached headers for `#lastContext`. */
+  readonly #headers = new Map<StoreId, FrameHeader>();
+
+  constructor(options: {
+    readonly self: StoreId;
+    readonly process: ProposerId;
+    readonly transport: Transport;
+    readonly outbox: Outbox;
+    readonly sendToSelf: SendToSelf;
+    readonly clock: Clock;
+    readonly onAnyResponse: OnAnyResponse;
+  }) {
+    this.#self = options.self;
+    this.#process = options.process;
+    this.#transport = options.transport;
+    this.#outbox = options.outbox;
+    this.#sendToSelf = options.sendToSelf;
+    this.#clock = options.clock;
+    this.#onAnyResponse = options.onAnyResponse;
+  }
+
+  /** The number of the most recent attempt. */
+  get lastAttempt(): number {
+    return this.#lastAttempt;
+  }
+
+  /** Records the connection on which a store's frame arrived. */
+  recordConnection(store: StoreId, connection: PeerConnection): void {
+    if (this.#inboundConnections.get(store) === connection) return;
+    if (this.#inboundConnections.size >= storesMax) this.#inboundConnections.clear();
+    this.#inboundConnections.set(store, connection);
+  }
+
+  /** Returns the connection on which to send requests to a member. */
+  connectionTo({ store, address }: Member): PeerConnection {
+    return this.#connectionTo(store, this.#transport.connect(address));
+  }
+
+  #connectionTo(store: StoreId, direct: PeerConnection): PeerConnection {
+    return reachesStore(store, direct) ? direct : (this.#inboundConnections.get(store) ?? direct);
+  }
+
+  /** Sends a request to members. Returns a function that cancels the attempt, after which its replies are ignored. */
+  request(
+    members: readonly Member[],
+    context: Context,
+    body: FencedBody | ControlBody,
+    onResponse: OnResponse,
+  ): () => void {
+    const stores = members.map(({ store }) => store);
+    const attempt = this.#register(context, stores, onResponse);
+    const request = { kind: "question", attempt, body } as const;
+    for (const member of members) {
+      if (member.store !== this.#self) this.#post(member, this.#headerTo(member.store, context), request);
+    }
+    // The local store comes last, so that the remote stores work in parallel with it.
+    if (stores.includes(this.#self)) {
+      const header = this.#headerTo(this.#self, context);
+      this.#sendToSelf(header, body, (answer) => this.#deliverResponse(attempt, this.#self, answer));
+    }
+    return () => this.#cancel(attempt);
+  }
+
+  /** Sends a request to a member and ignores the reply. */
+  notify(member: Member, context: Context, body: FencedBody | ControlBody): void {
+    const header = { ...context, to: member.store };
+    const request = { kind: "question", attempt: ++this.#lastAttempt, body } as const;
+    this.#post(member, header, request);
+  }
+
+  /**
+   * Forwards operations to one member. Every reply is delivered, including duplicates, until the returned function is
+   * called.
+   */
+  forward(member: Member, context: Context, body: ForwardBody | RelayBody, onResponse: OnResponse): () => void {
+    const { send, cancel } = this.open(member, context, onResponse);
+    send(body);
+    return cancel;
+  }
+
+  /**
+   * Opens an attempt that can be sent to one member, and receive responses, any number of times until it is cancelled.
+   */
+  open(member: Member, context: Context, onResponse: OnResponse): OpenAttempt {
+    const attempt = this.#register(context, [member.store], onResponse, true);
+    const header = { ...context, to: member.store };
+    return {
+      send: (body) => {
+        // Measure the latency from the latest send.
+        if (attempt > this.#lastAttempt - timedMax) this.#sentAtMs[attempt % timedMax] = this.#clock.now();
+        if (member.store !== this.#self) this.#post(member, header, { kind: "question", attempt, body });
+        else if (body.kind !== "forward" && body.kind !== "relay") {
+          this.#sendToSelf(header, body, (answer) => this.#deliverResponse(attempt, this.#self, answer));
+        }
+      },
+      cancel: () => this.#cancel(attempt),
+    };
+  }
+
+  /** Sends a request to an address whose store id is unknown. Only probes and reservations may do this. */
+  requestAddress(address: string, context: Context, body: ControlBody, onResponse: OnResponse): () => void {
+    const attempt = this.#register(context, [""], onResponse);
+    this.#outbox.post(this.#transport.connect(address), { ...context, to: "" }, { kind: "question", attempt, body });
+    return () => this.#cancel(attempt);
+  }
+
+  /** Handles a reply that arrived in `frame`. */
+  receive(frame: Frame, { attempt, process, body }: PeerResponse): void {
+    if (process !== this.#process) return;
+    const isRecent = attempt > this.#lastAttempt - timedMax;
+    this.#onAnyResponse(frame.from.store, attempt, isRecent ? this.#sentAtMs[attempt % timedMax] : undefined);
+    const pending = this.#pending.get(attempt);
+    if (pending === undefined) return;
+    const { context, waiting } = pending;
+    const acceptsAnyStore = waiting[0] === "";
+    if (!acceptsAnyStore) {
+      if (frame.cluster !== context.cluster) return;
+      if (frame.epoch !== context.epoch || frame.configuration !== context.configuration) return;
+    }
+    this.#deliverResponse(attempt, acceptsAnyStore ? "" : frame.from.store, body, frame.from.store);
+  }
+
+  /**
+   * Sends a request to a member. If its address does not reach it, because it moved or has just started, the request
+   * goes over the connection that its frames arrive on, and also to the address if that is not connected yet. A
+   * duplicate reply counts only once.
+   */
+  #post(member: Member, header: FrameHeader, message: Message): void {
+    const direct = this.#transport.connect(member.address);
+    const connection = this.#connectionTo(member.store, direct);
+    this.#outbox.post(connection, header, message);
+    if (connection !== direct && direct.store === null) this.#outbox.post(direct, header, message);
+  }
+
+  /** Returns the header for a store. It is cached, because successive requests nearly always have the same context. */
+  #headerTo(store: StoreId, context: Context): FrameHeader {
+    if (context !== this.#lastContext) {
+      this.#lastContext = context;
+      this.#headers.clear();
+    }
+    const known = this.#headers.get(store);
+    if (known !== undefined) return known;
+    const header = { ...context, to: store };
+    this.#headers.set(store, header);
+    return header;
+  }
+
+  #register(context: Context, waiting: (StoreId | "")[], onResponse: OnResponse, isOpen = false): number {
+    const attempt = ++this.#lastAttempt;
+    this.#sentAtMs[attempt % timedMax] = this.#clock.now();
+    this.#pending.set(attempt, { context, waiting, onResponse, isOpen });
+    return attempt;
+  }
+
+  #deliverResponse(attempt: number, slot: StoreId | "", body: ResponseBody, from?: StoreId): void {
+    const pending = this.#pending.get(attempt);
+    const index = pending?.waiting.indexOf(slot) ?? -1;
+    if (pending === undefined || index < 0) return;
+    if (!pending.isOpen) {
+      // Each store's reply counts once, even if it is duplicated.
+      pending.waiting[index] = pending.waiting[pending.waiting.length - 1] as StoreId;
+      pending.waiting.pop();
+    }
+    if (pending.waiting.length === 0) this.#cancel(attempt);
+    pending.onResponse(from ?? (slot as StoreId), body);
+  }
+
+  #cancel(attempt: number): void {
+    this.#pending.delete(attempt);
+  }
+}
+
+/** Whether a connection reaches the store. Assumed true if the transport does not report store ids. */
+function reachesStore(store: StoreId, connection: PeerConnection): boolean {
+  return connection.store === undefined || connection.store === store;
+}

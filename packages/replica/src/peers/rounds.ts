@@ -1,0 +1,286 @@
+import {
+  type AcceptVerdict,
+  type Accepted,
+  type Ballot,
+  type Collected,
+  type Conflict,
+  type Kept,
+  type Observed,
+  type PrepareVerdict,
+  type Promised,
+  type ReadVerdict,
+  type StoreId,
+  type Register,
+  acceptVerdict,
+  prepareVerdict,
+  readVerdict,
+} from "@quorate/synod";
+import type { Ballots } from "../acceptor/ballots.ts";
+import { ChurnMap } from "../encoding/churn-map.ts";
+import type { Exchange } from "./exchange.ts";
+import type { Delays, SlowStep } from "../api/delays.ts";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
+import { AdaptiveTimeout } from "./adaptive-timeout.ts";
+import { type QuorumContext, type Gate, type InTime, type PhaseRule, Phase, type PhaseOptions } from "./phase.ts";
+import type { Clock } from "../api/ports.ts";
+
+/** Whether every store has responded to a collect request. */
+export interface CollectVerdict {
+  readonly kind: "pending" | "answered";
+}
+
+const late = { kind: "late" } as const;
+
+/**
+ * Runs Paxos phases over the network: sends a request to all members, and ends at the first verdict or at the timeout.
+ * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
+ */
+export class Rounds {
+  readonly #exchange: Pick<Exchange, "request">;
+  readonly #clock: Clock;
+  readonly #timeouts: AdaptiveTimeout;
+  readonly #rules: PhaseRules;
+  readonly #delays: Delays | undefined;
+  readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "quorumContext" | "timeOut" | "end">, true>();
+  #wakesAtMs: number = Number.POSITIVE_INFINITY;
+  #cancelWake: () => void = () => {};
+  #stopped = false;
+
+  constructor(options: {
+    readonly exchange: Pick<Exchange, "request">;
+    readonly ballots: Ballots;
+    readonly clock: Clock;
+    readonly roundMs: number;
+    readonly delays?: Delays | undefined;
+  }) {
+    this.#delays = options.delays;
+    this.#exchange = options.exchange;
+    this.#clock = options.clock;
+    this.#timeouts = new AdaptiveTimeout(options.roundMs);
+    this.#rules = createPhaseRules(options.ballots);
+  }
+
+  /** The moving average of the phase latency. */
+  get phaseMs(): number {
+    return this.#timeouts.typicalMs;
+  }
+
+  /** The moving average of the latency of the phases that did not time out. */
+  get latencyMs(): number {
+    return this.#timeouts.latencyMs;
+  }
+
+  prepare(
+    quorumContext: QuorumContext,
+    key: string,
+    ballot: Ballot,
+    { needsAllMembers, ...options }: PrepareOptions = {},
+  ): Promise<InTime<PrepareVerdict>> {
+    const rule = needsAllMembers === true ? this.#rules.thoroughPrepare : this.#rules.prepare;
+    return this.#phase(quorumContext, { kind: "prepare", key, ballot }, rule, options);
+  }
+
+  accept(
+    quorumContext: QuorumContext,
+    key: string,
+    proposal: { readonly ballot: Ballot; readonly value: Uint8Array; readonly next: Ballot | undefined },
+    options: PhaseOptions = {},
+  ): Promise<InTime<AcceptVerdict>> {
+    const { ballot, value, next } = proposal;
+    return this.#phase(quorumContext, { kind: "accept", key, ballot, value, next }, this.#rules.accept, options);
+  }
+
+  /**
+   * Requests that the members remove a tombstone (R14, step b), and waits for all replies. Each store decides
+   * independently.
+   */
+  collect(quorumContext: QuorumContext, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
+    const options = { timeoutMs: this.#timeouts.roundMs };
+    return this.#phase(quorumContext, { kind: "collect", key, ballot }, this.#rules.collect, options);
+  }
+
+  /**
+   * Runs a quorum read, until `deadline` or the phase timeout. If this process already has a value, the stores only
+   * confirm its ballot, because a ballot identifies one value (R15).
+   */
+  read(quorumContext: QuorumContext, key: string, readOptions: ReadOptions): Promise<InTime<ReadVerdict>> {
+    const { deadline, cached, needsAllMembers, onResponse } = readOptions;
+    const { gate } = quorumContext;
+    if (gate?.isOpen === false)
+      return this.#afterGate(gate, deadline, () => this.read(quorumContext, key, readOptions));
+    const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#clock.now()));
+    const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
+    const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs };
+    if (onResponse !== undefined) options.onResponse = onResponse;
+    if (cached?.value === undefined) return this.#phase(quorumContext, { kind: "read", key }, rule, options);
+    const { accepted, value } = cached;
+    options.confirmed = { kind: "observed", accepted, value };
+    return this.#phase(quorumContext, { kind: "confirm", key, ballot: accepted }, rule, options);
+  }
+
+  /** Ends all running phases without a verdict. Later phases end immediately. */
+  stop(): void {
+    this.#stopped = true;
+    this.#cancelWake();
+    for (const phase of this.#open.keys()) phase.end();
+  }
+
+  /**
+   * Ends the phases of all other configurations without a verdict. Members that have advanced reject them, and waiting
+   * for removed members would take until the timeout.
+   */
+  supersede(configuration: string): void {
+    for (const phase of this.#open.keys()) if (phase.quorumContext.context.configuration !== configuration) phase.end();
+  }
+
+  #phase<Reply extends ResponseBody, Verdict extends { readonly kind: string }>(
+    quorumContext: QuorumContext,
+    body: FencedBody,
+    rule: PhaseRule<Reply, Verdict>,
+    options: PhaseOptions,
+  ): Promise<InTime<Verdict>> {
+    if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
+    const { gate } = quorumContext;
+    if (gate?.isOpen === false) {
+      return this.#afterGate(gate, Number.POSITIVE_INFINITY, () => this.#phase(quorumContext, body, rule, options));
+    }
+    return new Promise((resolve) => {
+      let cancel = noop;
+      const phase = new Phase(quorumContext, rule, this.#timeouts, this.#clock, options, (ended, verdict) => {
+        cancel();
+        this.#open.delete(ended);
+        if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
+        resolve(verdict);
+      });
+      if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
+      this.#open.set(phase, true);
+      this.#scheduleTimer(phase.dueMs);
+      void options.until?.then(() => phase.end());
+      cancel = this.#exchange.request(quorumContext.members, quorumContext.context, body, (from, reply) => {
+        if (phase.recordResponse(from, reply)) this.#scheduleTimer(phase.dueMs);
+      });
+      // The local store may have replied synchronously and ended the phase.
+      if (phase.isOver) cancel();
+    });
+  }
+
+  /** Starts a phase once the backup snapshot's gate is open, or times out if that takes too long (R25). */
+  async #afterGate<Verdict extends { readonly kind: string }>(
+    gate: Gate,
+    deadline: number,
+    begin: () => Promise<InTime<Verdict>>,
+  ): Promise<InTime<Verdict>> {
+    const isOpen = await gate.waitUntilOpen(Math.min(deadline, this.#clock.now() + this.#timeouts.roundMs));
+    return isOpen ? begin() : late;
+  }
+
+  #reportSlowPhase({ quorumContext, responders, responseTimesMs, tookMs }: SlowPhase, body: FencedBody): void {
+    const step = stepOf(body);
+    if (step === undefined || !("key" in body)) return;
+    const silent = quorumContext.members.map(({ store }) => store).filter((store) => !responders.includes(store));
+    const responses = responseTimesMs?.map((afterMs, at) => ({ store: responders[at] as StoreId, afterMs }));
+    const slowStep = { key: body.key, step, tookMs, last: responders.at(-1), silent };
+    this.#delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
+  }
+
+  /**
+   * Schedules the shared timer. One timer serves all phases, because nearly all of them end long before their timeout.
+   */
+  #scheduleTimer(dueMs: number): void {
+    if (this.#wakesAtMs <= dueMs) return;
+    this.#cancelWake();
+    this.#wakesAtMs = dueMs;
+    this.#cancelWake = this.#clock.after(Math.max(0, dueMs - this.#clock.now()), () => this.#timeOutDuePhases());
+  }
+
+  #timeOutDuePhases(): void {
+    this.#wakesAtMs = Number.POSITIVE_INFINITY;
+    const now = this.#clock.now();
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const phase of this.#open.keys()) {
+      if (phase.dueMs > now) nextMs = Math.min(nextMs, phase.dueMs);
+      else phase.timeOut();
+    }
+    if (nextMs < Number.POSITIVE_INFINITY) this.#scheduleTimer(nextMs);
+  }
+}
+
+type SlowPhase = Pick<Phase<never, never>, "quorumContext" | "responders" | "responseTimesMs" | "tookMs">;
+
+/** Returns a request's step name in slow-operation reports, or undefined if no client waits for it. */
+function stepOf({ kind }: FencedBody): SlowStep["step"] | undefined {
+  if (kind === "prepare" || kind === "accept" || kind === "read") return kind;
+  return kind === "confirm" ? "read" : undefined;
+}
+
+/** The placeholder for `cancel` until the request is sent. */
+function noop(): void {}
+
+export interface PrepareOptions extends PhaseOptions {
+  /** Whether to wait for all members before treating the register as absent. */
+  readonly needsAllMembers?: boolean;
+}
+
+export interface ReadOptions {
+  readonly deadline: number;
+  readonly cached: Register | undefined;
+  /** Whether to wait for all members before treating the read as inconclusive. */
+  readonly needsAllMembers?: boolean;
+  readonly onResponse?: PhaseOptions["onResponse"];
+}
+
+interface PhaseRules {
+  readonly prepare: PhaseRule<Promised | Conflict, PrepareVerdict>;
+  readonly thoroughPrepare: PhaseRule<Promised | Conflict, PrepareVerdict>;
+  readonly accept: PhaseRule<Accepted | Conflict, AcceptVerdict>;
+  readonly read: PhaseRule<Observed, ReadVerdict>;
+  readonly thoroughRead: PhaseRule<Observed, ReadVerdict>;
+  readonly collect: PhaseRule<Collected | Kept, CollectVerdict>;
+}
+
+/**
+ * Builds the reply evaluators. They track the ballots in replies, and ignore a reply with an implausible counter (R20).
+ */
+function createPhaseRules(ballots: Ballots): PhaseRules {
+  const isConflict = (body: ResponseBody): body is Conflict =>
+    body.kind === "conflict" && ballots.observeBallot(body.highest);
+  const read: PhaseRules["read"] = {
+    counts: (body): body is Observed => body.kind === "observed" && ballots.observeBallot(body.accepted),
+    verdict: ({ quorum, since, context }, responses) => readVerdict(quorum, context.epoch, responses, since),
+  };
+  const prepare: PhaseRules["prepare"] = {
+    counts: (body): body is Promised | Conflict =>
+      body.kind === "promised"
+        ? ballots.observeBallot(body.accepted) && ballots.observeBallot(body.floor)
+        : isConflict(body),
+    verdict: ({ quorum }, responses) => prepareVerdict(quorum, responses),
+  };
+  return {
+    prepare,
+    thoroughPrepare: {
+      counts: prepare.counts,
+      verdict: (quorumContext, responses) => {
+        const verdict = prepare.verdict(quorumContext, responses);
+        const isOpen = verdict.kind === "won" && verdict.found.value === undefined;
+        return isOpen && responses.length < quorumContext.members.length ? { kind: "pending" } : verdict;
+      },
+    },
+    accept: {
+      counts: (body): body is Accepted | Conflict => body.kind === "accepted" || isConflict(body),
+      verdict: ({ quorum }, responses) => acceptVerdict(quorum, responses),
+    },
+    read,
+    thoroughRead: {
+      counts: read.counts,
+      verdict: (quorumContext, responses) => {
+        const verdict = read.verdict(quorumContext, responses);
+        const isOpen = verdict.kind === "unsettled" && responses.length < quorumContext.members.length;
+        return isOpen ? { kind: "pending" } : verdict;
+      },
+    },
+    collect: {
+      counts: (body): body is Collected | Kept => body.kind === "collected" || body.kind === "kept",
+      verdict: ({ members }, responses) => ({ kind: responses.length === members.length ? "answered" : "pending" }),
+    },
+  };
+}

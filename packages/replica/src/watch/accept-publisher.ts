@@ -1,0 +1,115 @@
+import { type Ballot, type Register, sameBallot } from "@quorate/synod";
+import type { ResponseBody, FencedBody } from "../api/frame.ts";
+import type { KeyRange } from "../api/listing.ts";
+import type { Clock } from "../api/ports.ts";
+import { isInRange } from "../encoding/ranges.ts";
+import { coveringRangeOf } from "./range-index.ts";
+
+type FollowBody = Extract<FencedBody, { readonly kind: "follow" }>;
+
+/** A node that has subscribed to this store's accepts. */
+interface Subscriber {
+  readonly respond: (body: ResponseBody) => void;
+  readonly range: KeyRange;
+  readonly number: number;
+  readonly renewedAtMs: number;
+  /** The last ballot of each key written since the previous notification. */
+  written: Map<string, Ballot>;
+  /** The last batch that a notification covered. */
+  after: number;
+  /** Whether `written` overflowed. */
+  hasOverflowed: boolean;
+}
+
+/** A subscription that is not renewed within this time expires. */
+const timeoutMs = 5_000;
+
+/** The maximum number of keys buffered per tick. After an overflow, the subscriber rescans its range. */
+const writtenMax = 10_000;
+
+/** The maximum number of keys whose last published ballot is remembered. */
+const publishedMax = 10_000;
+
+/** The maximum number of subscribers. A cluster has far fewer nodes. */
+const subscribersMax = 64;
+
+/** Publishes this store's accepts, once they are durable, to the nodes that serve watches (R18, R22). */
+export class AcceptPublisher {
+  readonly #clock: Clock;
+  /** The store's last durable batch. */
+  readonly #durable: () => number;
+  readonly #subscribers = new Map<string, Subscriber>();
+  /** The last published ballot of recently written keys. */
+  readonly #published = new Map<string, Ballot>();
+  #isDue = false;
+
+  constructor(options: { readonly clock: Clock; readonly durable: () => number }) {
+    this.#clock = options.clock;
+    this.#durable = options.durable;
+  }
+
+  /** Starts or renews a subscription. It is acknowledged immediately, so that the subscriber can start its scan. */
+  subscribe({ from, end, number }: FollowBody, node: string, respond: (body: ResponseBody) => void): void {
+    const known = this.#subscribers.get(node);
+    if (known === undefined && this.#subscribers.size >= subscribersMax) return;
+    const { written, after, hasOverflowed } = known ?? {
+      written: new Map(),
+      after: this.#durable(),
+      hasOverflowed: false,
+    };
+    const renewedAtMs = this.#clock.now();
+    // A reordered, older request may have a narrower range than the subscriber now relies on.
+    const range =
+      known !== undefined && number < known.number ? coveringRangeOf(known.range, { from, end }) : { from, end };
+    const subscriber = { respond, range, number, renewedAtMs, written, after, hasOverflowed };
+    this.#subscribers.set(node, subscriber);
+    this.#notify(subscriber);
+  }
+
+  /** Drops all subscriptions after a configuration change. Subscribers renew them in the new epoch (R2). */
+  dropSubscriptions(): void {
+    this.#subscribers.clear();
+    this.#published.clear();
+  }
+
+  /** Called when the store has durably written or removed a register. */
+  written(key: string, register: Register | undefined): void {
+    // Without watches, this check is the only cost.
+    if (this.#subscribers.size === 0 || register?.value === undefined) return;
+    // Skip writes that changed only the promise.
+    const last = this.#published.get(key);
+    if (last !== undefined && sameBallot(last, register.accepted)) return;
+    if (this.#published.size >= publishedMax) this.#published.clear();
+    this.#published.set(key, register.accepted);
+    for (const subscriber of this.#subscribers.values()) {
+      if (!isInRange(key, subscriber.range)) continue;
+      if (subscriber.written.size < writtenMax) subscriber.written.set(key, register.accepted);
+      else subscriber.hasOverflowed = true;
+      this.#scheduleNotifications();
+    }
+  }
+
+  #scheduleNotifications(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.#clock.defer(() => {
+      this.#isDue = false;
+      const sinceMs = this.#clock.now() - timeoutMs;
+      for (const [node, subscriber] of this.#subscribers) {
+        if (subscriber.renewedAtMs < sinceMs) this.#subscribers.delete(node);
+        else if (subscriber.written.size > 0) this.#notify(subscriber);
+      }
+    });
+  }
+
+  #notify(subscriber: Subscriber): void {
+    const { respond, number, written, hasOverflowed } = subscriber;
+    const upTo = this.#durable();
+    // After an overflow, leave a gap in the batch sequence, so that the subscriber knows it missed updates.
+    const after = hasOverflowed ? upTo : subscriber.after;
+    subscriber.after = upTo;
+    subscriber.written = new Map();
+    subscriber.hasOverflowed = false;
+    respond({ kind: "told", number, after, upTo, keys: [...written.keys()], ballots: [...written.values()] });
+  }
+}

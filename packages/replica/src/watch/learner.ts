@@ -1,0 +1,299 @@
+import type { ProposerId } from "@quorate/synod";
+import { type Ballot, compareBallots } from "@quorate/synod";
+import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
+import { OperationError } from "../api/error.ts";
+import type { KeyRange } from "../api/listing.ts";
+import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import { hasTransactionState, hasStamp } from "../encoding/envelope.ts";
+import { tryDecodeContent } from "./contents.ts";
+import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
+import { Semaphore } from "./semaphore.ts";
+import { PayloadCache } from "./payload-cache.ts";
+import { ProposalCache } from "./proposal-cache.ts";
+import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";
+import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts";
+import { Streams, type StreamsOptions } from "./streams.ts";
+import { type Chosen, type KeyState, isSameContent } from "./view.ts";
+import { Watcher } from "./watcher.ts";
+
+export interface LearnerOptions
+  extends Pick<CommitDetectorOptions, "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock">,
+    Pick<StreamsOptions, "exchange" | "peers">,
+    Pick<RangeLearnerOptions, "lister"> {
+  readonly process: ProposerId;
+  readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "registerOf">;
+  readonly currentConfiguration: CurrentConfiguration;
+  /** Throws if this node may not serve clients any more. */
+  readonly checkServing: () => void;
+}
+
+/** A range that is or was recently watched, with its watchers. */
+interface WatchedRange {
+  /** Included in every position, so that a position is valid only for this range. */
+  readonly id: number;
+  readonly rangeLearner: RangeLearner;
+  readonly watchers: Set<Watcher>;
+  cancelEnd: (() => void) | undefined;
+}
+
+/** How long a range is followed after its last watcher leaves, in case it reconnects. */
+const lingerMs = 30_000;
+
+/** The interval of unsolicited progress events. */
+const progressIntervalMs = 5_000;
+
+/** The maximum number of ranges scanned at once. A membership change requires rescanning all of them. */
+const concurrentScansMax = 32;
+
+/** The memory limit for payloads that watchers have not read yet, or may read again. */
+const payloadBytesMax = 64 * 1024 * 1024;
+
+/** The memory limit for recently proposed values. */
+const proposalBytesMax = 16 * 1024 * 1024;
+
+/**
+ * Delivers chosen values to watchers (R22). Each distinct range has one `RangeLearner`, and all share one subscription
+ * per member.
+ */
+export class Learner {
+  readonly #options: LearnerOptions;
+  readonly #streams: Streams;
+  readonly #commitDetector: CommitDetector;
+  readonly #payloads = new PayloadCache(payloadBytesMax);
+  readonly #proposals = new ProposalCache(proposalBytesMax);
+  readonly #scanSlots = new Semaphore(concurrentScansMax);
+  readonly #watched = new Map<string, WatchedRange>();
+  readonly #index = new RangeIndex<RangeLearner>();
+  readonly #changed = new Set<WatchedRange>();
+  /** A range that covers all watched ranges. */
+  #coveringRange: KeyRange | undefined;
+  #isNarrowingDue = false;
+  #position = 0;
+  #lastId = 0;
+  #isWakeupDue = false;
+  #hasStreamChanged = false;
+  #cancelProgressTimer: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(options: LearnerOptions) {
+    this.#options = options;
+    const position = () => this.#position;
+    this.#commitDetector = new CommitDetector({
+      ...options,
+      position,
+      isUnseen: (key, ballot) => this.#isUnseen(key, ballot),
+      learn: (key, chosen, requestedAt) => this.#learn(key, chosen, requestedAt),
+    });
+    this.#streams = new Streams({
+      ...options,
+      onAcceptReported: (store, key, ballot) => this.#commitDetector.onAcceptReported(store, key, ballot),
+      onChange: () => this.#scheduleWakeup(true),
+    });
+    options.currentConfiguration.onAdopted(() => this.#onAdopted());
+  }
+
+  /** See `Replica.watch`. */
+  watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
+    if (!from.isWellFormed() || end?.isWellFormed() === false) {
+      throw new OperationError(
+        "INVALID_ARGUMENT",
+        "not-applied",
+        "the bounds of a key range must be well-formed Unicode",
+      );
+    }
+    const watched = this.#getOrStartRange({ from, end }, filter);
+    watched.cancelEnd?.();
+    watched.cancelEnd = undefined;
+    const { process } = this.#options;
+    const formatPosition = (position: number) => `${process}.${watched.id}.${position}`;
+    const watcher = new Watcher({
+      rangeLearner: watched.rangeLearner,
+      keysOnly,
+      after: after === undefined ? 0 : parsePosition(after, formatPosition, this.#position),
+      formatPosition,
+      loadPayload: (known) => this.#loadPayload(watched.rangeLearner, known),
+      onClose: (closed) => this.#onWatcherClosed(watched, closed),
+    });
+    watched.watchers.add(watcher);
+    this.#cancelProgressTimer ??= this.#options.clock.after(progressIntervalMs, () => this.#sendPeriodicProgress());
+    return watcher;
+  }
+
+  /** Called for each value that the local store is asked to accept. */
+  onProposed(key: string, ballot: Ballot, value: Uint8Array): void {
+    if (this.#coveringRange === undefined || !(hasStamp(value) || hasTransactionState(value))) return;
+    const rangeLearners = this.#index.valuesFor(key).filter(({ range }) => !isSingleKeyRange(range));
+    const content = rangeLearners.length === 0 ? undefined : tryDecodeContent(value);
+    if (content === undefined) return;
+    // A transaction can only replace a content that it has locked.
+    if (content.transactionState?.lock !== undefined) this.#proposals.add(key, content);
+    for (const { staging } of rangeLearners) staging.onProposed(key, ballot, content);
+  }
+
+  /** Fails all watches, so that their clients resume on another node. */
+  stop(reason: OperationError): void {
+    this.#isStopped = true;
+    this.#end(reason);
+    this.#commitDetector.stop();
+  }
+
+  #end(reason: OperationError): void {
+    for (const watched of this.#watched.values()) {
+      for (const watcher of watched.watchers) watcher.fail(reason);
+      this.#dropRange(watched);
+    }
+  }
+
+  #onAdopted(): void {
+    if (this.#watched.size === 0) return;
+    try {
+      this.#options.checkServing();
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      return this.#end(error);
+    }
+    this.#streams.restart();
+    this.#scheduleWakeup(true);
+  }
+
+  #getOrStartRange(range: KeyRange, filter: WatchFilter | undefined): WatchedRange {
+    const name = rangeKeyOf({ range, filter });
+    const known = this.#watched.get(name);
+    if (known !== undefined) return known;
+    this.#coveringRange = this.#coveringRange === undefined ? range : coveringRangeOf(this.#coveringRange, range);
+    const rangeLearner = new RangeLearner({
+      ...this.#options,
+      range,
+      filter,
+      number: this.#streams.subscribe(this.#coveringRange),
+      streams: this.#streams,
+      commitDetector: this.#commitDetector,
+      payloads: this.#payloads,
+      proposals: this.#proposals,
+      scanSlots: this.#scanSlots,
+      position: () => this.#position,
+      nextPosition: () => ++this.#position,
+      onChange: () => {
+        this.#changed.add(watched);
+        this.#scheduleWakeup(false);
+      },
+    });
+    const watched: WatchedRange = { id: ++this.#lastId, rangeLearner, watchers: new Set(), cancelEnd: undefined };
+    this.#watched.set(name, watched);
+    this.#index.add(range, rangeLearner);
+    rangeLearner.start();
+    return watched;
+  }
+
+  #onWatcherClosed(watched: WatchedRange, watcher: Watcher): void {
+    watched.watchers.delete(watcher);
+    if (watched.watchers.size > 0 || this.#isStopped) return;
+    watched.cancelEnd?.();
+    watched.cancelEnd = this.#options.clock.after(lingerMs, () => this.#dropRange(watched));
+  }
+
+  #dropRange(watched: WatchedRange): void {
+    const { rangeLearner, cancelEnd } = watched;
+    cancelEnd?.();
+    rangeLearner.stop();
+    this.#changed.delete(watched);
+    if (!this.#watched.delete(rangeKeyOf(rangeLearner))) return;
+    this.#index.remove(rangeLearner.range, rangeLearner);
+    this.#narrowSubscription();
+  }
+
+  /** Narrows the subscription to the remaining ranges, at most once per tick. */
+  #narrowSubscription(): void {
+    if (this.#watched.size === 0) {
+      this.#coveringRange = undefined;
+      this.#streams.narrow(undefined);
+      this.#commitDetector.clear();
+      this.#proposals.clear();
+      this.#cancelProgressTimer?.();
+      this.#cancelProgressTimer = undefined;
+    }
+    if (this.#isNarrowingDue || this.#watched.size === 0) return;
+    this.#isNarrowingDue = true;
+    this.#options.clock.defer(() => {
+      this.#isNarrowingDue = false;
+      const ranges = [...this.#watched.values()].map(({ rangeLearner }) => rangeLearner.range);
+      if (ranges.length === 0) return;
+      this.#coveringRange = ranges.reduce(coveringRangeOf);
+      this.#streams.narrow(this.#coveringRange);
+    });
+  }
+
+  /**
+   * Wakes watchers and range learners once per tick. `hasStreamChanged` is true if members replied or a gap was
+   * detected.
+   */
+  #scheduleWakeup(hasStreamChanged: boolean): void {
+    this.#hasStreamChanged ||= hasStreamChanged;
+    if (this.#isWakeupDue) return;
+    this.#isWakeupDue = true;
+    this.#options.clock.defer(() => {
+      const changed = [...this.#changed];
+      const watched = this.#hasStreamChanged ? this.#watched.values() : [];
+      this.#changed.clear();
+      this.#isWakeupDue = false;
+      this.#hasStreamChanged = false;
+      for (const { watchers } of changed) for (const watcher of watchers) watcher.wakeUp();
+      for (const { rangeLearner } of watched) rangeLearner.wake();
+    });
+  }
+
+  #sendPeriodicProgress(): void {
+    for (const { watchers } of this.#watched.values())
+      for (const watcher of watchers) watcher.schedulePeriodicProgress();
+    this.#cancelProgressTimer = this.#options.clock.after(progressIntervalMs, () => this.#sendPeriodicProgress());
+  }
+
+  #isUnseen(key: string, ballot: Ballot): boolean {
+    return this.#index.valuesFor(key).some(({ staging }) => {
+      const known = staging.latest(key);
+      return known === undefined || compareBallots(known.accepted, ballot) < 0;
+    });
+  }
+
+  #learn(key: string, chosen: Chosen, requestedAt: number): boolean {
+    return this.#index
+      .valuesFor(key)
+      .map((rangeLearner) => rangeLearner.learn(key, chosen, requestedAt))
+      .every(Boolean);
+  }
+
+  /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
+  async #loadPayload(rangeLearner: RangeLearner, known: KeyState): Promise<Uint8Array | undefined> {
+    const { key, at } = known;
+    for (let triedLocal = false; known.at === at && !rangeLearner.isStopped; triedLocal = true) {
+      if (known.content.payload !== undefined) return known.content.payload;
+      if (triedLocal) {
+        this.#commitDetector.read(key);
+        await this.#commitDetector.waitUntilLearned((each) => each === key);
+        // The payload has been overwritten by a transaction that is not published yet.
+        await rangeLearner.staging.waitUntilPublished(key);
+        continue;
+      }
+      const register = await this.#options.host.registerOf(key);
+      const content = register?.value && tryDecodeContent(register.value);
+      if (content && known.at === at && isSameContent(content, known.content)) return content.payload;
+    }
+    return undefined;
+  }
+}
+
+/**
+ * Returns the map key for a range and its filter. An unpaired surrogate is a safe separator, because no key contains
+ * one.
+ */
+function rangeKeyOf({ range: { from, end }, filter }: Pick<RangeLearner, "range" | "filter">): string {
+  const range = end === undefined ? from : `${from}\ud800${end}`;
+  return filter === undefined ? range : `${range}\ud801${filter.name}`;
+}
+
+/** Parses a position. Returns undefined unless this process issued it for this range. */
+function parsePosition(text: string, formatPosition: (position: number) => string, last: number): number | undefined {
+  const position = Number(text.slice(text.lastIndexOf(".") + 1));
+  return position <= last && formatPosition(position) === text ? position : undefined;
+}

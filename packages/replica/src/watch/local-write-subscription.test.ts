@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
+import { ballotOf } from "../test-support/acceptor.test-support.ts";
+import { subscribeToLocalWrites } from "./local-write-subscription.ts";
+
+it("notifies a subscriber that a key's tag was removed, even if the removing transaction locked the key first", () => {
+  const ballot = ballotOf(5);
+  const tags: (string | undefined)[] = [];
+  const written = subscribeToLocalWrites(
+    { prefix: "time/", key: "users", taggedPrefix: "machine/", stored: (_, current) => void tags.push(current?.tag) },
+    ballot.proposer,
+  );
+  const write = (fields: Partial<Envelope>) => {
+    const value = encodeEnvelope({ ...emptyEnvelope, ballot, version: 1, payload: Uint8Array.of(1), ...fields });
+    written("machine/1", { promised: ballot, accepted: ballot, value });
+  };
+  write({ tag: "pending work" });
+  write({ transactionState: { lock: { transaction: "t", primaryKey: "a", attempt: 0 }, commitRecord: undefined } });
+  write({});
+  // Later writes without a tag are of no interest.
+  write({});
+  expect(tags).toEqual(["pending work", undefined]);
+});

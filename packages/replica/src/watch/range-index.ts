@@ -1,0 +1,79 @@
+import type { KeyRange } from "../api/listing.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { isInRange, keyAfter } from "../encoding/ranges.ts";
+import { findFirstIndex } from "../encoding/search.ts";
+
+interface Entry<Value> {
+  readonly range: KeyRange;
+  readonly value: Value;
+  /** The highest end among this range and all earlier ones. Undefined if any of them is unbounded. */
+  maxEnd: string | undefined;
+}
+
+/** Finds the values of the ranges that contain a key, without scanning all ranges. */
+export class RangeIndex<Value> {
+  /** The ranges that contain a single key, indexed by that key. */
+  readonly #single = new Map<string, readonly Value[]>();
+  /** All other ranges, sorted by their first key. */
+  readonly #wide: Entry<Value>[] = [];
+
+  /** Adds a value. Several values may have the same range. */
+  add(range: KeyRange, value: Value): void {
+    if (isSingleKeyRange(range))
+      return void this.#single.set(range.from, [...(this.#single.get(range.from) ?? []), value]);
+    const index = this.#firstIndexAbove(range.from);
+    this.#wide.splice(index, 0, { range, value, maxEnd: undefined });
+    this.#updateMaxEnds(index);
+  }
+
+  remove(range: KeyRange, value: Value): void {
+    if (isSingleKeyRange(range)) {
+      const others = this.#single.get(range.from)?.filter((each) => each !== value) ?? [];
+      return void (others.length === 0 ? this.#single.delete(range.from) : this.#single.set(range.from, others));
+    }
+    const index = this.#wide.findIndex((entry) => entry.value === value);
+    if (index < 0) return;
+    this.#wide.splice(index, 1);
+    this.#updateMaxEnds(index);
+  }
+
+  valuesFor(key: string): readonly Value[] {
+    const found: Value[] = [];
+    const single = this.#single.get(key);
+    if (single !== undefined) found.push(...single);
+    if (this.#wide.length === 0) return found;
+    for (let index = this.#firstIndexAbove(key) - 1; index >= 0; index--) {
+      const { range, value, maxEnd } = this.#wide[index] as Entry<Value>;
+      if (maxEnd !== undefined && compareKeys(maxEnd, key) <= 0) break;
+      if (isInRange(key, range)) found.push(value);
+    }
+    return found;
+  }
+
+  /** Returns the index of the first range that starts above the key. */
+  #firstIndexAbove(key: string): number {
+    const wide = this.#wide;
+    return findFirstIndex(wide.length, (position) => compareKeys((wide[position] as Entry<Value>).range.from, key) > 0);
+  }
+
+  #updateMaxEnds(start: number): void {
+    let maxEnd = start === 0 ? "" : this.#wide[start - 1]?.maxEnd;
+    for (const entry of this.#wide.slice(start)) {
+      const { end } = entry.range;
+      if (maxEnd !== undefined && (end === undefined || compareKeys(end, maxEnd) > 0)) maxEnd = end;
+      entry.maxEnd = maxEnd;
+    }
+  }
+}
+
+/** Returns the smallest range that contains both ranges. */
+export function coveringRangeOf(a: KeyRange, b: KeyRange): KeyRange {
+  const from = compareKeys(a.from, b.from) <= 0 ? a.from : b.from;
+  if (a.end === undefined || b.end === undefined) return { from, end: undefined };
+  return { from, end: compareKeys(a.end, b.end) >= 0 ? a.end : b.end };
+}
+
+/** Returns whether a range contains exactly one possible key. */
+export function isSingleKeyRange({ from, end }: KeyRange): boolean {
+  return end === keyAfter(from);
+}

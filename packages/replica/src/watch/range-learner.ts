@@ -1,0 +1,280 @@
+import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
+import type { KeyRange } from "../api/listing.ts";
+import type { Clock } from "../api/ports.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { isInRange, textBefore } from "../encoding/ranges.ts";
+import type { Lister } from "../list/lister.ts";
+import type { PassResult } from "../list/pass.ts";
+import { Wakeup } from "./wakeup.ts";
+import { tryDecodeContent, isLocked } from "./contents.ts";
+import type { Semaphore } from "./semaphore.ts";
+import type { PayloadCache } from "./payload-cache.ts";
+import type { CommitDetector } from "./commit-detector.ts";
+import { isSingleKeyRange } from "./range-index.ts";
+import type { ProposalCache } from "./proposal-cache.ts";
+import { Staging } from "./staging.ts";
+import type { Streams } from "./streams.ts";
+import type { WatchFilter } from "../api/watching.ts";
+import { type Chosen, View } from "./view.ts";
+
+export interface RangeLearnerOptions {
+  readonly range: KeyRange;
+  /** The number of the first subscription request that covers the range. */
+  readonly number: number;
+  readonly streams: Pick<Streams, "runs" | "hasAcknowledged" | "hasQuorum" | "isSupported" | "requestAcknowledgement">;
+  readonly commitDetector: Pick<CommitDetector, "read" | "waitUntilLearned" | "size">;
+  readonly lister: Pick<Lister, "scanQuorum">;
+  readonly payloads: Pick<PayloadCache, "add">;
+  readonly proposals: Pick<ProposalCache, "get">;
+  readonly scanSlots: Semaphore;
+  readonly clock: Clock;
+  readonly filter?: WatchFilter | undefined;
+  readonly nextPosition: () => number;
+  readonly position: () => number;
+  /** Called when there are new events for watchers. */
+  readonly onChange: () => void;
+}
+
+/** The page sizes of a scan: for a single key, for the first page of a range, and for later pages. */
+const singleEntries = 2;
+const firstEntries = 100;
+const laterEntries = 1_000;
+
+/** A scan pauses while more than this many keys wait for individual reads. */
+const unresolvedMax = 1_000;
+
+/** The timeout for one page of a scan. The members that were asked may have left by then. */
+const pageTimeoutMs = 2_000;
+
+const absent: Chosen = { accepted: zeroBallot, content: undefined };
+
+/** How long to wait for the members to acknowledge the subscription before scanning without it. */
+const timeoutMs = 300;
+
+/**
+ * Without a subscription, the range is polled: the minimum pause between scans, and the pause when no watcher is
+ * waiting.
+ */
+const pauseMs = 50;
+const pollMs = 1_000;
+
+/** Progress requests: each callback, with a check of whether it is still wanted. */
+type ProgressRequests = Map<() => void, () => boolean>;
+
+/** Learns the chosen values in one range, for all its watchers (R22). */
+export class RangeLearner {
+  readonly range: KeyRange;
+  readonly filter: WatchFilter | undefined;
+  readonly view: View;
+  readonly staging: Staging;
+  readonly #options: RangeLearnerOptions;
+  readonly #wakeup: Wakeup;
+  /**
+   * The cover: the quorum of stores whose pages the view was built from, each with the id of its gap-free run of
+   * notifications.
+   */
+  #cover: ReadonlyMap<StoreId, number> | undefined;
+  /** The progress requests that wait for the next barrier. */
+  #progressRequests: ProgressRequests = new Map();
+  /** The progress requests whose barrier has ended, and that wait for the states staged up to that barrier. */
+  #held: { readonly barrier: number; readonly progressRequests: ProgressRequests }[] = [];
+  #hasStopped = false;
+
+  constructor(options: RangeLearnerOptions) {
+    this.#options = options;
+    this.range = options.range;
+    this.filter = options.filter;
+    this.view = new View(options.nextPosition, options.filter);
+    this.staging = new Staging({ ...options, view: this.view, isBypassed: isSingleKeyRange(options.range) });
+    this.#wakeup = new Wakeup(options.clock);
+  }
+
+  get isStopped(): boolean {
+    return this.#hasStopped;
+  }
+
+  /** Follows the range until `stop` is called. */
+  start(): void {
+    void this.#run();
+  }
+
+  stop(): void {
+    this.#hasStopped = true;
+    this.staging.stop();
+    this.#wakeup.wake();
+  }
+
+  /** Calls `grant` once all writes acknowledged before this call are in the view. */
+  requestProgress(grant: () => void, isWanted: () => boolean): void {
+    this.#progressRequests.set(grant, isWanted);
+    this.#wakeup.wake();
+  }
+
+  /** Wakes the learner after a notification from the members. */
+  wake(): void {
+    this.#wakeup.wake();
+  }
+
+  /** See {@link Staging.learn}. */
+  learn(key: string, chosen: Chosen, requestedAt: number): boolean {
+    const { last } = this.view;
+    const isLearned = this.staging.learn(key, chosen, requestedAt);
+    if (!this.staging.isEmpty) this.#wakeup.wake();
+    if (this.view.last !== last) this.#options.onChange();
+    return isLearned;
+  }
+
+  /**
+   * Each iteration is a barrier: when it ends, every write committed before it began has been learned or overwritten.
+   */
+  async #run(): Promise<void> {
+    const { clock, commitDetector } = this.#options;
+    while (!this.#hasStopped) {
+      const startedAtMs = clock.now();
+      const progressRequests = this.#progressRequests;
+      this.#progressRequests = new Map();
+      const barrier = this.staging.beginBarrier();
+      const isCovered = this.#isCovered;
+      const isDone = isCovered ? await this.#waitForCoverAcknowledgement() : await this.#subscribeAndScan();
+      if (isDone) {
+        // A slow barrier is likely to miss another write, which holds the staged transactions back again (R32).
+        await commitDetector.waitUntilLearned((key) => isInRange(key, this.range), !isCovered);
+        this.#publish(barrier, progressRequests);
+      } else {
+        // Drop abandoned requests, which would otherwise accumulate while there is no quorum.
+        for (const [grant, isWanted] of progressRequests) if (isWanted()) this.#progressRequests.set(grant, isWanted);
+      }
+      await this.#waitForWork(clock.now() - startedAtMs);
+    }
+  }
+
+  /** Ends a barrier: publishes the complete transactions, and grants the progress requests that waited for them. */
+  #publish(barrier: number, progressRequests: ProgressRequests): void {
+    const { last } = this.view;
+    const oldest = this.staging.endBarrier(barrier);
+    if (this.view.last !== last) this.#options.onChange();
+    this.#held = [...this.#held, { barrier, progressRequests }].filter((held) => {
+      for (const [grant, isWanted] of held.progressRequests) {
+        if (held.barrier < oldest) grant();
+        else if (!isWanted()) held.progressRequests.delete(grant);
+      }
+      return held.barrier >= oldest && held.progressRequests.size > 0;
+    });
+  }
+
+  /** Whether a watcher or a staged transaction needs a barrier. */
+  get #isAwaited(): boolean {
+    return this.#progressRequests.size > 0 || !this.staging.isEmpty;
+  }
+
+  /** Waits until there is work. The pause between two scans is about as long as the last scan. */
+  async #waitForWork(tookMs: number): Promise<void> {
+    const { clock } = this.#options;
+    const [endedAtMs, leastMs] = [clock.now(), Math.min(pollMs, Math.max(pauseMs, tookMs))];
+    while (!this.#hasStopped) {
+      if (this.#isCovered && !this.#isAwaited) {
+        await this.#wakeup.wait();
+        continue;
+      }
+      if (this.#isCovered) return;
+      const isAwaited = this.#isAwaited || this.#options.streams.isSupported;
+      const restMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
+      if (restMs <= 0) return;
+      await this.#wakeup.wait(restMs);
+    }
+  }
+
+  /** Whether every value chosen since the last scan has been or will be reported. */
+  get #isCovered(): boolean {
+    return this.#hasCoverAcknowledged(0);
+  }
+
+  /** Whether all stores in the cover have acknowledged this subscription request, without gaps. */
+  #hasCoverAcknowledged(number: number): boolean {
+    if (this.#cover === undefined) return false;
+    for (const [store, run] of this.#cover)
+      if (!this.#options.streams.hasAcknowledged(store, run, number)) return false;
+    return true;
+  }
+
+  /**
+   * Waits until every store in the cover has acknowledged a new request, and has thus reported its earlier accepts. The
+   * cover intersects every quorum.
+   */
+  async #waitForCoverAcknowledgement(): Promise<boolean> {
+    const { streams } = this.#options;
+    const number = streams.requestAcknowledgement();
+    while (!this.#hasStopped && this.#isCovered) {
+      if (this.#hasCoverAcknowledged(number)) return true;
+      await this.#wakeup.wait();
+    }
+    return false;
+  }
+
+  /** Scans the whole range, after subscribing to the members that support it. */
+  async #subscribeAndScan(): Promise<boolean> {
+    const { streams, clock, number, scanSlots } = this.#options;
+    const endMs = clock.now() + timeoutMs;
+    while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#hasStopped) {
+      await this.#wakeup.wait(endMs - clock.now());
+    }
+    return scanSlots.run(() => this.#scanRange());
+  }
+
+  /** Scans the range, and learns every difference from the view. */
+  async #scanRange(): Promise<boolean> {
+    const { streams, lister, commitDetector, clock, position, number } = this.#options;
+    const runs = streams.hasQuorum(number) ? streams.runs(number) : undefined;
+    // Scan only subscribed stores, so that accepts after a page are not missed.
+    const among = runs && ((store: StoreId) => runs.has(store));
+    const stores = new Set<StoreId>();
+    const present = this.staging.keys().toSorted(compareKeys);
+    let [after, seen] = [textBefore(this.range.from), 0];
+    const first = isSingleKeyRange(this.range) ? singleEntries : firstEntries;
+    for (let entriesMax = first; !this.#hasStopped; entriesMax = laterEntries) {
+      const requestedAt = position();
+      const passed = await lister
+        .scanQuorum(this.range, { after, entriesMax, among }, clock.now() + pageTimeoutMs)
+        .catch(() => undefined);
+      if (passed === undefined) return false;
+      for (const store of passed.stores) stores.add(store);
+      seen = this.#learnScannedPage(passed, { present, seen, requestedAt });
+      if (passed.upTo === undefined) {
+        this.#cover = runs && new Map([...runs].filter(([store]) => stores.has(store)));
+        return true;
+      }
+      after = passed.upTo;
+      while (commitDetector.size > unresolvedMax && !this.#hasStopped) await this.#wakeup.wait(pauseMs);
+    }
+    return false;
+  }
+
+  /** Learns one page of a scan. The keys in `present` before index `seen` belonged to earlier pages. */
+  #learnScannedPage(
+    { found, upTo }: PassResult,
+    {
+      present,
+      seen,
+      requestedAt,
+    }: { readonly present: readonly string[]; readonly seen: number; readonly requestedAt: number },
+  ): number {
+    const { commitDetector } = this.#options;
+    const keys = new Set<string>();
+    for (const { key, ballot, value } of found) {
+      keys.add(key);
+      const known = this.staging.latest(key);
+      // The key has not been written since the known value was chosen, in whichever epoch, even if some stores lack it.
+      if (known !== undefined && compareBallots(known.accepted, ballot) >= 0) continue;
+      const content = value && tryDecodeContent(value);
+      if (value === undefined || isLocked(content)) commitDetector.read(key, ballot);
+      else if (!this.learn(key, { accepted: ballot, content }, requestedAt)) commitDetector.read(key);
+    }
+    let index = seen;
+    for (; index < present.length; index++) {
+      const key = present[index] as string;
+      if (upTo !== undefined && compareKeys(key, upTo) > 0) break;
+      if (!keys.has(key) && !this.learn(key, absent, requestedAt)) commitDetector.read(key);
+    }
+    return index;
+  }
+}

@@ -1,0 +1,176 @@
+import type { Member } from "@quorate/membership";
+import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
+import type { ResponseBody } from "../api/frame.ts";
+import type { KeyRange } from "../api/listing.ts";
+import type { Clock } from "../api/ports.ts";
+import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
+import type { Peers } from "../peers/peers.ts";
+import { GapDetector } from "./gap-detector.ts";
+
+export interface StreamsOptions {
+  readonly exchange: Pick<Exchange, "open">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
+  readonly peers: Pick<Peers, "supports">;
+  readonly clock: Clock;
+  /** A store accepted this ballot for a key. */
+  readonly onAcceptReported: (store: StoreId, key: string, ballot: Ballot) => void;
+  /** Called when an awaited response may have arrived, or a notification was missed. */
+  readonly onChange: () => void;
+}
+
+/** The notification stream from one member. */
+interface Stream {
+  readonly member: Member;
+  readonly attempt: OpenAttempt;
+  readonly gaps: GapDetector;
+  requestedAtMs: number;
+  receivedAtMs: number;
+}
+
+/** How often members are checked, and how often a subscription is renewed unless a response is outstanding. */
+const pollMs = 250;
+const renewMs = 1_000;
+
+/** After this long without a message, a member's notifications are assumed to have been lost. */
+const streamTimeoutMs = 3_000;
+
+/**
+ * Subscribes to the values that each member accepts in this node's watched range (R22), and tracks since when each
+ * stream has had no gap.
+ */
+export class Streams {
+  readonly #options: StreamsOptions;
+  readonly #streams = new Map<StoreId, Stream>();
+  #range: KeyRange | undefined;
+  /** The number of the last subscription request. Each new range and each acknowledgement request gets its own. */
+  #number = 0;
+  #runs = 0;
+  #isDue = false;
+  #cancelPoll: (() => void) | undefined;
+
+  constructor(options: StreamsOptions) {
+    this.#options = options;
+  }
+
+  /** Subscribes to a range. Notifications start with each member's response to this request. */
+  subscribe(range: KeyRange): number {
+    this.#range = range;
+    return this.requestAcknowledgement();
+  }
+
+  /** Narrows the subscription to a part of its range, or ends it if `range` is undefined. */
+  narrow(range: KeyRange | undefined): void {
+    this.#range = range;
+    if (range === undefined) this.restart();
+  }
+
+  /**
+   * Requests a response from all members. A response proves that the member has reported everything it accepted before.
+   * Pass the result to {@link hasAcknowledged}.
+   */
+  requestAcknowledgement(): number {
+    if (this.#isDue) return this.#number;
+    this.#number++;
+    this.#isDue = true;
+    // Callers in the same tick share one request.
+    this.#options.clock.defer(() => {
+      this.#isDue = false;
+      this.#pollMembers(true);
+    });
+    return this.#number;
+  }
+
+  /** Returns the current gap-free run of each member that has acknowledged request `number`. */
+  runs(number: number): ReadonlyMap<StoreId, number> {
+    const runs = new Map<StoreId, number>();
+    for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) runs.set(store, gaps.run);
+    return runs;
+  }
+
+  /**
+   * Returns whether a member has acknowledged request `number` in the given run. While that run lasts, none of its
+   * accepts is missed.
+   */
+  hasAcknowledged(store: StoreId, run: number, number: number): boolean {
+    const gaps = this.#streams.get(store)?.gaps;
+    return gaps !== undefined && gaps.run === run && gaps.number >= number;
+  }
+
+  /** Returns whether a quorum has acknowledged request `number`. */
+  hasQuorum(number: number): boolean {
+    const { quorum } = this.#options.currentConfiguration.dataQuorumContext();
+    return this.#range !== undefined && isQuorum(quorum, [...this.runs(number).keys()]);
+  }
+
+  /** Whether a quorum supports subscriptions. Release 0.1.0 does not (R26). */
+  get isSupported(): boolean {
+    const { currentConfiguration, peers } = this.#options;
+    const { members, quorum } = currentConfiguration.dataQuorumContext();
+    const supporting = members.filter(({ store }) => peers.supports(store, "follow"));
+    return isQuorum(
+      quorum,
+      supporting.map(({ store }) => store),
+    );
+  }
+
+  /** Resubscribes after a configuration change, which ends the previous subscriptions. */
+  restart(): void {
+    for (const { attempt } of this.#streams.values()) attempt.cancel();
+    this.#streams.clear();
+    this.#cancelPoll?.();
+    this.#cancelPoll = undefined;
+    if (this.#range !== undefined) this.requestAcknowledgement();
+  }
+
+  /** Sends the requests that are due, and times out unresponsive members. */
+  #pollMembers(requestsAll: boolean): void {
+    const { clock, currentConfiguration, peers, onChange } = this.#options;
+    // Skip this poll if a request to all members is already scheduled, because its range may still grow.
+    if (this.#range === undefined || (!requestsAll && this.#isDue)) return;
+    const now = clock.now();
+    const request = { kind: "follow", ...this.#range, number: this.#number } as const;
+    let isMissing = false;
+    for (const member of currentConfiguration.dataQuorumContext().members) {
+      if (!peers.supports(member.store, "follow")) {
+        // A member may be downgraded to a release that sends no notifications (R26).
+        isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
+        continue;
+      }
+      const stream = this.#streams.get(member.store) ?? this.#open(member);
+      if (now - stream.receivedAtMs > streamTimeoutMs) isMissing = stream.gaps.restart() || isMissing;
+      isMissing = stream.gaps.expireGap(now) || isMissing;
+      if (!requestsAll && stream.gaps.number === this.#number && now - stream.requestedAtMs < renewMs) continue;
+      stream.requestedAtMs = now;
+      stream.attempt.send(request);
+    }
+    this.#cancelPoll?.();
+    this.#cancelPoll = clock.after(pollMs, () => this.#pollMembers(false));
+    if (isMissing) onChange();
+  }
+
+  #open(member: Member): Stream {
+    const { exchange, currentConfiguration, clock } = this.#options;
+    const { context } = currentConfiguration.dataQuorumContext();
+    const attempt = exchange.open(member, context, (store, body) => this.#onNotification(store, body));
+    const stream = {
+      member,
+      attempt,
+      gaps: new GapDetector(() => ++this.#runs),
+      requestedAtMs: 0,
+      receivedAtMs: clock.now(),
+    };
+    this.#streams.set(member.store, stream);
+    return stream;
+  }
+
+  #onNotification(store: StoreId, body: ResponseBody): void {
+    const stream = this.#streams.get(store);
+    if (stream === undefined || body.kind !== "told") return;
+    const { clock, onAcceptReported, onChange } = this.#options;
+    stream.receivedAtMs = clock.now();
+    // Do this before recording the response, because callers waiting for it rely on all earlier notifications.
+    for (const [index, key] of body.keys.entries()) onAcceptReported(store, key, body.ballots[index] as Ballot);
+    if (stream.gaps.receive(body, stream.receivedAtMs)) onChange();
+  }
+}

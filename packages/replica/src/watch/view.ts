@@ -1,0 +1,248 @@
+import { type Ballot, compareBallots, isZeroBallot, maxBallot } from "@quorate/synod";
+import type { WatchEvent, WatchFilter } from "../api/watching.ts";
+import { type Content, emptyEnvelope } from "../encoding/envelope.ts";
+import { findFirstIndex } from "../encoding/search.ts";
+
+/** The chosen value of a key. */
+export interface Chosen {
+  /** The value was chosen at this ballot or at a later one. */
+  readonly accepted: Ballot;
+  /** Undefined if no store has a value for the key. */
+  readonly content: Content | undefined;
+  /** Set if the key exists, but the payload of `content` has been evicted. */
+  readonly isEvicted?: boolean;
+}
+
+/** The state of one key as reported to watchers. */
+export interface KeyState {
+  readonly key: string;
+  accepted: Ballot;
+  /** The latest content. Its payload may be evicted and read again later. */
+  content: Content;
+  isPresent: boolean;
+  /** The position of the key's last change, or 0 if it never existed. */
+  at: number;
+  /** The position of the last write that caused no event, because it repeated the content. */
+  repeatedAt?: number;
+  /** The position of its last change that included a transaction's write, or 0. */
+  transactionAt: number;
+  /** The most recent positions at which the key was alternately created and deleted. */
+  presenceChanges: readonly number[];
+  /** The cached event for the content, built for the first watcher and evicted with the payload. */
+  put: Extract<WatchEvent, { readonly kind: "put" }> | undefined;
+}
+
+/** The position at which the latest content of a key was learned. */
+export function learnedAt({ at, repeatedAt = 0 }: Pick<KeyState, "at" | "repeatedAt">): number {
+  return Math.max(at, repeatedAt);
+}
+
+/** The limit on `presenceChanges` for a key that is repeatedly created and deleted. Must be even. */
+const presenceChangesMax = 16;
+
+/** Whether a key existed at a position. May return a false positive for old positions. */
+export function wasPresentAt({ presenceChanges }: KeyState, position: number): boolean {
+  const next = presenceChanges.findIndex((turn) => turn > position);
+  return next < 0
+    ? presenceChanges.length % 2 === 1
+    : next % 2 === 1 || (next === 0 && presenceChanges.length >= presenceChangesMax);
+}
+
+/** Whether a key was created or deleted after position `after`, and no later than `upTo`. */
+export function wasCreatedOrDeletedIn({ presenceChanges }: KeyState, after: number, upTo: number): boolean {
+  return presenceChanges.some((turn) => turn > after && turn <= upTo);
+}
+
+/** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
+const deletedMax = 10_000;
+
+/** Superseded log entries are removed once they outnumber the live ones by at least this many. */
+const staleMin = 1_000;
+
+/** A change of a key. */
+export interface LogEntry {
+  readonly at: number;
+  readonly known: KeyState;
+}
+
+/** Returns whether the entry is still the latest change of its key. */
+export function isLatestChange({ at, known }: LogEntry): boolean {
+  return known.at === at;
+}
+
+/**
+ * The learned state of a range, ordered by last change. A watcher at any position catches up by continuing from there,
+ * however slow it is (R22).
+ */
+export class View {
+  readonly #nextPosition: () => number;
+  readonly #filter: WatchFilter | undefined;
+  readonly #known = new Map<string, KeyState>();
+  /** The deleted keys, in order of deletion. */
+  readonly #deleted = new Map<string, KeyState>();
+  #log: LogEntry[] = [];
+  #last = 0;
+  #forgotten = 0;
+  #hasTransactions = false;
+
+  constructor(nextPosition: () => number, filter?: WatchFilter) {
+    this.#nextPosition = nextPosition;
+    this.#filter = filter;
+  }
+
+  /** The position of the last change. */
+  get last(): number {
+    return this.#last;
+  }
+
+  /** Deletions up to this position may be forgotten. */
+  get forgotten(): number {
+    return this.#forgotten;
+  }
+
+  /** Whether any change has included a transaction's write. */
+  get hasTransactions(): boolean {
+    return this.#hasTransactions;
+  }
+
+  /** The content, or a tombstone with its revision if the filter hides it. */
+  applyFilter(content: Content): Content {
+    const { payload, tag } = content;
+    const isHidden = payload !== undefined && this.#filter?.isAbsent({ payload, tag }) === true;
+    return isHidden ? { ...content, payload: undefined, tag: undefined } : content;
+  }
+
+  get(key: string): KeyState | undefined {
+    return this.#known.get(key);
+  }
+
+  /** Returns the keys that currently exist, in no particular order. */
+  presentKeys(): readonly string[] {
+    return [...this.#known.values()].filter(({ isPresent }) => isPresent).map(({ key }) => key);
+  }
+
+  /**
+   * Records the state of a key from requests sent at position `requestedAt`. Returns false if its order relative to the
+   * known state is unclear, in which case the key must be read again.
+   */
+  learn(key: string, { accepted, content, isEvicted = false }: Chosen, requestedAt: number): boolean {
+    const known = this.#known.get(key);
+    const isPresent = isEvicted || content?.payload !== undefined;
+    if (known === undefined) {
+      // Also remember that a key is known never to have existed.
+      if (content !== undefined || !isZeroBallot(accepted))
+        this.#add(key, accepted, content ?? emptyEnvelope, isPresent);
+      return true;
+    }
+    // An absent key has no revision, so it can be ordered only by ballot and by the time of the request.
+    if (content === undefined) {
+      if (!isZeroBallot(accepted) && compareBallots(accepted, known.accepted) < 0) return true;
+      if (known.isPresent && learnedAt(known) > requestedAt) return false;
+      known.accepted = maxBallot(known.accepted, accepted);
+      if (known.isPresent) this.#recordChange(known, { ...known.content, payload: undefined }, false);
+      return true;
+    }
+    known.accepted = maxBallot(known.accepted, accepted);
+    const order = compareContents(content, known.content);
+    if (order > 0) this.#recordChange(known, content, isPresent);
+    else if (order === 0 && known.isPresent && known.content.payload === undefined) known.content = content;
+    return true;
+  }
+
+  /** Records that the last change of a key included a transaction's write (R32). */
+  markTransactional(key: string): void {
+    const known = this.#known.get(key);
+    if (known !== undefined) known.transactionAt = known.at;
+    this.#hasTransactions = true;
+  }
+
+  /**
+   * Returns the latest log entry of each key that changed after a position, up to a limit, and the position that they
+   * reach.
+   */
+  after(position: number, entriesMax: number): { readonly places: readonly LogEntry[]; readonly upTo: number } {
+    const places: LogEntry[] = [];
+    for (let index = this.#firstIndexAfter(position); index < this.#log.length; index++) {
+      const entry = this.#log[index] as LogEntry;
+      if (!isLatestChange(entry)) continue;
+      places.push(entry);
+      if (places.length === entriesMax) return { places, upTo: entry.at };
+    }
+    return { places, upTo: this.#last };
+  }
+
+  #add(key: string, accepted: Ballot, content: Content, isPresent: boolean): void {
+    const known: KeyState = {
+      key,
+      accepted,
+      content,
+      isPresent: false,
+      at: 0,
+      transactionAt: 0,
+      presenceChanges: [],
+      put: undefined,
+    };
+    this.#known.set(key, known);
+    if (isPresent) this.#recordChange(known, content, true);
+    else this.#recordDeletion(known);
+  }
+
+  #recordChange(known: KeyState, content: Content, isPresent: boolean): void {
+    const wasPresent = known.isPresent;
+    const isRepeat = wasPresent && this.#isRepeat(known.content, content);
+    known.content = content;
+    known.put = undefined;
+    known.isPresent = isPresent;
+    if (!isPresent && !wasPresent) return;
+    if (isRepeat) {
+      known.repeatedAt = this.#nextPosition();
+      return;
+    }
+    known.at = this.#nextPosition();
+    this.#last = known.at;
+    if (isPresent !== wasPresent) {
+      // Drop positions in pairs, so that the first one is always a creation.
+      const kept =
+        known.presenceChanges.length > presenceChangesMax ? known.presenceChanges.slice(2) : known.presenceChanges;
+      known.presenceChanges = [...kept, known.at];
+    }
+    if (!wasPresent) this.#deleted.delete(known.key);
+    this.#log.push({ at: known.at, known });
+    if (!isPresent) this.#recordDeletion(known);
+    if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLatestChange);
+  }
+
+  #isRepeat(before: Content, after: Content): boolean {
+    if (this.#filter === undefined || before.payload === undefined || after.payload === undefined) return false;
+    return this.#filter.isRepeat(
+      { payload: before.payload, tag: before.tag },
+      { payload: after.payload, tag: after.tag },
+    );
+  }
+
+  #recordDeletion(known: KeyState): void {
+    this.#deleted.set(known.key, known);
+    if (this.#deleted.size <= deletedMax) return;
+    const [oldest] = this.#deleted.values();
+    if (oldest === undefined) return;
+    this.#deleted.delete(oldest.key);
+    this.#known.delete(oldest.key);
+    this.#forgotten = Math.max(this.#forgotten, oldest.at);
+    oldest.at = -1;
+  }
+
+  #firstIndexAfter(position: number): number {
+    return findFirstIndex(this.#log.length, (entry) => (this.#log[entry] as LogEntry).at > position);
+  }
+}
+
+/** The fields of a content that form its revision. */
+export type Revision = Pick<Content, "ballot" | "index">;
+
+export function isSameContent(a: Revision, b: Revision): boolean {
+  return compareContents(a, b) === 0;
+}
+
+export function compareContents(a: Revision, b: Revision): number {
+  return compareBallots(a.ballot, b.ballot) || a.index - b.index;
+}

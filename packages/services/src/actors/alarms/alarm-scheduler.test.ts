@@ -1,0 +1,181 @@
+import type { Current } from "@quorate/replica";
+import { expect, it } from "vitest";
+import { ManualClock } from "../../base/manual-clock.test-support.ts";
+import { AlarmScheduler } from "./alarm-scheduler.ts";
+
+const startMs = 1_700_000_000_000;
+
+/** Creates a register whose alarms are due after the given delays, in milliseconds. */
+const withAlarms = (alarms: Readonly<Record<string, number>>, set = "op"): Current => ({
+  payload: new Uint8Array(0),
+  revision: "r",
+  version: 1,
+  tag: JSON.stringify({
+    alarms: Object.fromEntries(
+      Object.entries(alarms).map(([name, ms]) => [name, { at: startMs + ms, transition: "t", set }]),
+    ),
+  }),
+});
+
+function setUp({ rank = 0, behindMs = 0 } = {}) {
+  const clock = new ManualClock();
+  const alarms = new AlarmScheduler(clock);
+  const fired: (readonly [register: string, name: string])[] = [];
+  const state = { behindMs, failures: 0, againMs: undefined as number | undefined };
+  alarms.begin({
+    rankOf: () => rank,
+    time: () => startMs + clock.now() - state.behindMs,
+    fire: async (register, { name }) => {
+      if (state.failures-- > 0) throw new Error("no quorum");
+      fired.push([register, name]);
+      return state.againMs;
+    },
+  });
+  return { clock, alarms, rung: fired, state };
+}
+
+it("fires the alarms of an instance in order, each when it is due", async () => {
+  const { clock, alarms, rung: fired } = setUp();
+  alarms.stored("machine/m/a", withAlarms({ late: 9_000, soon: 1_000 }), true);
+  alarms.stored("machine/m/b", withAlarms({ taken: 2_000 }), true);
+  expect(alarms.size).toBe(2);
+  await clock.advance(999);
+  expect(fired).toEqual([]);
+  await clock.advance(500);
+  expect(fired).toEqual([["machine/m/a", "soon"]]);
+  alarms.stored("machine/m/a", withAlarms({ late: 9_000 }), true);
+  alarms.stored("machine/m/b", undefined, true);
+  await clock.advance(20_000);
+  expect(fired.map(([, name]) => name)).toEqual(["soon", "late"]);
+});
+
+it("R24: fires alarms by the cluster time, not by the local clock", async () => {
+  const { clock, alarms, rung: fired, state } = setUp({ behindMs: 600_000 });
+  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  await clock.advance(500_000);
+  expect(fired).toEqual([]);
+  // The wrong clock is corrected.
+  state.behindMs = 0;
+  alarms.stored("machine/m/a", withAlarms({ two: 501_000 }, "later"), true);
+  await clock.advance(1_300);
+  expect(fired).toEqual([["machine/m/a", "two"]]);
+});
+
+it("fires an alarm after a takeover delay if another member last wrote the instance", async () => {
+  const { clock, alarms, rung: fired } = setUp();
+  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), false);
+  await clock.advance(1_300);
+  expect(fired).toEqual([]);
+  await clock.advance(400);
+  expect(fired).toEqual([["machine/m/a", "one"]]);
+});
+
+it("fires alarms that are overdue at startup in order of due time, and retries a failed one", async () => {
+  const { clock, alarms, rung: fired, state } = setUp({ behindMs: -100_000 });
+  state.failures = 1;
+  for (const ms of [5_000, 1_000, 9_000, 3_000]) {
+    alarms.stored(`machine/m/${ms}`, withAlarms({ late: ms }), true);
+    await clock.advance(100);
+  }
+  expect(fired).toEqual([]);
+  await clock.advance(2_000);
+  expect(fired.map(([register]) => register.slice(10))).toEqual(["3000", "5000", "9000", "1000"]);
+});
+
+it("takes over another member's alarm promptly after a long period of failed firings", async () => {
+  const { clock, alarms, rung: fired, state } = setUp();
+  state.failures = Number.POSITIVE_INFINITY;
+  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  await clock.advance(100_000);
+  state.failures = 0;
+  await clock.advance(1_500);
+  alarms.stored("machine/m/a", undefined, true);
+  alarms.stored("machine/m/b", withAlarms({ two: 110_000 }), false);
+  await clock.advance(15_000);
+  expect(fired).toEqual([
+    ["machine/m/a", "one"],
+    ["machine/m/b", "two"],
+  ]);
+});
+
+it("retries an alarm after the requested delay, unless a new alarm has replaced it", async () => {
+  const { clock, alarms, rung: fired, state } = setUp();
+  state.againMs = 10_000;
+  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  await clock.advance(9_000);
+  expect(fired).toHaveLength(1);
+  await clock.advance(3_000);
+  expect(fired).toHaveLength(2);
+  alarms.stored("machine/m/a", withAlarms({ two: 13_000 }, "later"), true);
+  await clock.advance(1_500);
+  expect(fired.at(-1)).toEqual(["machine/m/a", "two"]);
+});
+
+it("fires an alarm on time after the wall clock jumps forward", async () => {
+  const { clock, alarms, rung: fired, state } = setUp();
+  alarms.stored("machine/m/a", withAlarms({ one: 600_000 }), true);
+  await clock.advance(10_000);
+  state.behindMs = -580_000;
+  await clock.advance(9_000);
+  expect(fired).toEqual([]);
+  await clock.advance(1_500);
+  expect(fired).toEqual([["machine/m/a", "one"]]);
+  alarms.stop();
+});
+
+it("does not fire an instance's next alarm until the previous firing has finished", async () => {
+  const clock = new ManualClock();
+  const alarms = new AlarmScheduler(clock);
+  const fired: (readonly [name: string, atMs: number])[] = [];
+  alarms.begin({
+    rankOf: () => 0,
+    time: () => startMs + clock.now(),
+    fire: async (register, { name }) => {
+      fired.push([name, clock.now()]);
+      if (name === "one") alarms.stored(register, withAlarms({ two: 1_000 }), true);
+      await new Promise<void>((resolve) => void clock.after(1_000, resolve));
+      return undefined;
+    },
+  });
+  alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
+  await clock.advance(5_000);
+  expect(fired).toEqual([
+    ["one", 1_000],
+    ["two", 2_000],
+  ]);
+  alarms.stop();
+});
+
+it("does not lengthen the takeover delay because of repeated retries of a stuck alarm", async () => {
+  const { clock, alarms, rung: fired, state } = setUp();
+  state.againMs = 10_000;
+  alarms.stored("machine/m/a", withAlarms({ stuck: 1_000 }), false);
+  await clock.advance(200_000);
+  state.againMs = undefined;
+  alarms.stored("machine/m/b", withAlarms({ two: 201_000 }), false);
+  await clock.advance(3_000);
+  expect(fired.at(-1)).toEqual(["machine/m/b", "two"]);
+  expect(fired.length).toBeGreaterThan(15);
+  alarms.stop();
+});
+
+it("fires an alarm on time while other alarms keep being set in the past", async () => {
+  const { clock, alarms, rung: fired } = setUp();
+  await clock.advance(20_000);
+  alarms.stored("machine/m/a", withAlarms({ one: 21_000 }), true);
+  for (let turn = 0; turn < 20; turn++) {
+    alarms.stored(`machine/m/past-${turn}`, withAlarms({ past: -100_000 }), true);
+    await clock.advance(100);
+  }
+  expect(fired).toContainEqual(["machine/m/a", "one"]);
+  alarms.stop();
+});
+
+it("fires an alarm that was set while the clocks were wrong promptly after they are corrected", async () => {
+  const { clock, alarms, rung: fired, state } = setUp({ behindMs: 600_000 });
+  alarms.stored("machine/m/a", withAlarms({ one: 5_000 }), true);
+  await clock.advance(4_000);
+  state.behindMs = 0;
+  await clock.advance(2_500);
+  expect(fired).toEqual([["machine/m/a", "one"]]);
+});

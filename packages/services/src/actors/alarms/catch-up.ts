@@ -1,0 +1,91 @@
+import { type Contents, OperationError, type Replica } from "@quorate/replica";
+import { ServiceError } from "../../base/error.ts";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { machinePrefix } from "../../base/instance-register.ts";
+import type { NamedAlarm } from "../transitions/tag.ts";
+import { dueAlarmOf } from "../transitions/due-alarm.ts";
+import { fireAlarm, isPostponed } from "./fire.ts";
+import type { MachineContext } from "../transitions/context.ts";
+
+/** Alarms can keep setting other alarms that are already due. After this many passes the transition runs anyway. */
+const passesMax = 32;
+
+/** The time up to which the alarms of an instance must have fired; undefined if the operation does not wait for them. */
+export type DueBy = (register: string) => number | undefined;
+
+/** Ends an attempt that changed nothing because these alarms, by register, must fire first. */
+export class AlarmsDue extends Error {
+  readonly alarms: ReadonlyMap<string, NamedAlarm>;
+
+  constructor(alarms: ReadonlyMap<string, NamedAlarm>) {
+    super("alarms are due");
+    this.alarms = alarms;
+  }
+}
+
+/** Throws {@link AlarmsDue} if any instance among the contents of a transaction has a due alarm. */
+export function throwIfAlarmsDue(contents: Contents, dueBy: DueBy): void {
+  const due = new Map<string, NamedAlarm>();
+  for (const [register, current] of contents) {
+    const alarm = register.startsWith(machinePrefix) ? dueAlarmOf(current, dueBy(register)) : undefined;
+    if (alarm !== undefined) due.set(register, alarm);
+  }
+  if (due.size > 0) throw new AlarmsDue(due);
+}
+
+/**
+ * Runs an operation after the alarms that are due when it begins (R24). The timers alone do not ensure this: they lag after a
+ * restart, under load and while a member is down. `attempt` is repeated as long as it throws {@link AlarmsDue}.
+ */
+export async function runAfterDueAlarms<Result>(
+  node: MachineContext,
+  deadline: number,
+  attempt: (dueBy: DueBy) => Promise<Result>,
+): Promise<Result> {
+  let now: number | undefined;
+  /**
+   * Instances whose alarm waits for another version of the code or for space in the outbox. Operations do not wait for
+   * such an alarm.
+   */
+  const skipped = new Set<string>();
+  for (let pass = 0; ; pass++) {
+    try {
+      return await attempt((register) =>
+        pass >= passesMax || skipped.has(register) ? undefined : (now ??= clusterTime(node)),
+      );
+    } catch (error) {
+      if (!(error instanceof AlarmsDue)) throw error;
+      const firing = [...error.alarms].map(async ([register, alarm]) => {
+        const retryMs = await fireShared(node, register, alarm);
+        if (isPostponed(retryMs)) skipped.add(register);
+        else if (retryMs !== undefined) throw alarmTimeoutError();
+      });
+      await node.deadlines.within(deadline, Promise.all(firing), alarmTimeoutError);
+    }
+  }
+}
+
+/** The alarms that operations are firing, by replica and register. Concurrent operations share them. */
+const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
+
+function fireShared(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+  const all = firings.get(node.replica()) ?? new Map<string, Promise<number | undefined>>();
+  firings.set(node.replica(), all);
+  const firing =
+    all.get(register) ??
+    fireAlarm(node, register, alarm)
+      .catch((error: unknown) => {
+        // Only the outcome of the alarm is unknown: the caller's operation has not run.
+        throw error instanceof OperationError && error.outcome === "unknown" ? alarmTimeoutError() : error;
+      })
+      .finally(() => all.delete(register));
+  all.set(register, firing);
+  return firing;
+}
+
+function alarmTimeoutError(): ServiceError {
+  return new ServiceError(
+    "OVERLOADED",
+    "timed out waiting for a due alarm (a scheduled transition) of this state machine instance; retry later",
+  );
+}

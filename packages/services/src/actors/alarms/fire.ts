@@ -1,0 +1,170 @@
+import { type Change, PendingDecision } from "@quorate/replica";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { instanceOf } from "../../base/instance-register.ts";
+import { type FailureCause, causeOfRejection } from "../failures/content.ts";
+import { recordFailure } from "../failures/record.ts";
+import { readRegister } from "../../kv/kv.ts";
+import { supportsPendingWork } from "../transitions/commit.ts";
+import { type Ended, alarmRemoval, consumeWork, withoutTransition } from "../transitions/consume-work.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import { type PreparedCall, prepareCall } from "../transitions/internal-call.ts";
+import { preview } from "../transitions/preview.ts";
+import { fullRetryMs, outdatedRetryMs, retryMsOf } from "../transitions/retry-delays.ts";
+import { type NamedAlarm, isSameAlarm } from "../transitions/tag.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
+
+/** Whether an alarm with this retry delay may wait for a long time, so that operations must not wait for it. */
+export function isPostponed(retryMs: number | undefined): boolean {
+  return retryMs === outdatedRetryMs || retryMs === fullRetryMs;
+}
+
+/** An instance of a machine that runs on this node, and the deadline for firing its alarms. */
+interface Instance {
+  readonly machine: string;
+  readonly id: string;
+  readonly register: string;
+  readonly deadline: number;
+  /** Whether the format level supports failure records. Otherwise a failed alarm is dropped. */
+  readonly keepsFailures: boolean;
+}
+
+type Alarms = readonly NamedAlarm[];
+
+/** The result of firing an alarm, with the alarms that the instance has afterwards. */
+interface FireResult {
+  /** The delay before a retry; undefined if the alarm is finished. */
+  readonly retryMs: number | undefined;
+  readonly remaining: Alarms;
+  /** The alarm did not run, because an earlier one of its batch failed. */
+  readonly isDeferred?: boolean;
+}
+
+/**
+ * Alarms that share a consensus round. A failed alarm stays set until its failure is stored. The later alarms are
+ * deferred until then; otherwise another node could rerun the failed one after them, out of order.
+ */
+interface Batch {
+  failedIndex: number;
+}
+
+/**
+ * Fires an alarm, unless it is no longer set, and then the other due alarms of its instance. Resolves with the delay
+ * before a retry, if one is needed. An alarm that must be retried does not block the others.
+ */
+export async function fireAlarm(
+  node: MachineContext,
+  register: string,
+  alarm: NamedAlarm,
+): Promise<number | undefined> {
+  const { machine, id } = instanceOf(register);
+  if (!node.machines.has(machine)) return outdatedRetryMs;
+  const deadline = node.clock.now() + node.requestTimeoutMs;
+  const instance = { machine, id, register, deadline, keepsFailures: supportsPendingWork(node) };
+  const { retryMs, remaining } = await fireOne(node, instance, alarm, await prepareAlarmCall(node, instance, alarm));
+  const now = clusterTime(node);
+  // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.
+  const due = remaining.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
+  const calls = await Promise.all(
+    due.map(async (each) => [each, await prepareAlarmCall(node, instance, each)] as const),
+  );
+  const batch = { failedIndex: Number.POSITIVE_INFINITY };
+  const fired = await Promise.all(
+    calls.map(([each, call], index) => fireOne(node, instance, each, call, batch, index)),
+  );
+  for (const [index, [each, call]] of calls.entries()) {
+    if (fired[index]?.isDeferred === true) fired[index] = await fireOne(node, instance, each, call);
+  }
+  const nextMs = retryMs ?? fired.find((each) => each.retryMs !== undefined)?.retryMs;
+  node.alarms.setWaiting(register, nextMs !== undefined);
+  return nextMs;
+}
+
+async function prepareAlarmCall(node: MachineContext, instance: Instance, alarm: NamedAlarm): Promise<PreparedCall> {
+  const { machine, id, register, deadline, keepsFailures } = instance;
+  const call = await prepareCall(node, { ...alarm, machine, id, from: "an alarm" }, deadline);
+  if (call.kind !== "ready" || !node.alarms.isWaiting(register)) return call;
+  const { ran } = (await preview(node, register, createFireChange(alarm, call, keepsFailures), deadline)).output;
+  const retryMs = ran && retryMsOf(ran);
+  return retryMs === undefined ? call : { kind: "later", retryMs };
+}
+
+/** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */
+async function fireOne(
+  node: MachineContext,
+  instance: Instance,
+  alarm: NamedAlarm,
+  call: PreparedCall,
+  batch: Batch = { failedIndex: Number.POSITIVE_INFINITY },
+  index = 0,
+): Promise<FireResult> {
+  const { machine, id, register, deadline, keepsFailures } = instance;
+  if (call.kind === "later") {
+    return { retryMs: call.retryMs, remaining: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
+  }
+  const change = createFireChange(alarm, call, keepsFailures);
+  const { output } = await node.replica().change(register, deferAfterBatchFailure(change, batch, index), deadline);
+  const { ran, cause, remaining, isDeferred = false } = output;
+  if (ran !== undefined && "isOutdated" in ran && ran.isLevel !== true)
+    return { retryMs: outdatedRetryMs, remaining: [] };
+  if (cause === undefined) return { retryMs: ran && retryMsOf(ran), remaining, isDeferred };
+  const source = { machine, id, transition: alarm.transition };
+  // The runner has already logged a transition that it killed.
+  if (ran?.kind === "rejected" && !("isFinal" in ran)) node.failureLog.report(source, ran);
+  if (keepsFailures) {
+    // A transition that had to be killed may have used up the deadline, and would then run again and again.
+    await recordFailure(node, register, { kind: "alarm", alarm }, cause, node.clock.now() + node.requestTimeoutMs);
+  } else if (cause.reason === "UNKNOWN_TRANSITION" || cause.reason === "INVALID_ARGUMENT") {
+    const message = `dropped a scheduled transition (alarm) that its state machine cannot run: ${cause.message}`;
+    node.log.error({ ...source, alarm: alarm.name }, message);
+  }
+  return { retryMs: undefined, remaining };
+}
+
+/** The output of the change that fires an alarm. */
+interface FireOutput {
+  readonly ran?: TransitionResult | undefined;
+  /** Set if the alarm failed. */
+  readonly cause?: FailureCause | undefined;
+  readonly remaining: Alarms;
+  readonly isDeferred?: true;
+}
+
+type Failed = Extract<PreparedCall, { kind: "failed" }>;
+
+function createFireChange(
+  alarm: NamedAlarm,
+  call: Exclude<PreparedCall, { kind: "later" }>,
+  keepsFailures: boolean,
+): Change<FireOutput> {
+  const change: Change<TransitionResult | Failed> = call.kind === "ready" ? call.change : withoutTransition(call);
+  const failureCauseOf = (output: TransitionResult | Failed | Ended): FailureCause | undefined => {
+    if (output.kind === "failed") return output;
+    return output.kind === "rejected" && retryMsOf(output) === undefined ? causeOfRejection(output) : undefined;
+  };
+  // The transaction that stores a failure clears the alarm (R35).
+  const isDropped = (output: TransitionResult | Failed): boolean =>
+    !keepsFailures && failureCauseOf(output) !== undefined;
+  const consume = consumeWork(alarmRemoval(alarm), change, (output) => output.kind === "applied" || isDropped(output));
+  return (current) => {
+    const decision = consume(current);
+    if (decision instanceof PendingDecision) return decision as PendingDecision<never>;
+    const { output } = decision;
+    const ran = output.kind === "ended" || output.kind === "failed" ? undefined : output;
+    const tag = decision.kind === "keep" ? current?.tag : decision.kind === "write" ? decision.tag : undefined;
+    return { ...decision, output: { ran, cause: failureCauseOf(output), remaining: alarmsInOrder(tag) } };
+  };
+}
+
+function deferAfterBatchFailure(change: Change<FireOutput>, batch: Batch, index: number): Change<FireOutput> {
+  return (current) => {
+    if (current instanceof PendingDecision) return change(current);
+    if (index > batch.failedIndex)
+      return { kind: "keep", output: { isDeferred: true, remaining: alarmsInOrder(current?.tag) } };
+    const decision = change(current);
+    if (decision.kind === "keep" && !(decision instanceof PendingDecision) && decision.output.cause !== undefined) {
+      batch.failedIndex = index;
+    }
+    return decision;
+  };
+}

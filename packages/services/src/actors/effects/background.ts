@@ -1,0 +1,18 @@
+import { clusterTime } from "../../base/cluster-time.ts";
+import { rankOf } from "../../leases/lease.ts";
+import { remainingRolloutMs } from "../transitions/internal-call.ts";
+import { announce } from "./announcements.ts";
+import type { EffectContext } from "./context.ts";
+import type { EffectTasks } from "./effect-index.ts";
+import { expireAttempts } from "./results.ts";
+
+/** The background work that a node does for its pending effects. */
+export function createEffectTasks(node: EffectContext): EffectTasks {
+  return {
+    rankOf: (register) => rankOf(node, register),
+    time: () => clusterTime(node),
+    rolloutLeftMs: (at) => remainingRolloutMs(node, at),
+    expire: (register) => expireAttempts(node, register),
+    announce: (offers) => announce(node, offers),
+  };
+}

@@ -1,0 +1,67 @@
+import { expect, it, vi } from "vitest";
+import { Rights, allRights } from "../../auth/rights.ts";
+import { ManualClock } from "../../base/manual-clock.test-support.ts";
+import { realRandom } from "../../testing/platform.test-support.ts";
+import { EffectIndex } from "./effect-index.ts";
+
+function setUp() {
+  const [clock, workCounters] = [new ManualClock(), { effectsPending: 0 }];
+  const index = new EffectIndex({
+    clock,
+    random: realRandom,
+    machines: new Map(),
+    workCounters,
+    leaseExpiry: { tracks: () => true },
+  });
+  const store = (id: string, isOwn = true): void => {
+    const tag = JSON.stringify({ effects: [{ id, name: id, type: "mail", attempt: 0, at: 0 }] });
+    index.stored(`machine/job/${id}`, { tag }, isOwn);
+  };
+  const take = (rights: Rights, count: number): string[] =>
+    index.ready
+      .take(index.ready.queuesFor("job", ["mail"], { rights, version: 1 }), count, Infinity)
+      .map(({ register }) => register);
+  return { clock, workCounters, index, store, take };
+}
+
+it("a poll does not rescan effects that its worker has no permission to run", () => {
+  const { store, take } = setUp();
+  for (let id = 0; id < 1_000; id++) store(`other/${id}`);
+  const rights = new Rights([{ right: "write", on: "machine/job/mine/", isPrefix: true }]);
+  expect(take(rights, 10)).toEqual([]);
+  const allows = vi.spyOn(rights, "allows");
+  store("mine/1");
+  expect([take(rights, 10), take(rights, 10)]).toEqual([["machine/job/mine/1"], []]);
+  expect(allows.mock.calls.length).toBeLessThan(5);
+});
+
+it("a rewritten instance keeps its queue position, and effects written by another node are offered after a delay", async () => {
+  const { clock, store, take } = setUp();
+  store("elsewhere", false);
+  for (const id of ["1", "2", "1"]) {
+    store(id);
+    await clock.advance(1);
+  }
+  expect(take(allRights, 10)).toEqual(["machine/job/1", "machine/job/2"]);
+  await clock.advance(300);
+  expect(take(allRights, 10)).toEqual(["machine/job/elsewhere"]);
+});
+
+it("the effect index ignores the result of a read if the store has reported a write meanwhile", () => {
+  const { index, store, workCounters } = setUp();
+  const record = index.observe("machine/job/1");
+  store("1");
+  record(undefined, false);
+  expect(workCounters.effectsPending).toBe(1);
+});
+
+it("the effect index sets no timer after the last effect has finished", async () => {
+  const { clock, index, store } = setUp();
+  store("1");
+  index.stored("machine/job/1", undefined, true);
+  await clock.advance(2_000);
+  const after = vi.spyOn(clock, "after");
+  index.stored("machine/job/2", { tag: '{"version":2}' }, true);
+  await clock.advance(10_000);
+  expect(after).not.toHaveBeenCalled();
+});

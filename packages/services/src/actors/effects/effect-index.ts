@@ -1,0 +1,273 @@
+import type { Clock, Current, Random } from "@quorate/replica";
+import { instanceOf } from "../../base/instance-register.ts";
+import { Scheduler, type SchedulerOptions } from "../../base/scheduler.ts";
+import type { WorkCounters } from "../../base/work-counters.ts";
+import type { LeaseExpiry } from "../../leases/expiry.ts";
+import { decodeStamp } from "../transitions/code-stamp.ts";
+import type { Machines } from "../transitions/hosted-machine.ts";
+import { type PendingEffect, parseTag } from "../transitions/tag.ts";
+import { remainingBackoffMs, claimableEffects, isSuspect, workerKeyOf } from "./attempts.ts";
+import { workerPrefix } from "./worker-prefix.ts";
+import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
+import { WaitingPolls } from "./waiting-polls.ts";
+
+/** The dependencies of an {@link EffectIndex}. */
+export interface EffectIndexOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly machines: Machines;
+  readonly workCounters: Pick<WorkCounters, "effectsPending">;
+  readonly leaseExpiry: Pick<LeaseExpiry, "tracks">;
+}
+
+/** The background work of an {@link EffectIndex}. */
+export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
+  /** The wall-clock time that a majority of the members have reached. */
+  readonly time: () => number;
+  /** How much longer an effect of newer code, which became ready at this time, may wait before it becomes a failure. */
+  readonly rolloutLeftMs: (at: number) => number;
+  /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
+  readonly expire: (register: string) => Promise<number | undefined>;
+  /** Notifies the other voters of effects that no worker has claimed. */
+  readonly announce: (offers: readonly Offer[]) => Promise<void>;
+}
+
+/** What the index keeps of an effect. Inputs stay in the store. */
+interface Summary extends Pick<PendingEffect, "id" | "type" | "attempt" | "at" | "queue" | "claim"> {
+  readonly version: number;
+  readonly bytes: number;
+  readonly isSuspect: boolean;
+}
+
+interface Entry {
+  readonly effects: readonly Summary[];
+  /** Each offer with the effect that it was made for. */
+  readonly offers: readonly (Offer & { readonly head: Summary })[];
+}
+
+/**
+ * The node that wrote an instance last offers its effects immediately, and the others after a random delay in this
+ * range. Nodes therefore rarely compete for a register, and work through a backlog in different orders.
+ */
+const yieldMsMin = 30;
+const yieldMsMax = 300;
+/** How long this node may see a claim without its worker's lease before it reads the lease from a quorum. */
+const leaseCheckMs = 2_000;
+/** The interval of the announcements, and of the check for a time jump. */
+const tickMs = 1_000;
+const jumpMs = 250;
+const announcedMax = 256;
+const scannedMax = 4_096;
+
+/**
+ * The pending effects in the local store. It is only a hint (R34): a stored value may not be chosen, so every action
+ * is a change of the register, whose result corrects the index. Without pending effects it has no timer.
+ */
+export class EffectIndex {
+  readonly ready: ReadyQueues;
+  readonly polls: WaitingPolls = new WaitingPolls();
+  readonly #options: EffectIndexOptions;
+  readonly #entries = new Map<string, Entry>();
+  /** The instances on which each worker has a claim. */
+  readonly #claimed = new Map<string, Set<string>>();
+  readonly #deadlines: Scheduler;
+  #tasks: EffectTasks | undefined;
+  /** The offset of the cluster time from the monotonic clock, with which the timers were set. */
+  #offsetMs = 0;
+  #cursor: Iterator<Entry, undefined> = this.#entries.values();
+  #cancelTick: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(options: EffectIndexOptions) {
+    this.#options = options;
+    this.ready = new ReadyQueues(options.clock);
+    this.#deadlines = new Scheduler(options.clock);
+  }
+
+  begin(tasks: EffectTasks): void {
+    this.#tasks = tasks;
+    this.#deadlines.begin({
+      rankOf: tasks.rankOf,
+      act: async (register) => {
+        const retryMs = await tasks.expire(register);
+        this.#schedule(register, retryMs ?? 1);
+      },
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelTick?.();
+    this.#deadlines.stop();
+    this.polls.stop();
+  }
+
+  /** Checks all effects again, because the machine code has changed. */
+  retryNow(): void {
+    for (const register of this.#entries.keys()) this.#schedule(register, 0);
+  }
+
+  /** Must be called when the local store writes an instance. */
+  stored(register: string, current: Pick<Current, "tag"> | undefined, isOwn: boolean): void {
+    const { effects = [] } = parseTag(current?.tag);
+    if (effects.length === 0 && !this.#entries.has(register)) return;
+    const machine = this.#options.machines.get(instanceOf(register).machine);
+    const summaries = effects.map((effect) => summarize(effect, decodeStamp(effect.code, machine).version));
+    this.#updateEntry(register, summaries, isOwn);
+  }
+
+  /** Must be called when the local store writes a lease. */
+  storedLease(register: string, current: Current | undefined): void {
+    if (current !== undefined || !register.startsWith(workerPrefix)) return;
+    for (const each of this.claimedBy(register.slice(workerPrefix.length))) this.#deadlines.set(each, 0, 0);
+  }
+
+  /**
+   * Returns a function that records the instance's tag after a read or change that starts now. It does nothing if the
+   * store has reported a write meanwhile, which may be newer.
+   */
+  observe(register: string): (tag: string | undefined, isOwn: boolean) => void {
+    const before = this.#entries.get(register);
+    return (tag, isOwn) => {
+      if (this.#entries.get(register) === before) this.stored(register, { tag }, isOwn);
+    };
+  }
+
+  /** The instances on which a worker has a claim. */
+  claimedBy(worker: string): Iterable<string> {
+    return this.#claimed.get(worker) ?? [];
+  }
+
+  /** The claims on the effects of an instance. */
+  claimsOn(register: string): string[] {
+    return this.#entries.get(register)?.effects.flatMap(({ claim }) => claim ?? []) ?? [];
+  }
+
+  hasOffer({ register, topic }: Pick<Offer, "register" | "topic">): boolean {
+    return this.#entries.get(register)?.offers.some((offer) => offer.topic === topic) === true;
+  }
+
+  #time(): number {
+    const { clock } = this.#options;
+    return this.#tasks?.time() ?? clock.wall?.() ?? clock.now();
+  }
+
+  #updateEntry(register: string, effects: readonly Summary[], isOwn: boolean, isRetimed = false): void {
+    const old = this.#entries.get(register);
+    const offers = this.#computeOffers(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
+    if (effects.length === 0) this.#entries.delete(register);
+    else this.#entries.set(register, { effects, offers });
+    this.#options.workCounters.effectsPending += effects.length - (old?.effects.length ?? 0);
+    for (const offer of old?.offers ?? []) if (!offers.includes(offer)) this.ready.remove(offer);
+    for (const offer of offers) if (old?.offers.includes(offer) !== true) this.ready.add(offer);
+    for (const worker of workersOf(old?.effects ?? [])) {
+      const registers = this.#claimed.get(worker);
+      if (registers?.delete(register) === true && registers.size === 0) this.#claimed.delete(worker);
+    }
+    for (const worker of workersOf(effects)) {
+      this.#claimed.set(worker, (this.#claimed.get(worker) ?? new Set<string>()).add(register));
+    }
+    const signatureOf = (all: readonly Summary[]): string =>
+      deadlineSignature(this.#effectsWithDeadline(register, all));
+    if (isRetimed || signatureOf(effects) !== signatureOf(old?.effects ?? [])) this.#schedule(register, 0);
+    this.polls.changed(register);
+    if (this.#cancelTick !== undefined) return;
+    this.#offsetMs = this.#time() - this.#options.clock.now();
+    this.#scheduleTick();
+  }
+
+  /**
+   * Computes the offers of an instance. An offer keeps its queue position until its effect is claimed. The instance's
+   * next effect then queues behind all others.
+   */
+  #computeOffers(register: string, effects: readonly Summary[], isOwn: boolean, old: Entry["offers"]): Entry["offers"] {
+    const { clock, random } = this.#options;
+    const time = this.#time();
+    const heads = new Map<string, Summary>();
+    for (const effect of claimableEffects(effects)) {
+      // An effect that older workers may not claim must not hide one that they may.
+      const group = `${effect.version} ${effect.isSuspect} ${effect.type}`;
+      const head = heads.get(group);
+      if (head === undefined || remainingBackoffMs(effect, time) < remainingBackoffMs(head, time))
+        heads.set(group, effect);
+    }
+    return [...heads.values()].map((head) => {
+      const same = old.find(({ head: { id, at } }) => id === head.id && at === head.at);
+      if (same !== undefined) return same;
+      const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
+      const readyMs = clock.now() + remainingBackoffMs(head, time) + yieldMs;
+      const topic = topicOf(instanceOf(register).machine, head.type, head.isSuspect);
+      return { register, topic, type: head.type, version: head.version, bytes: head.bytes, readyMs, head };
+    });
+  }
+
+  /** The effects with a deadline: those that are claimed, and those that newer code than this node's has started. */
+  #effectsWithDeadline(register: string, effects: readonly Summary[]): Summary[] {
+    const loaded = this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
+    return effects.filter(({ claim, version }) => claim !== undefined || version > loaded);
+  }
+
+  /** Schedules the check for the instance's next deadline. */
+  #schedule(register: string, minDelayMs: number): void {
+    const effectsWithDeadline = this.#effectsWithDeadline(register, this.#entries.get(register)?.effects ?? []);
+    if (effectsWithDeadline.length === 0) return this.#deadlines.clear(register);
+    const leftMs = ({ claim, at }: Summary): number =>
+      claim === undefined ? (this.#tasks?.rolloutLeftMs(at) ?? 0) : at - this.#time();
+    const lacksLease = workersOf(effectsWithDeadline).some(
+      (worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker),
+    );
+    const inMs = Math.min(...effectsWithDeadline.map(leftMs), lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY);
+    this.#deadlines.set(register, Math.max(minDelayMs, inMs), Math.min(...effectsWithDeadline.map(({ at }) => at)));
+  }
+
+  #scheduleTick(): void {
+    const isIdle = this.#entries.size === 0 || this.#isStopped;
+    this.#cancelTick = isIdle ? undefined : this.#options.clock.after(tickMs, () => void this.#tick());
+  }
+
+  async #tick(): Promise<void> {
+    const offsetMs = this.#time() - this.#options.clock.now();
+    if (Math.abs(offsetMs - this.#offsetMs) > jumpMs) {
+      this.#offsetMs = offsetMs;
+      for (const [register, { effects }] of this.#entries) {
+        if (effects.some(({ attempt }) => attempt > 0)) this.#updateEntry(register, effects, false, true);
+        else this.#schedule(register, 0);
+      }
+    }
+    const waiting = this.#nextUnclaimedOffers();
+    // The next round repeats an announcement that failed.
+    if (waiting.length > 0) await this.#tasks?.announce(waiting).catch(() => {});
+    this.#scheduleTick();
+  }
+
+  /** Returns the next offers that have been ready for at least one tick. Successive calls rotate through the index. */
+  #nextUnclaimedOffers(): Offer[] {
+    const readyBy = this.#options.clock.now() - tickMs;
+    const waiting: Offer[] = [];
+    for (let left = Math.min(scannedMax, this.#entries.size); left > 0 && waiting.length < announcedMax; ) {
+      const { value: entry } = this.#cursor.next();
+      if (entry === undefined) this.#cursor = this.#entries.values();
+      else left--;
+      waiting.push(...(entry?.offers.filter(({ readyMs }) => readyMs <= readyBy) ?? []));
+    }
+    return waiting;
+  }
+}
+
+function summarize(effect: PendingEffect, version: number): Summary {
+  const { id, type, attempt, at, queue, claim, input = "" } = effect;
+  const bytes = Buffer.byteLength(input);
+  return { id, type, attempt, at, queue, claim, version, bytes, isSuspect: isSuspect(effect) } as Summary;
+}
+
+function workersOf(effects: readonly Summary[]): string[] {
+  return effects.flatMap(({ claim }) => workerKeyOf(claim) ?? []);
+}
+
+/**
+ * Returns a string that changes only if a deadline does, so that an unrelated write does not postpone the scheduled
+ * check.
+ */
+function deadlineSignature(effects: readonly Summary[]): string {
+  return effects.flatMap(({ claim, at }) => [claim, at]).join();
+}

@@ -1,0 +1,304 @@
+import type { EffectError } from "@quorate/machine";
+import type { Change } from "@quorate/replica";
+import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { ServiceError } from "../../base/error.ts";
+import { instanceOf } from "../../base/instance-register.ts";
+import type { FailureCause } from "../failures/content.ts";
+import { recordFailure } from "../failures/record.ts";
+import { toTransitionError } from "../instances/execute.ts";
+import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
+import { consumeWork, effectRemoval, withoutTransition } from "../transitions/consume-work.ts";
+import { unlessAlarmDue } from "../transitions/due-alarm.ts";
+import { describeVersionMismatch, prepareCall, remainingRolloutMs } from "../transitions/internal-call.ts";
+import { preview } from "../transitions/preview.ts";
+import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
+import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
+import { backoffMs, lostMessage, withRetryScheduled, withResult, workerKeyOf } from "./attempts.ts";
+import type { EffectContext } from "./context.ts";
+import { type Output, invalidOutputCode } from "./output.ts";
+import { readEffects, updateEffects } from "./store.ts";
+import { isWorkerAlive } from "./worker-lease.ts";
+
+/** Why an attempt failed. */
+export interface AttemptError extends Omit<EffectError, "attempts"> {
+  /** No further attempt is made. */
+  readonly isPermanent?: boolean;
+}
+
+/** The code of an attempt that exceeded its `timeoutMs`. */
+const timeoutCode = "EFFECT_TIMEOUT";
+const lostCode = "WORKER_LOST";
+
+/** The result cannot be applied yet, and the effect stays pending. */
+class Postponed extends ServiceError {
+  readonly retryMs: number;
+
+  constructor(retryMs: number, detail: string) {
+    const reason = retryMs === outdatedRetryMs ? "MACHINE_OUTDATED" : "OVERLOADED";
+    super(reason, `the result of the effect cannot be applied yet: ${detail}`);
+    this.retryMs = retryMs;
+  }
+}
+
+/** The fields common to all reports of a worker. */
+interface Report {
+  /** The version of the machine that the worker's handlers are written for. Default: the one that started the effect. */
+  readonly version?: number | undefined;
+}
+
+/** Removes an effect and runs its `onDone` transition. Resolves with false if the effect is no longer pending. */
+export async function completeEffect(
+  node: EffectContext,
+  register: string,
+  { effectId, output, cause, version }: Report & Output & { readonly effectId: string },
+  deadline: number,
+): Promise<boolean> {
+  const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
+  if (effect === undefined || effect.result !== undefined) return false;
+  if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
+  const reported = withResultVersion(node, register, effect, version);
+  const { onDone } = effect;
+  const takesOutput =
+    onDone !== undefined && node.machines.get(instanceOf(register).machine)?.transitions[onDone] !== false;
+  const isFailure = cause !== undefined && takesOutput;
+  const done = { effect: reported, transition: onDone, input: output, isCurrent: hasNoResult };
+  const result = isFailure ? { ...done, transition: undefined, cause } : done;
+  const isAccepted = await applyOrStoreResult(node, register, result, deadline);
+  if (isAccepted) node.workCounters.effects[isFailure ? "failed" : "done"]++;
+  return isAccepted;
+}
+
+/** Ends an attempt with an error. Resolves with false if the attempt has already ended. */
+export async function failEffect(
+  node: EffectContext,
+  register: string,
+  { claim, error, version }: Report & { readonly claim: string; readonly error: AttemptError },
+  deadline: number,
+): Promise<boolean> {
+  node.effects.polls.finished(register, claim);
+  const effect = (await readEffects(node, register, deadline)).find((each) => each.claim === claim);
+  if (effect === undefined || effect.result !== undefined) return false;
+  return await endAttempt(node, register, withResultVersion(node, register, effect, version), error, deadline);
+}
+
+/** A result has the format of the code that produced it, which may be newer than the effect and than this node (R30). */
+function withResultVersion(
+  { machines }: EffectContext,
+  register: string,
+  effect: PendingEffect,
+  version: number | undefined,
+): PendingEffect {
+  return {
+    ...effect,
+    code: encodeStamp(decodeStamp(effect.code, machines.get(instanceOf(register).machine)), version),
+  };
+}
+
+/**
+ * Fails the attempts of an instance that have timed out or lost their worker, and the effects whose code was rolled back.
+ * Applies its stored results. Resolves with a retry delay, if needed.
+ */
+export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
+  const deadline = node.clock.now() + node.requestTimeoutMs;
+  const effects = await readEffects(node, register, deadline);
+  // Each failure is a transaction on the instance, so concurrent ones would only compete.
+  for (const effect of effects) if (effect.claim === undefined) await failIfRolledBack(node, register, effect);
+  const running = effects.filter(({ claim }) => claim !== undefined);
+  const delays = await Promise.all(
+    running.map(async (effect) => {
+      try {
+        await expireAttempt(node, register, effect, deadline);
+        return [];
+      } catch (thrown) {
+        if (thrown instanceof Postponed) return [thrown.retryMs];
+        throw thrown;
+      }
+    }),
+  );
+  return delays.flat().length === 0 ? undefined : Math.min(...delays.flat());
+}
+
+/** An effect that newer code started, and that no worker has claimed for a whole rollout, becomes a failure. */
+async function failIfRolledBack(node: EffectContext, register: string, effect: PendingEffect): Promise<void> {
+  const { machine } = instanceOf(register);
+  const message = describeVersionMismatch(node, machine, decodeStamp(effect.code, node.machines.get(machine)).version);
+  if (message === undefined || remainingRolloutMs(node, effect.at) > 0) return;
+  const deadline = node.clock.now() + node.requestTimeoutMs;
+  await recordFailure(node, register, { kind: "effect", effect }, { reason: "MACHINE_OUTDATED", message }, deadline);
+}
+
+async function expireAttempt(
+  node: EffectContext,
+  register: string,
+  pending: PendingEffect,
+  deadline: number,
+): Promise<void> {
+  const { result, ...effect } = pending;
+  if (result === undefined) {
+    const error = await detectExpiry(node, effect, deadline);
+    if (error === undefined) return;
+    await endAttempt(node, register, withResultVersion(node, register, effect, undefined), error, deadline);
+  } else {
+    const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
+    const { transition, input } = result;
+    await applyResult(node, register, { effect, transition, input, isCurrent, mayHaveWaited: true }, deadline);
+  }
+}
+
+function hasNoResult({ result }: PendingEffect): boolean {
+  return result === undefined;
+}
+
+async function detectExpiry(
+  node: EffectContext,
+  effect: PendingEffect,
+  deadline: number,
+): Promise<AttemptError | undefined> {
+  if (clusterTime(node) >= effect.at) {
+    return { code: timeoutCode, message: `the attempt timed out after ${effect.timeoutMs} ms` };
+  }
+  const worker = workerKeyOf(effect.claim);
+  if (worker === undefined || (await isWorkerAlive(node, worker, deadline))) return undefined;
+  return { code: lostCode, message: lostMessage };
+}
+
+async function endAttempt(
+  node: EffectContext,
+  register: string,
+  effect: PendingEffect,
+  { isPermanent = false, ...error }: AttemptError,
+  deadline: number,
+): Promise<boolean> {
+  const isCurrent = ({ claim }: PendingEffect): boolean => claim === effect.claim;
+  const counts = node.workCounters.effects;
+  if (!isPermanent && effect.attempt < effect.attempts) {
+    // The lease of a lost worker has already delayed the retry.
+    const at = clusterTime(node) + (error.code === lostCode ? 0 : backoffMs(effect, node.random.uint32() / 2 ** 32));
+    const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
+      effects.filter(isCurrent).map((each) => withRetryScheduled(each, error.message, at));
+    const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;
+    if (isEnded) counts[error.code === timeoutCode || error.code === lostCode ? "timeout" : "retried"]++;
+    return isEnded;
+  }
+  const { code, message } = error;
+  const input = JSON.stringify({ ...error, attempts: effect.attempt } satisfies EffectError);
+  const cause =
+    code === timeoutCode ? { reason: code, message } : { reason: "EFFECT_FAILED", message, ...(code && { code }) };
+  // This is how a worker of release 0.3.0 reports that its handler succeeded with an output that cannot be stored.
+  const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
+  const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
+  // The next check finds an expiry again, so it is not stored. Until then the effect must still accept a late output.
+  const isExpiry = code === timeoutCode || code === lostCode;
+  const isEnded = await (isExpiry ? applyResult : applyOrStoreResult)(
+    node,
+    register,
+    { ...result, mayHaveWaited: isExpiry },
+    deadline,
+  );
+  if (isEnded) counts.failed++;
+  return isEnded;
+}
+
+/** The final result of an effect. */
+interface Result {
+  readonly effect: PendingEffect;
+  readonly transition: string | undefined;
+  readonly input: string | undefined;
+  /** Whether the result still applies to the pending effect. */
+  readonly isCurrent: (effect: PendingEffect) => boolean;
+  /** Set if the effect becomes a failure instead of running a transition. */
+  readonly cause?: FailureCause;
+  /** Set if the voters retry the result until it can be applied. */
+  readonly mayHaveWaited?: boolean;
+}
+
+/**
+ * Applies a worker's result, or stores it in the effect if it must wait. Otherwise the attempt would time out meanwhile,
+ * and the handler would run again.
+ */
+async function applyOrStoreResult(
+  node: EffectContext,
+  register: string,
+  result: Result,
+  deadline: number,
+): Promise<boolean> {
+  try {
+    return await applyResult(node, register, result, deadline);
+  } catch (error) {
+    const call = resultCallOf(register, result);
+    if (!(error instanceof Postponed) || call === undefined) throw error;
+    const [stored, now] = [{ transition: call.transition, input: call.input }, clusterTime(node)];
+    const isPending = (each: PendingEffect): boolean => each.id === result.effect.id && result.isCurrent(each);
+    const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
+      effects.filter(isPending).map((each) => withResult({ ...each, code: call.code }, stored, now));
+    if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
+    // A full instance or a busy runner is likely to recover while the worker repeats its report. Missing code is not,
+    // and an attempt that is about to time out would run the handler again.
+    const hasTime = result.effect.claim !== undefined && now + node.requestTimeoutMs < result.effect.at;
+    if (error.reason !== "MACHINE_OUTDATED" && hasTime) throw error;
+    const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };
+    return await recordFailure(
+      node,
+      register,
+      { kind: "effect", effect: result.effect, result: call },
+      cause,
+      deadline,
+    );
+  }
+}
+
+/** Applies a result after the instance's due alarms, which may cancel the effect. Resolves with false if it has ended. */
+async function applyResult(node: EffectContext, register: string, result: Result, deadline: number): Promise<boolean> {
+  const { effect } = result;
+  const call = resultCallOf(register, result);
+  const prepared = call && (await prepareCall(node, call, deadline));
+  if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
+  const rejection = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
+  const change = prepared?.kind === "ready" ? prepared.change : rejection === undefined ? succeedChange : rejectChange;
+  const remove = effectRemoval(effect.id, result.isCurrent);
+  const output = await runAfterDueAlarms(node, deadline, async (dueBy) => {
+    const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
+    const seen = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
+    const { output } = seen?.kind === "keep" ? seen : await node.replica().change(register, consume, deadline);
+    if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
+    return output;
+  });
+  if (output.kind !== "rejected") return output.kind !== "ended";
+  const cause = rejection ?? causeOfRejectedResult(node, call as PendingMessage, output);
+  const work = { kind: "effect", effect, ...(call && { result: call }) } as const;
+  return await recordFailure(node, register, work, cause, deadline);
+}
+
+/** The change for an effect that has no result transition. */
+const succeedChange: Change<TransitionResult> = withoutTransition({ kind: "applied", output: "null" });
+/** The change for a transition that cannot run. The effect stays pending until its failure is recorded. */
+const rejectChange: Change<TransitionResult> = withoutTransition({ kind: "rejected", message: "" });
+
+/** The result transition, in the form in which a failure stores it for a retry. */
+function resultCallOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
+  if (transition === undefined) return undefined;
+  const { name, id, meta, at, code, by } = effect;
+  const source = { name, id, ...(meta !== undefined && { meta }) };
+  const optional = { ...(input !== undefined && { input }), ...(by !== undefined && { by }) };
+  return { ...instanceOf(register), transition, key: id, at, code, effect: source, ...optional };
+}
+
+/** The cause to record for a rejected result. Throws {@link Postponed} if the transition may succeed later. */
+function causeOfRejectedResult(
+  node: EffectContext,
+  call: PendingMessage,
+  ran: Extract<TransitionResult, { kind: "rejected" }>,
+): FailureCause {
+  if ("isOutdated" in ran) throw new Postponed(outdatedRetryMs, ran.message);
+  if ("isFull" in ran) {
+    // The instance may be full of effects whose results all wait for space.
+    if (clusterTime(node) < call.at + rolloutMsMax) throw new Postponed(fullRetryMs, ran.message);
+    return { reason: "OVERLOADED", message: ran.message };
+  }
+  if ("isFinal" in ran && (ran.isUntried || ran.isLate)) throw new Postponed(untriedRetryMs, ran.message);
+  const { machine, id, transition } = call;
+  const { reason, message } = toTransitionError(node, { machine, id, transition }, ran);
+  return { reason, message, ...(ran.code !== undefined && { code: ran.code }) };
+}

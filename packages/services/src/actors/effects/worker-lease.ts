@@ -1,0 +1,41 @@
+import { createHash } from "node:crypto";
+import { encodeContent } from "../../leases/content.ts";
+import { checkLeaseLimit } from "../../leases/countdown-limit.ts";
+import type { EffectContext } from "./context.ts";
+import { workerPrefix } from "./worker-prefix.ts";
+
+/** The lease on which the claims of a worker depend (R34). An idle worker has none. */
+export interface WorkerLease {
+  /** The key by which claims refer to the lease. */
+  readonly key: string;
+  readonly ttlMs: number;
+}
+
+/** A lease is renewed once this fraction of its TTL has passed, so that a busy worker does not write it in every poll. */
+const renewFraction = 1 / 10;
+
+/** The key includes the user, so that a worker cannot renew or release the claims of another user's worker. */
+export function workerKey({ caller }: EffectContext, machine: string, worker: string): string {
+  const name = JSON.stringify([caller.actor, machine, worker]);
+  return createHash("sha256").update(name).digest("base64url").slice(0, 14);
+}
+
+/** Creates or renews the lease, unless that was done recently. */
+export async function renewWorkerLease(
+  node: EffectContext,
+  { key, ttlMs }: WorkerLease,
+  deadline: number,
+): Promise<void> {
+  const register = workerPrefix + key;
+  const seen = node.leaseExpiry.ages.get(register);
+  if (seen === undefined) checkLeaseLimit(node);
+  else if (seen.ttlMs === ttlMs && node.clock.now() - seen.atMs < renewFraction * ttlMs) return;
+  const payload = encodeContent({ ttlMs, registers: [] });
+  await node.replica().change(register, () => ({ kind: "write", payload, output: undefined }), deadline);
+}
+
+/** Whether the lease with this key exists. Its absence is confirmed with a quorum read. */
+export async function isWorkerAlive(node: EffectContext, key: string, deadline: number): Promise<boolean> {
+  const register = workerPrefix + key;
+  return node.leaseExpiry.tracks(register) || (await node.replica().read(register, deadline)) !== undefined;
+}

@@ -1,0 +1,148 @@
+import { compareKeys, keyAfter, withPrefix } from "@quorate/replica";
+import type { Rights } from "../../auth/rights.ts";
+import { keyBytesMax } from "../../base/context.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
+import { workKinds } from "../../base/work-counters.ts";
+import { checkText, quoteForMessage } from "../../kv/kv.ts";
+import type { Page } from "../../kv/list.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { type StoredFailure, decodeFailure } from "./content.ts";
+import {
+  type FailureLocation,
+  failureIdBytesMax,
+  failureIdOf,
+  failurePrefix,
+  parseFailureRegister,
+} from "./failure-id.ts";
+
+const defaultEntries = 1_000;
+const entriesMax = 10_000;
+const pageBytesMax = 1024 * 1024;
+/** A smaller read would cost the same, and a filter may skip most entries. */
+const readEntriesMin = 100;
+
+/** Selects a page of failures. An empty string, or a limit of 0, means that the field is not set. */
+export interface FailureQuery {
+  readonly machine: string;
+  readonly id: string;
+  readonly kind: string;
+  readonly after: string;
+  readonly limit: number;
+}
+
+/** A failure with its id and its instance. */
+export interface ListedFailure extends StoredFailure, Pick<FailureLocation, "machine" | "id"> {
+  readonly failureId: string;
+}
+
+/**
+ * Lists the failures of the instances that the caller may read, grouped by instance and kind. This node need not run the
+ * machine, so that the failures of a machine that was removed can still be discarded.
+ */
+export async function listFailures(
+  node: MachineContext,
+  query: FailureQuery,
+  deadline: number,
+): Promise<Page<ListedFailure>> {
+  checkQuery(query);
+  const { rights } = node.caller;
+  if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing failures requires valid credentials");
+  await node.answering.take(pageBytesMax, deadline);
+  try {
+    const page = await scanFailures(node, rights, query, deadline);
+    // A misspelt name must not look like a machine without failures.
+    if (page.entries.length === 0 && query.machine !== "" && !node.machines.has(query.machine)) {
+      await checkHasFailures(node, query, deadline);
+    }
+    return page;
+  } finally {
+    node.answering.give(pageBytesMax);
+  }
+}
+
+async function checkHasFailures(
+  { machines, replica }: MachineContext,
+  { machine, after }: FailureQuery,
+  deadline: number,
+): Promise<void> {
+  if (after !== "") return;
+  const any = { ...withPrefix(`${failurePrefix}${machine}/`), entriesMax: 1, bytesMax: pageBytesMax, keysOnly: true };
+  const { entries, next } = await replica().list(any, deadline);
+  if (entries.length > 0 || next !== undefined) return;
+  const message = `state machine ${quoteForMessage(machine)} is not loaded on this node and has no failures`;
+  throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...machines.keys()].join(",") });
+}
+
+/**
+ * Reads one page of failures. Only readable failures determine the content and the end of a page, so neither reveals
+ * other instances.
+ */
+async function scanFailures(
+  { clock, replica }: MachineContext,
+  rights: Rights,
+  query: FailureQuery,
+  deadline: number,
+): Promise<Page<ListedFailure>> {
+  const limit = query.limit || defaultEntries;
+  const softDeadline = (clock.now() + deadline) / 2;
+  const ranges = prefixesToScan(rights, query).map(withPrefix);
+  const entries: ListedFailure[] = [];
+  let position = query.after === "" ? failurePrefix : keyAfter(failurePrefix + query.after);
+  let [bytes, next] = [0, undefined as string | undefined];
+  for (;;) {
+    const range = ranges.find(({ end }) => end === undefined || compareKeys(position, end) < 0);
+    if (range === undefined) return { entries, next: undefined };
+    const from = compareKeys(position, range.from) > 0 ? position : range.from;
+    const limits = { entriesMax: Math.max(readEntriesMin, limit + 1 - entries.length), bytesMax: pageBytesMax };
+    const found = await replica().list({ from, end: ranges.at(-1)?.end, ...limits }, deadline);
+    for (const { key, current } of found.entries) {
+      const location = parseFailureRegister(key);
+      if (location === undefined || !rights.allows("read", location.instance)) continue;
+      if ((query.id === "" || location.id === query.id) && (query.kind === "" || location.kind === query.kind)) {
+        bytes += 3 * key.length + current.payload.length;
+        if (entries.length >= limit || (entries.length > 0 && bytes > pageBytesMax)) return { entries, next };
+        const failure = decodeFailure(current.payload);
+        entries.push({
+          ...failure,
+          machine: location.machine,
+          id: location.id,
+          failureId: failureIdOf(key, failure.nonce),
+        });
+      }
+      next = key.slice(failurePrefix.length);
+    }
+    if (found.next === undefined) return { entries, next: undefined };
+    if (next !== undefined && clock.now() > softDeadline) return { entries, next };
+    position = keyAfter(found.next);
+  }
+}
+
+/** Sorted, disjoint prefixes that cover the wanted failures. They may cover others too, because an id can contain "/". */
+function prefixesToScan(rights: Rights, { machine, id, kind }: FailureQuery): readonly string[] {
+  if (id !== "") return [`${failurePrefix}${machine}/${id}/${kind}`];
+  const prefixes = rights
+    .within("read", machine === "" ? machinePrefix : instancePrefix(machine))
+    .map(({ on, isPrefix }) => `${failurePrefix}${on.slice(machinePrefix.length)}${isPrefix ? "" : "/"}`);
+  const disjoint: string[] = [];
+  for (const prefix of prefixes.toSorted(compareKeys)) {
+    const last = disjoint.at(-1);
+    if (last === undefined || !prefix.startsWith(last)) disjoint.push(prefix);
+  }
+  return disjoint;
+}
+
+function checkQuery({ machine, id, kind, after, limit }: FailureQuery): void {
+  if (id !== "" && machine === "") throw invalidArgument("id", "id requires machine");
+  if (machine !== "") checkText("machine", machine, 512);
+  if (machine.includes("/"))
+    throw invalidArgument("machine", `machine must not contain "/", got ${quoteForMessage(machine)}`);
+  if (id !== "") checkText("id", id, keyBytesMax);
+  if (after !== "") checkText("after", after, failureIdBytesMax);
+  if (kind !== "" && !workKinds.some((each) => each === kind)) {
+    throw invalidArgument("kind", `kind must be alarm, message or effect, got ${quoteForMessage(kind)}`);
+  }
+  if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
+    throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
+  }
+}

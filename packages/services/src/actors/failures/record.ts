@@ -1,0 +1,169 @@
+import { createHash } from "node:crypto";
+import { cutText } from "@quorate/protos/codecs";
+import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { readRegister } from "../../kv/kv.ts";
+import { type Removal, alarmRemoval, effectRemoval, messageRemoval } from "../transitions/consume-work.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { type PendingMessage, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { describeWorkExcess } from "../transitions/work-limits.ts";
+import {
+  type FailedWork,
+  type FailureCause,
+  type StoredFailure,
+  decodeFailure,
+  encodeFailure,
+  isExpiring,
+  failureBytesMax,
+} from "./content.ts";
+import { failureIdOf, failureRegister, parseFailureId } from "./failure-id.ts";
+
+/** Beyond this many failed alarms of one instance, those with further names share one failure. */
+const alarmFailuresMax = 100;
+const batchMax = 128;
+const messageLengthMax = 1_000;
+const codeLengthMax = 200;
+
+/**
+ * Atomically removes an alarm, message or effect from the instance with this register and stores it as a failure (R35).
+ * Does nothing if the work is no longer pending, so any number of nodes may call it. Resolves with whether this call
+ * stored the failure.
+ */
+export async function recordFailure(
+  node: MachineContext,
+  register: string,
+  work: FailedWork,
+  cause: FailureCause,
+  deadline: number,
+): Promise<boolean> {
+  const slot =
+    work.kind === "alarm"
+      ? alarmSlot(node, register, work.alarm.name)
+      : orderedSlot(node, await readRegister(node, register, deadline), 0);
+  const failures = new Map([[failureRegister(register, work.kind, slot), createFailure(node, work, cause)]]);
+  return await moveToFailures(node, register, removalOf(work), failures, deadline);
+}
+
+/**
+ * Stores consecutive messages of one sender as failures in one transaction, or only the first ones if they are too many.
+ * Does nothing unless all are still pending: the batches of two nodes would otherwise interleave in the list.
+ */
+export async function recordFailedMessages(
+  node: MachineContext,
+  register: string,
+  messages: readonly (readonly [PendingMessage, FailureCause])[],
+  deadline: number,
+): Promise<boolean> {
+  const [first] = messages;
+  if (first === undefined) return false;
+  if (messages.length === 1)
+    return recordFailure(node, register, { kind: "message", message: first[0] }, first[1], deadline);
+  const instance = await readRegister(node, register, deadline);
+  const batch = messages.slice(0, batchMax);
+  const failures = new Map(
+    batch.map(([message, cause], index) => [
+      failureRegister(register, "message", orderedSlot(node, instance, index)),
+      createFailure(node, { kind: "message", message }, cause),
+    ]),
+  );
+  try {
+    return await moveToFailures(node, register, messageRemoval(batch.map(([message]) => message)), failures, deadline);
+  } catch (error) {
+    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") throw error;
+    return await recordFailedMessages(node, register, messages.slice(0, batch.length >> 1), deadline);
+  }
+}
+
+/** Removes work and stores its failures, by register, in one transaction. Resolves with whether the work was pending. */
+async function moveToFailures(
+  node: MachineContext,
+  register: string,
+  remove: Removal,
+  failures: ReadonlyMap<string, StoredFailure>,
+  deadline: number,
+): Promise<boolean> {
+  const transform = (contents: Contents): Resolution<readonly (readonly [string, StoredFailure])[]> => {
+    const current = contents.get(register);
+    const remaining = remove(parseTag(current?.tag));
+    if (current === undefined || remaining === undefined) return { writes: new Map(), output: [] };
+    const { payload, tag } = writeWithTag(current, remaining);
+    const stored = [...failures].map(
+      ([target, failure]) => [target, mergeWithEarlier(contents.get(target), failure)] as const,
+    );
+    return {
+      writes: new Map([[register, payload], ...stored.map(([target, each]) => [target, encodeFailure(each)] as const)]),
+      tags: new Map(tag === undefined ? [] : [[register, tag]]),
+      // The register of a failure sorts before that of its instance.
+      primaryBytesMax: failureBytesMax,
+      output: stored,
+    };
+  };
+  const stored = await node.replica().transact([register, ...failures.keys()], transform, deadline);
+  for (const [target, failure] of stored) reportFailure(node, failureIdOf(target, failure.nonce), failure);
+  return stored.length > 0;
+}
+
+function createFailure(node: MachineContext, work: FailedWork, { reason, message, code }: FailureCause): StoredFailure {
+  const cause = {
+    reason,
+    message: cutText(message, messageLengthMax).toWellFormed(),
+    ...(code !== undefined && { code: cutText(code, codeLengthMax).toWellFormed() }),
+  };
+  return { work: withoutOversizedResult(node, work), cause, at: clusterTime(node), nonce: randomText(node), count: 1 };
+}
+
+/** Drops a result that no outbox could hold. A retry then runs the effect again, which its handler must tolerate anyway. */
+function withoutOversizedResult({ valueBytesMax }: MachineContext, work: FailedWork): FailedWork {
+  if (work.kind !== "effect" || work.result === undefined) return work;
+  return describeWorkExcess({ outbox: [work.result] }, valueBytesMax) === undefined
+    ? work
+    : { ...work, result: undefined };
+}
+
+function reportFailure({ workCounters, failureLog }: MachineContext, failureId: string, failure: StoredFailure): void {
+  const { work, cause } = failure;
+  workCounters.failures[work.kind]++;
+  if (isExpiring(failure)) return;
+  const { machine, id } = parseFailureId(failureId) ?? {};
+  // The cause may differ for every instance, so it is not part of the text by which the log is rate-limited.
+  failureLog.error(
+    { machine, id, failureId, cause: cause.message },
+    `${work.kind} of state machine ${machine} failed with ${cause.reason}; see \`quorate failures list\``,
+  );
+}
+
+/** A failure that replaces an earlier one in its slot keeps the id, so that an operator can act on a recurring one. */
+function mergeWithEarlier(earlier: Current | undefined, failure: StoredFailure): StoredFailure {
+  if (earlier === undefined) return failure;
+  const before = decodeFailure(earlier.payload);
+  return { ...failure, nonce: before.nonce, count: before.count + 1, ...(!isExpiring(before) && { hadError: true }) };
+}
+
+function removalOf(work: FailedWork): Removal {
+  if (work.kind === "alarm") return alarmRemoval(work.alarm);
+  if (work.kind === "message") return messageRemoval([work.message]);
+  // A retry keeps the id but not the time, so a delayed failure of the earlier run does not remove it.
+  const { id, attempt, at } = work.effect;
+  return effectRemoval(id, (each) => each.attempt === attempt && each.at === at);
+}
+
+/** Alarms with the same name share a slot, so that a recurring alarm cannot fill the disk. */
+function alarmSlot({ failureIndex }: MachineContext, register: string, name: string): string {
+  const slot = createHash("sha256").update(JSON.stringify(name)).digest("hex").slice(0, 12);
+  const isKnown = failureIndex.has(failureRegister(register, "alarm", slot));
+  return isKnown || failureIndex.alarmsOf(register) < alarmFailuresMax ? slot : "others";
+}
+
+/**
+ * Returns a unique slot. It starts with the version of the instance, so that failures are listed in the order they
+ * occurred.
+ */
+function orderedSlot(node: MachineContext, instance: Current | undefined, index: number): string {
+  return (
+    (instance?.version ?? 0).toString(36).padStart(7, "0") + index.toString(36).padStart(2, "0") + randomText(node)
+  );
+}
+
+function randomText({ random }: MachineContext): string {
+  return random.uint32().toString(36).padStart(7, "0");
+}

@@ -1,0 +1,155 @@
+import { type Change, type Contents, type Current, type Resolution, PendingDecision } from "@quorate/replica";
+import { requirePermission } from "../../auth/context.ts";
+import { machinePermission } from "../../auth/required-permissions.ts";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { randomId } from "../../base/random.ts";
+import { checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
+import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import {
+  type Origin,
+  type PendingMessage,
+  type Tag,
+  encodeTag,
+  parseTag,
+  writeWithTag,
+  unlessStateless,
+} from "../transitions/tag.ts";
+import {
+  describeAlarmExcess,
+  instanceBytes,
+  describeSizeExcess,
+  describeWorkExcess,
+} from "../transitions/work-limits.ts";
+import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
+import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
+
+/** Deletes a failure. Resolves with false if it does not exist. */
+export async function discardFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
+  const { register, nonce } = requireFailureId(failureId);
+  const change: Change<boolean> = (current) => {
+    if (current instanceof PendingDecision) return current as PendingDecision<boolean>;
+    return decodeMatchingFailure(current, nonce) === undefined
+      ? { kind: "keep", output: false }
+      : { kind: "delete", output: true };
+  };
+  return (await node.replica().change(register, change, deadline)).output;
+}
+
+/** The values that retried work gets in place of its original ones. `key` is unique. */
+interface Retry {
+  readonly at: number;
+  readonly key: string;
+  readonly origin: (earlier: Origin) => Origin;
+}
+
+/**
+ * Atomically deletes a failure and makes its work pending again (R35). The work then runs with the caller's permissions,
+ * not those of the user who started it. Resolves with false if the failure does not exist.
+ */
+export async function retryFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
+  const { register, instance, machine, nonce } = requireFailureId(failureId);
+  const work = decodeMatchingFailure(await readRegister(node, register, deadline), nonce)?.work;
+  if (work === undefined) return false;
+  // Delivery checks this too, but the caller would then see a new failure instead of an error.
+  if (work.kind === "message") {
+    requirePermission(node, "retry of a message", machinePermission("execute", work.message.machine, work.message.id));
+  }
+  const { actor } = node.caller;
+  const retry: Retry = {
+    at: clusterTime(node),
+    key: randomId(node.random, 12),
+    origin: ({ code }) => ({
+      code: refreshCodeStamp(node, machine, work, code),
+      ...(actor !== undefined && { by: actor }),
+    }),
+  };
+  const transform = (contents: Contents): Resolution<boolean | ServiceError> => {
+    const failure = decodeMatchingFailure(contents.get(register), nonce);
+    if (failure === undefined) return { writes: new Map(), output: false };
+    const current = contents.get(instance);
+    const tag = retryConflictError(current, failure.work) ?? withWork(parseTag(current?.tag), failure.work, retry);
+    if (tag instanceof ServiceError) return { writes: new Map(), output: tag };
+    const write = writeWithTag(current ?? { payload: new Uint8Array() }, tag);
+    // The new origin does not count, or work that was accepted exactly at a limit could never be retried.
+    const counted = withWork(parseTag(current?.tag), failure.work, { ...retry, origin: () => ({ code: "" }) });
+    const excess =
+      failure.work.kind === "alarm"
+        ? describeAlarmExcess(counted)
+        : (describeWorkExcess(counted, node.valueBytesMax) ??
+          describeSizeExcess(instanceBytes(write.payload, encodeTag(counted)), node.valueBytesMax));
+    if (excess !== undefined) {
+      return {
+        writes: new Map(),
+        output: new ServiceError("OVERLOADED", `the instance would have ${excess}; retry later`),
+      };
+    }
+    const writes = new Map([[instance, write.payload]]).set(register, undefined);
+    const tags = new Map(write.tag === undefined ? [] : [[instance, write.tag]]);
+    return { writes, tags, primaryBytesMax: failureBytesMax, output: true };
+  };
+  const output = await node.replica().transact([instance, register], transform, deadline);
+  if (output instanceof ServiceError) throw output;
+  return output;
+}
+
+/**
+ * Returns the code stamp with the current fingerprint. With the fingerprint of replaced code, the work would wait for a
+ * node that still has that code. The versions are kept, because the input is unchanged.
+ */
+function refreshCodeStamp({ machines }: MachineContext, machine: string, work: FailedWork, code: string): string {
+  const creator = machines.get(machine);
+  if (creator === undefined) return code;
+  const receiver = machines.get(work.kind === "message" ? work.message.machine : machine);
+  const { version, inputVersion } = decodeStamp(code, creator, receiver);
+  return encodeStamp({ fingerprint: creator.fingerprint, version }, inputVersion);
+}
+
+/**
+ * Returns the error that prevents a retry, if any. Deleting the instance, or starting a newer alarm or effect with the
+ * same name, would have cancelled the work. A message outlives its sender.
+ */
+function retryConflictError(current: Current | undefined, work: FailedWork): ServiceError | undefined {
+  if (work.kind === "message") return undefined;
+  const { name } = work.kind === "alarm" ? work.alarm : work.effect;
+  const what = `${work.kind} ${quoteForMessage(name)}`;
+  if (unlessStateless(current) === undefined) {
+    return new ServiceError("KEY_NOT_FOUND", `cannot retry ${what}, because its instance was deleted`);
+  }
+  const { alarms = {}, effects = [] } = parseTag(current?.tag);
+  const isInUse = work.kind === "alarm" ? Object.hasOwn(alarms, name) : effects.some((each) => each.name === name);
+  if (!isInUse) return undefined;
+  return new ServiceError("NAME_EXISTS", `cannot retry ${what}, because a newer one with this name is pending`);
+}
+
+function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
+  const withMessage = (earlier: PendingMessage): Tag => {
+    const { by: _, ...message } = earlier;
+    return { ...tag, outbox: [...(tag.outbox ?? []), { ...message, ...origin(message), at, key }] };
+  };
+  if (work.kind === "message") return withMessage(work.message);
+  if (work.kind === "alarm") {
+    const { name, by: _, ...alarm } = work.alarm;
+    return { ...tag, alarms: { ...tag.alarms, [name]: { ...alarm, ...origin(alarm), at, set: key } } };
+  }
+  if (work.result !== undefined) return withMessage(work.result);
+  const { by: _by, claim: _claim, error: _error, ...effect } = work.effect;
+  return { ...tag, effects: [...(tag.effects ?? []), { ...effect, ...origin(effect), at, attempt: 0 }] };
+}
+
+/** The failure in a register, unless it is a later one that reuses the slot. */
+function decodeMatchingFailure(current: Current | undefined, nonce: string): StoredFailure | undefined {
+  const failure = current && decodeFailure(current.payload);
+  return failure?.nonce === nonce ? failure : undefined;
+}
+
+function requireFailureId(failureId: string): NonNullable<ReturnType<typeof parseFailureId>> {
+  checkText("failure_id", failureId, failureIdBytesMax);
+  const parsed = parseFailureId(failureId);
+  if (parsed !== undefined) return parsed;
+  throw invalidArgument(
+    "failure_id",
+    `failure_id must be an id from the list of failures, got ${quoteForMessage(failureId)}`,
+  );
+}

@@ -1,0 +1,127 @@
+import { invalidArgument } from "../../base/error.ts";
+import { keyBytesMax } from "../../base/context.ts";
+import { type Tag, isObject } from "../transitions/tag.ts";
+
+// Validates a tag that a client supplies. Readers of a stored tag check only its top-level structure. Pure.
+
+type Check = readonly [expected: string, holds: (value: unknown) => boolean];
+type Shape = Readonly<Record<string, Check>>;
+
+const text: Check = ["a string", (value) => typeof value === "string"];
+const name: Check = ["a non-empty string", (value) => typeof value === "string" && value !== ""];
+const json: Check = ["a string with JSON", (value) => typeof value === "string" && isJson(value)];
+const time: Check = ["a number", (value) => Number.isFinite(value)];
+/** A poll returns these fields as 32-bit integers, together with the effects of other instances. */
+const atLeast = (min: number): Check => [
+  `an integer between ${min} and ${2 ** 31 - 1}`,
+  (value) => Number.isInteger(value) && (value as number) >= min && (value as number) < 2 ** 31,
+];
+const optional = ([expected, holds]: Check): Check => [expected, (value) => value === undefined || holds(value)];
+const key: Check = [
+  `1 to ${keyBytesMax} bytes of UTF-8`,
+  (value) =>
+    typeof value === "string" && value !== "" && value.isWellFormed() && Buffer.byteLength(value) <= keyBytesMax,
+];
+const token: Check = [
+  "1 to 64 letters, digits, '-', '_' or '.'",
+  (value) => typeof value === "string" && /^[\w.-]{1,64}$/.test(value),
+];
+
+const alarm: Shape = {
+  at: time,
+  transition: name,
+  input: optional(json),
+  set: optional(text),
+  code: optional(text),
+  by: optional(text),
+};
+const source: Shape = { name: text, id: name, meta: optional(json) };
+const message: Shape = {
+  machine: ["the name of a state machine", (value) => key[1](value) && !(value as string).includes("/")],
+  id: key,
+  transition: name,
+  input: optional(json),
+  key: token,
+  at: time,
+  code: text,
+  by: optional(text),
+  effect: optional(["the name and id of an effect", (value) => findShapeProblem(value, source, "") === undefined]),
+};
+const result: Shape = { transition: name, input: optional(json) };
+const effect: Shape = {
+  name: text,
+  id: token,
+  type: name,
+  input: optional(json),
+  onDone: optional(name),
+  onError: optional(name),
+  timeoutMs: atLeast(1),
+  attempts: atLeast(1),
+  delayMs: atLeast(0),
+  maxDelayMs: atLeast(0),
+  queue: optional(text),
+  meta: optional(json),
+  attempt: atLeast(0),
+  at: time,
+  code: text,
+  by: optional(text),
+  claim: optional(text),
+  error: optional(text),
+  result: optional(["a transition and its input", (value) => findShapeProblem(value, result, "") === undefined]),
+};
+const tagShape: Shape = {
+  version: optional(["a positive integer", (value) => Number.isSafeInteger(value) && (value as number) >= 1]),
+  alarms: optional(["an object", isObject]),
+  outbox: optional(["an array", Array.isArray]),
+  effects: optional(["an array", Array.isArray]),
+};
+
+/** Parses the tag of a backup entry. Throws INVALID_ARGUMENT, naming the first invalid field. */
+export function parseBackupTag(tag: string): Tag {
+  const parsed: unknown = isJson(tag) ? JSON.parse(tag) : undefined;
+  const problem =
+    parsed === undefined
+      ? "it is not JSON"
+      : (findShapeProblem(parsed, tagShape, "tag") ?? findItemProblem(parsed as Tag));
+  if (problem === undefined) return parsed as Tag;
+  throw invalidArgument(
+    "tag",
+    `\`tag\` is not valid state machine metadata: ${problem}; pass the backup entry's \`tag\` unchanged`,
+  );
+}
+
+function findItemProblem(tag: Tag): string | undefined {
+  const { alarms = {}, outbox = [], effects = [] } = tag;
+  const problems = [
+    ...Object.values(alarms).map((each, index) => findShapeProblem(each, alarm, `alarms[${index}]`)),
+    ...outbox.map((each, index) => findShapeProblem(each, message, `outbox[${index}]`)),
+    ...effects.map((each, index) => findShapeProblem(each, effect, `effects[${index}]`)),
+  ];
+  const problem = problems.find((each) => each !== undefined);
+  if (problem !== undefined) return problem;
+  if (hasDuplicates(outbox.map((each) => each.key))) return "two messages have the same key";
+  const isRepeated = hasDuplicates(effects.map((each) => each.id)) || hasDuplicates(effects.map((each) => each.name));
+  return isRepeated ? "two effects have the same id or name" : undefined;
+}
+
+function findShapeProblem(value: unknown, shape: Shape, path: string): string | undefined {
+  if (!isObject(value)) return `${path} must be an object`;
+  if (Object.keys(value).some((field) => !Object.hasOwn(shape, field))) {
+    return `${path} has a field that this release does not support`;
+  }
+  const failed = Object.entries(shape).find(([field, [, holds]]) => !holds(value[field]));
+  return failed && `${path}.${failed[0]} must be ${failed[1][0]}`;
+}
+
+function hasDuplicates(values: readonly string[]): boolean {
+  return new Set(values).size < values.length;
+}
+
+function isJson(value: string): boolean {
+  try {
+    JSON.parse(value);
+    return true;
+  } catch {
+    return false;
+  }
+}

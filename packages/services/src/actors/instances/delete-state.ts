@@ -1,0 +1,59 @@
+import type { DeleteResult } from "@quorate/machine";
+import type { Change, Command } from "@quorate/replica";
+import {
+  type CommandHandlers,
+  commandKind,
+  decodeJson,
+  encodeCommand,
+  encodeJson,
+  withEncodedOutput,
+} from "../../base/commands.ts";
+import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../kv/kv.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
+import { requireMachine, registerOfInstance } from "./execute.ts";
+
+/**
+ * Deletes the state, alarms and effects of an instance if the condition holds. Its messages are still delivered.
+ * Resolves with 1 if it had a stored state.
+ */
+export async function deleteState(
+  node: MachineContext,
+  name: string,
+  id: string,
+  expected: DeleteCondition,
+  deadline: number,
+): Promise<0 | 1> {
+  const register = registerOfInstance(requireMachine(node, name), id);
+  const condition = typeof expected === "object" ? expected : revisionCondition(expected);
+  const command = typeof expected === "object" ? undefined : deletionCommand(expected);
+  const { output } = await node.replica().change(register, deletionChange(condition), deadline, command);
+  if (output.kind === "revision-mismatch")
+    throw conditionFailedError(`${name} ${quoteForMessage(id)}`, condition, output.current);
+  return output.count;
+}
+
+/** Executes the deletions of instances that other nodes forward. */
+export const deleteStateCommands: CommandHandlers = {
+  [commandKind.deleteState]: (content) =>
+    withEncodedOutput(deletionChange(revisionCondition(decodeJson<string | null>(content) ?? undefined))),
+};
+
+function deletionCommand(ifRevision: string | undefined): Command<DeleteResult> {
+  return { encode: () => encodeCommand(commandKind.deleteState, encodeJson(ifRevision ?? null)), decode: decodeJson };
+}
+
+function revisionCondition(ifRevision: string | undefined): Condition {
+  return { holds: (revision) => ifRevision === undefined || revision === ifRevision, refusal: "REVISION_MISMATCH" };
+}
+
+function deletionChange({ holds }: Condition): Change<DeleteResult> {
+  return (stored) => {
+    const current = unlessStateless(stored);
+    if (!holds(current?.revision)) {
+      return { kind: "keep", output: { kind: "revision-mismatch", current: current?.revision } };
+    }
+    if (current === undefined) return { kind: "keep", output: { kind: "deleted", count: 0 } };
+    return { ...deletionWrite(parseTag(current.tag)), output: { kind: "deleted", count: 1 } };
+  };
+}

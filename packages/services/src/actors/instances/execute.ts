@@ -1,0 +1,230 @@
+import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorate/machine";
+import type { Current } from "@quorate/replica";
+import { cutText } from "@quorate/protos/codecs";
+import { unreachable } from "@quorate/synod";
+import { instanceRegister } from "../../base/instance-register.ts";
+import { type NamedAlarm, parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
+import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
+import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
+import { type Full, type Outdated, outdatedRejection, type RunnerRejection } from "../transitions/transition-result.ts";
+import { type TransitionSite, formatTransitionFailure } from "../transitions/failure-log.ts";
+import { type Step, stepOf } from "../transitions/job.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { transitionCommand } from "../transitions/commands.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { findLossyJson } from "../../base/json-text.ts";
+import { checkSize, checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
+import { sampleMoment } from "../../base/cluster-time.ts";
+import { keyBytesMax } from "../../base/context.ts";
+import type { MachineContext } from "../transitions/context.ts";
+
+const nameBytesMax = 512;
+
+/** The result of a transition. `revision` is undefined if the instance has no stored state. */
+export interface ExecutionResult {
+  readonly output: unknown;
+  readonly revision: string | undefined;
+  readonly version: number;
+}
+
+export interface MachineState {
+  readonly state: unknown;
+  readonly revision: string | undefined;
+  readonly version: number;
+}
+
+export interface Execution {
+  readonly machine: string;
+  readonly id: string;
+  readonly transition: string;
+  /** JSON; undefined for a transition without input. */
+  readonly input: unknown;
+  /** The time and random seed to replay. By default the transition gets new ones. */
+  readonly moment?: Moment | undefined;
+}
+
+/** A transition with validated input, and the register that it changes. */
+export interface PreparedTransition {
+  readonly machine: HostedMachine;
+  readonly register: string;
+  readonly place: TransitionSite;
+  readonly step: Step;
+}
+
+/** Runs one transition of one instance, after its due alarms. */
+export async function execute(node: MachineContext, execution: Execution, deadline: number): Promise<ExecutionResult> {
+  const { machine, register, place, step } = await prepareTransition(node, execution, deadline);
+  return await runAfterDueAlarms(node, deadline, async (dueByOf) => {
+    const dueBy = dueByOf(register);
+    const change = unlessAlarmDue(machine.change(place.id, step, node), dueBy);
+    const command = machine.mayTravel(place.id, step) ? transitionCommand(machine, place.id, step, dueBy) : undefined;
+    const { output, revision, version } = await node.replica().change(register, change, deadline, command);
+    if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
+    if (output.kind === "rejected") throw toTransitionError(node, place, output);
+    if (output.isAbsent === true) return { output: JSON.parse(output.output), revision: undefined, version: 0 };
+    return { output: JSON.parse(output.output), revision, version };
+  });
+}
+
+/** The alarms of an instance, earliest first. */
+export async function readPendingAlarms(
+  node: MachineContext,
+  machine: string,
+  id: string,
+  deadline: number,
+): Promise<readonly NamedAlarm[]> {
+  const register = registerOfInstance(requireMachine(node, machine), id);
+  return alarmsInOrder((await readRegister(node, register, deadline))?.tag);
+}
+
+/** Validates everything about a transition that does not depend on the state. Throws a ServiceError. */
+export async function prepareTransition(
+  node: MachineContext,
+  { machine: name, id, transition, input, moment }: Execution,
+  deadline: number,
+): Promise<PreparedTransition> {
+  const machine = requireMachine(node, name);
+  const register = registerOfInstance(machine, id);
+  checkText("transition", transition, nameBytesMax);
+  const place = { machine: name, transition, id };
+  if (machine.internal?.includes(transition) === true) {
+    const why = "is internal; only alarms, messages and effect results can call it";
+    throw unknownTransitionError(machine, `transition ${JSON.stringify(transition)} of state machine ${name} ${why}`);
+  }
+  // The check may stay queued beyond the deadline. Nothing has been proposed by then, so the request fails as not
+  // applied.
+  const check = await node.deadlines.within(deadline, machine.check(id, transition, input), runnerBusyError);
+  switch (check.kind) {
+    case "unknown-transition":
+      throw unknownTransitionError(machine, `state machine ${name} has no transition ${JSON.stringify(transition)}`);
+    case "invalid-input":
+      throw invalidArgument("input", `invalid input for ${name}.${transition}: ${check.message}`);
+    case "rejected":
+      throw toTransitionError(node, place, check);
+    case "ok":
+      return {
+        machine,
+        register,
+        place,
+        step: stepOf(transition, check.input, moment ?? (await sampleMoment(node, deadline)), node.caller.actor),
+      };
+    default:
+      return unreachable(check);
+  }
+}
+
+function unknownTransitionError({ transitions, internal = [] }: HostedMachine, message: string): ServiceError {
+  const known = Object.keys(transitions).filter((name) => !internal.includes(name));
+  return new ServiceError("UNKNOWN_TRANSITION", message, { known: known.join(",") });
+}
+
+/** The error for a transition that was rejected or failed. A failure is also logged for the machine's author. */
+export function toTransitionError(
+  node: MachineContext,
+  place: TransitionSite,
+  rejection: Rejection | RunnerRejection | Outdated | Full,
+): ServiceError {
+  if ("isFull" in rejection) {
+    const detail = `${place.machine} ${quoteForMessage(place.id)} has too much pending work: ${rejection.message}; retry later`;
+    return new ServiceError("OVERLOADED", detail);
+  }
+  if ("isLevel" in rejection) return new ServiceError("MEMBER_OUTDATED", rejection.message);
+  if ("isOutdated" in rejection) {
+    const detail = `${rejection.message}; restart this node with the newer machine file, or use another node`;
+    return new ServiceError("MACHINE_OUTDATED", detail, { machine: place.machine });
+  }
+  if ("isLate" in rejection && rejection.isLate) return runnerBusyError();
+  // The runner has already logged a transition that it killed.
+  if (!("isFinal" in rejection)) node.failureLog.report(place, rejection);
+  const { message, code, details, isMistake } = rejection;
+  if (isMistake === true) return new ServiceError("TRANSITION_FAILED", formatTransitionFailure(place, message));
+  const metadata = {
+    ...(code === undefined ? {} : { code }),
+    ...(details === undefined ? {} : { details: JSON.stringify(details) }),
+  };
+  return new ServiceError("REJECTED_BY_TRANSITION", message, metadata);
+}
+
+function runnerBusyError(): ServiceError {
+  return new ServiceError(
+    "OVERLOADED",
+    "the state machine process of this node was too busy to run the transition before the deadline; retry later",
+  );
+}
+
+/** Reads the state of an instance, which is the initial state if none is stored. */
+export async function readState(
+  node: MachineContext,
+  name: string,
+  id: string,
+  deadline: number,
+): Promise<MachineState> {
+  const machine = requireMachine(node, name);
+  const register = registerOfInstance(machine, id);
+  const current = unlessStateless(await readRegister(node, register, deadline));
+  const state = decodeState(machine, await migratedPayload(node, machine, id, current));
+  return { state, revision: current?.revision, version: current?.version ?? 0 };
+}
+
+/** The stored state of an instance, migrated if an earlier machine version wrote it (R30). */
+export async function migratedPayload(
+  node: MachineContext,
+  knownMachine: HostedMachine,
+  id: string,
+  current: Pick<Current, "payload" | "tag"> | undefined,
+): Promise<Uint8Array | undefined> {
+  // A watch keeps its machine for its whole lifetime, and `quorate dev` may replace the code meanwhile.
+  const machine = node.machines.get(knownMachine.name) ?? knownMachine;
+  const version = parseMachineVersion(current?.tag);
+  if (current === undefined || version === machine.version) return current?.payload;
+  const place = { machine: machine.name, transition: "migrate", id };
+  if (version > machine.version) throw toTransitionError(node, place, outdatedRejection(version, machine.version));
+  const result = await machine.migrated(id, { state: Buffer.from(current.payload).toString(), version });
+  if (result?.kind === "applied" && result.state !== undefined) return Buffer.from(result.state);
+  if (result?.kind !== "rejected") throw runnerBusyError();
+  const { reason, message, metadata } = toTransitionError(node, place, result);
+  // The instance may be one of many in a listing, so the error names it.
+  throw new ServiceError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
+}
+
+/** Parses the JSON input of a transition; the empty string means none. Throws INVALID_ARGUMENT or VALUE_TOO_LARGE. */
+export function parseInput(node: MachineContext, text: string): unknown {
+  if (text === "") return undefined;
+  checkSize("input", Buffer.byteLength(text), node.valueBytesMax);
+  return parseJson("input", text);
+}
+
+/** Throws INVALID_ARGUMENT if the text is not JSON, or if parsing would lose or alter part of it (R28). */
+export function parseJson(what: string, text: string): unknown {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    throw invalidArgument(what, `the ${what} is not valid JSON: ${(error as SyntaxError).message}`);
+  }
+  const lossy = findLossyJson(text);
+  if (lossy !== undefined) {
+    throw invalidArgument(what, `the ${what} ${cutText(lossy, 200)}`);
+  }
+  const inexact = inexactNumber(text);
+  if (inexact === undefined) return value;
+  const problem = `the ${what} contains the number ${cutText(inexact, 100)}, which would be rounded to ${Number(inexact)}`;
+  throw invalidArgument(what, `${problem}; send it as a string`);
+}
+
+/** Looks up a machine. Throws UNKNOWN_MACHINE with the names of the available ones. */
+export function requireMachine(node: MachineContext, name: string): HostedMachine {
+  checkText("machine", name, nameBytesMax);
+  const machine = node.machines.get(name);
+  if (machine !== undefined) return machine;
+  const known = [...node.machines.keys()].join(",");
+  throw new ServiceError("UNKNOWN_MACHINE", `state machine ${JSON.stringify(name)} is not loaded on this node`, {
+    known,
+  });
+}
+
+/** The register of an instance. */
+export function registerOfInstance(machine: HostedMachine, id: string): string {
+  checkText("id", id, keyBytesMax);
+  return instanceRegister(machine.name, id);
+}

@@ -1,0 +1,36 @@
+import { clusterTime } from "../../base/cluster-time.ts";
+import { readRegister } from "../../kv/kv.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import { type NamedAlarm, type PendingEffect, type PendingMessage, parseTag } from "../transitions/tag.ts";
+import { requireMachine, registerOfInstance } from "./execute.ts";
+
+/** The alarms, messages and effects that an instance has pending. */
+export interface PendingWork {
+  readonly alarms: readonly NamedAlarm[];
+  readonly messages: readonly PendingMessage[];
+  readonly effects: readonly (PendingEffect & { readonly isRunning: boolean })[];
+}
+
+/** Reads the pending work of an instance. A deleted instance may still have undelivered messages. */
+export async function readPendingWork(
+  node: MachineContext,
+  machine: string,
+  id: string,
+  deadline: number,
+): Promise<PendingWork> {
+  const tag = (await readRegister(node, registerOfInstance(requireMachine(node, machine), id), deadline))?.tag;
+  const { outbox = [], effects = [] } = parseTag(tag);
+  const now = clusterTime(node);
+  return {
+    alarms: alarmsInOrder(tag),
+    messages: outbox,
+    effects: effects.map((effect) => ({
+      ...effect,
+      isRunning: effect.claim !== undefined && effect.result === undefined && now < effect.at,
+      ...(effect.result !== undefined && {
+        error: `the handler has finished, but transition ${JSON.stringify(effect.result.transition)} cannot run yet`,
+      }),
+    })),
+  };
+}

@@ -1,0 +1,122 @@
+import type { PutStateRequestReceived } from "@quorate/protos/codecs";
+import type { Change } from "@quorate/replica";
+import { requirePermission } from "../../auth/context.ts";
+import { keyBytesMax } from "../../base/context.ts";
+import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { instanceRegister } from "../../base/instance-register.ts";
+import { checkText, validateAndCopyValue } from "../../kv/kv.ts";
+import { supportsPendingWork } from "../transitions/commit.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { type Tag, attributeToUser, parseTag, writeWithTag, unlessStateless } from "../transitions/tag.ts";
+import { levelTooLow } from "../transitions/transition-result.ts";
+import {
+  describeAlarmExcess,
+  hasWork,
+  instanceBytes,
+  describeSizeExcess,
+  describeWorkExcess,
+} from "../transitions/work-limits.ts";
+import { parseBackupTag } from "./backup-tag.ts";
+import { parseJson } from "./execute.ts";
+
+type Outcome =
+  | { readonly kind: "written" }
+  | { readonly kind: "mismatch"; readonly revision: string | undefined }
+  | { readonly kind: "full"; readonly excess: string };
+
+/**
+ * Restores an instance from a backup entry. This node need not run the machine. The entry replaces the state, alarms and
+ * effects, but the instance's undelivered messages are kept. An empty state is that of a deleted instance.
+ */
+export async function putState(
+  node: MachineContext,
+  request: PutStateRequestReceived,
+  deadline: number,
+): Promise<{ readonly revision: string; readonly version: number }> {
+  const { machine, id, state, revision, absent } = request;
+  checkText("machine", machine, keyBytesMax);
+  checkText("id", id, keyBytesMax);
+  const given = request.tag === undefined ? {} : parseBackupTag(request.tag);
+  if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
+  const entry = { payload: validateAndCopyValue(node, state) };
+  const restored = restoredTag(node, given, request.pendingWork);
+  const permanent = describeAlarmExcess(restored) ?? findLimitExcess(node, entry, restored);
+  if (permanent !== undefined) throw invalidArgument("tag", `the instance would have ${permanent}`);
+
+  const change: Change<Outcome> = (stored) => {
+    const current = unlessStateless(stored);
+    const isConditionMet = absent ? current === undefined : revision === undefined || revision === current?.revision;
+    if (!isConditionMet) return { kind: "keep", output: { kind: "mismatch", revision: current?.revision } };
+    const tag = mergePendingWork(parseTag(stored?.tag), restored);
+    const excess = findLimitExcess(node, entry, tag);
+    if (excess !== undefined) return { kind: "keep", output: { kind: "full", excess } };
+    return { ...writeWithTag(entry, tag), output: { kind: "written" } };
+  };
+  const { output, ...applied } = await node.replica().change(instanceRegister(machine, id), change, deadline);
+  if (output.kind === "full") {
+    throw new ServiceError(
+      "OVERLOADED",
+      `the instance would have ${output.excess}; retry after its messages are delivered`,
+    );
+  }
+  if (output.kind === "mismatch") {
+    const metadata = output.revision === undefined ? {} : { revision: output.revision };
+    if (absent) throw new ServiceError("KEY_EXISTS", "the instance already has a stored state", metadata);
+    throw new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", metadata);
+  }
+  return state.length === 0
+    ? { revision: "", version: 0 }
+    : { revision: applied.revision ?? "", version: applied.version };
+}
+
+/**
+ * Returns the tag to restore. The caller must choose whether to restore pending work, because the cluster may have
+ * finished that work since the backup.
+ */
+function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
+  if (choice !== "" && choice !== "restore" && choice !== "discard") {
+    throw invalidArgument(
+      "pendingWork",
+      `pendingWork must be "restore" or "discard", got ${JSON.stringify(choice.slice(0, 64))}`,
+    );
+  }
+  const tag = choice === "discard" ? { ...given, outbox: [], effects: [] } : given;
+  if (hasWork(tag) && choice === "") {
+    const counts = `${tag.outbox?.length ?? 0} undelivered messages and ${tag.effects?.length ?? 0} pending effects`;
+    const advice = `set pendingWork (--pending-work) to "restore" to run them, possibly a second time, or to "discard"`;
+    throw invalidArgument("pendingWork", `the backup entry has ${counts}; ${advice}`);
+  }
+  if (hasWork(tag) && !supportsPendingWork(node)) throw new ServiceError("MEMBER_OUTDATED", levelTooLow.message);
+  // Unless the caller is an administrator, the restored work runs with the caller's permissions (R27).
+  const { actor, rights } = node.caller;
+  if (actor === undefined || rights?.isAdministrator === true) return tag;
+  // The caller could otherwise forge a message that calls an internal transition of any instance that it may execute.
+  const wanted = (tag.outbox ?? []).map(
+    ({ machine, id }) => ({ right: "admin", on: instanceRegister(machine, id) }) as const,
+  );
+  if (wanted.length > 0) requirePermission(node, "putState", { kind: "each", wanted });
+  return attributeToUser(tag, actor);
+}
+
+/** Merges the restored work with the pending work. Work that is in both stays as it is, so it runs once. */
+function mergePendingWork({ outbox = [], effects = [] }: Tag, restored: Tag): Tag {
+  const keys = new Set(outbox.map(({ key }) => key));
+  return {
+    ...restored,
+    // The messages of the backup were sent first.
+    outbox: [...(restored.outbox ?? []).filter(({ key }) => !keys.has(key)), ...outbox],
+    effects: (restored.effects ?? []).map((effect) => effects.find(({ id }) => id === effect.id) ?? effect),
+  };
+}
+
+function findLimitExcess(
+  { valueBytesMax }: MachineContext,
+  entry: { readonly payload: Uint8Array },
+  tag: Tag,
+): string | undefined {
+  if (!hasWork(tag)) return undefined;
+  const write = writeWithTag(entry, tag);
+  return (
+    describeWorkExcess(tag, valueBytesMax) ?? describeSizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax)
+  );
+}

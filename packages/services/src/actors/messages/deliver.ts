@@ -1,0 +1,319 @@
+import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
+import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
+import { clusterTime } from "../../base/cluster-time.ts";
+import { instanceOf } from "../../base/instance-register.ts";
+import { type FailureCause, causeOfRejection } from "../failures/content.ts";
+import { recordFailedMessages } from "../failures/record.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { prepareCall } from "../transitions/internal-call.ts";
+import { outdatedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
+import { type PendingMessage, parseTag } from "../transitions/tag.ts";
+import type { TransitionResult } from "../transitions/transition-result.ts";
+import { type DeliveryResult, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
+import { type Route, type Routes, nextDeliveryOf, receiverOf } from "./routes.ts";
+
+/** How long a batch waits for the validation of inputs, and how long it holds its locks for evaluation. */
+const validationMs = 50;
+const evaluationMs = 30;
+
+/** How the delivery of a route ended. Messages may have been applied in every case. */
+export type Outcome =
+  /** No obstacle remains. */
+  | { readonly kind: "done"; readonly hasProgressed: boolean; readonly isOverfilled?: boolean }
+  | { readonly kind: "later"; readonly retryMs: number }
+  /** The receiver has no space for the result of `message`. */
+  | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
+  /** The batch did not fit into one transaction. */
+  | { readonly kind: "too-large" }
+  | { readonly kind: "error"; readonly error: unknown };
+
+export interface DeliveryHooks {
+  readonly routes: Routes;
+  /** Called exactly once for each route. */
+  readonly settle: (route: Route, outcome: Outcome) => void;
+}
+
+interface Prepared extends Delivery {
+  readonly route: Route;
+  readonly first: PendingMessage;
+}
+
+/**
+ * Delivers the next messages of some routes in one transaction (R33). A route that needs more time continues separately,
+ * so that it delays only the routes to the same receiver.
+ */
+export class BatchDelivery {
+  readonly #node: MachineContext;
+  readonly #hooks: DeliveryHooks;
+  readonly #deadline: number;
+
+  constructor(node: MachineContext, hooks: DeliveryHooks) {
+    this.#node = node;
+    this.#hooks = hooks;
+    this.#deadline = node.clock.now() + node.requestTimeoutMs;
+  }
+
+  /** Resolves when the shared transaction has ended. Never rejects. */
+  async run(routes: readonly Route[]): Promise<void> {
+    const outboxes = await this.#readOutboxes(routes);
+    const ready: Prepared[] = [];
+    const preparing = new Set<Promise<void>>();
+    for (const route of routes) {
+      const done: Promise<void> = this.#prepare(route, outboxes.get(route.sender))
+        .catch((error: unknown) => this.#settle([route], { kind: "error", error }))
+        .then((prepared) => {
+          preparing.delete(done);
+          if (prepared !== undefined) ready.push(prepared);
+        });
+      preparing.add(done);
+    }
+    const collectPrepared = async (): Promise<Prepared[]> => {
+      await withTimer(this.#node.clock, validationMs, (waitFor) => waitFor(Promise.all(preparing)));
+      return ready.splice(0);
+    };
+    const commitLate = async (): Promise<void> => {
+      while (preparing.size > 0 || ready.length > 0) {
+        if (ready.length === 0) await Promise.race(preparing);
+        void this.#commit(await collectPrepared(), 0);
+      }
+    };
+    const first = await collectPrepared();
+    void commitLate();
+    await this.#commit(first, 0);
+  }
+
+  /**
+   * Reads the outbox of each sender whose messages are not cached, once per sender. Resolves when all reads have ended.
+   */
+  async #readOutboxes(routes: readonly Route[]): Promise<ReadonlyMap<string, Promise<readonly PendingMessage[]>>> {
+    const outboxes = new Map<string, Promise<readonly PendingMessage[]>>();
+    for (const route of routes) {
+      if (route.messages === undefined && !outboxes.has(route.sender))
+        outboxes.set(route.sender, this.#readOutbox(route));
+    }
+    await Promise.allSettled(outboxes.values());
+    return outboxes;
+  }
+
+  /** Checks the permissions and inputs of a route's messages. Resolves with undefined if it has settled the route. */
+  async #prepare(route: Route, outbox: Promise<readonly PendingMessage[]> | undefined): Promise<Prepared | undefined> {
+    // Another member has made progress, or the messages are gone.
+    if (!route.isOwn || route.stage === "gone") return this.#settle([route], { kind: "done", hasProgressed: false });
+    const isOnRoute = (message: PendingMessage): boolean => receiverOf(message) === route.receiver;
+    const all = route.messages ?? nextDeliveryOf((await outbox)?.filter(isOnRoute) ?? []).messages;
+    const messages = route.isAlone ? all.slice(0, 1) : all;
+    const origin = { sender: instanceOf(route.sender).machine, from: "a message" };
+    const calls = await Promise.all(
+      messages.map((message) => prepareCall(this.#node, { ...message, ...origin }, this.#deadline)),
+    );
+    const [first, call] = [messages[0], calls[0]];
+    if (first === undefined || call === undefined) return this.#settle([route], { kind: "done", hasProgressed: false });
+    if (call.kind === "later") return this.#settle([route], call);
+    const changes = new Map<string, Change<TransitionResult>>();
+    const failures: [PendingMessage, FailureCause][] = [];
+    for (const [index, message] of messages.entries()) {
+      const next = calls[index];
+      if (next?.kind !== call.kind) break;
+      if (next.kind === "ready") changes.set(message.key, next.change);
+      else failures.push([message, next]);
+    }
+    const { sender, receiver, mayOverfill } = route;
+    if (call.kind !== "ready") return void this.#recordFailures(route, failures);
+    const delivery = { route, sender, receiver, changes, mayOverfill, first };
+    const waiting = route.isWaitingForReceiver ? await this.#checkIfStillBlocked(delivery) : undefined;
+    return waiting === undefined ? delivery : this.#settle([route], waiting);
+  }
+
+  /**
+   * Tries a delivery on plain reads, because a transaction writes its locks even if it applies nothing. Resolves with
+   * undefined if the delivery may make progress.
+   */
+  async #checkIfStillBlocked(delivery: Prepared): Promise<Outcome | undefined> {
+    const { replica, valueBytesMax } = this.#node;
+    const readRegister = async (register: string) =>
+      [register, await replica().read(register, this.#deadline)] as const;
+    const options = { valueBytesMax, isLate: () => false, waitFor: (ready: Promise<void>) => ready.then(() => true) };
+    return await runAfterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
+      const contents = new Map(await Promise.all([delivery.sender, delivery.receiver].map(readRegister)));
+      const first = { ...delivery, changes: new Map([...delivery.changes].slice(0, 1)) };
+      const obstacle = (await applyMessages([first], contents, { ...options, dueBy })).output.obstacles.get(first);
+      if (obstacle?.kind === "alarm") throw new AlarmsDue(new Map([[delivery.receiver, obstacle.alarm]]));
+      return obstacle && waitingOutcome(obstacle);
+    });
+  }
+
+  async #readOutbox({ sender, takeovers }: Route): Promise<readonly PendingMessage[]> {
+    const { routes } = this.#hooks;
+    const startedAt = routes.nextSequence();
+    const { outbox = [] } = parseTag((await this.#node.replica().read(sender, this.#deadline))?.tag);
+    routes.confirmed(sender, outbox, { startedAt, delivered: new Set(), isOwn: takeovers === 0 });
+    return outbox;
+  }
+
+  /** `stalls` counts the preceding transactions in which these deliveries were too slow to apply any message. */
+  async #commit(deliveries: readonly Prepared[], stalls: number): Promise<void> {
+    if (deliveries.length === 0) return;
+    try {
+      const now = clusterTime(this.#node);
+      this.#handleApplied(deliveries, await this.#transact(deliveries, stalls, () => now), stalls);
+    } catch (error) {
+      this.#handleError(deliveries, error);
+    }
+  }
+
+  async #transact(deliveries: readonly Prepared[], stalls: number, dueBy: DueBy): Promise<DeliveryResult> {
+    const { clock, replica, valueBytesMax, workCounters } = this.#node;
+    const { routes } = this.#hooks;
+    // The first retry finds its results ready unless the state has changed. Only later retries hold the locks for
+    // longer.
+    const budgetMs = evaluationMs * 4 ** Math.max(0, stalls - 1);
+    const transform = (contents: Contents) => {
+      const endMs = clock.now() + budgetMs;
+      const options = { dueBy, valueBytesMax, isLate: () => clock.now() > endMs };
+      return withTimer(clock, budgetMs, (waitFor) => applyMessages(deliveries, contents, { ...options, waitFor }));
+    };
+    const startedAt = routes.nextSequence();
+    const registers = deliveries.flatMap(({ sender, receiver }) => [sender, receiver]);
+    const applied = await replica().transact(registers, transform, clock.now() + this.#node.requestTimeoutMs);
+    const { delivered, outboxes } = applied;
+    workCounters.messagesDelivered += delivered.size;
+    for (const [register, outbox] of outboxes)
+      routes.confirmed(register, outbox, { startedAt, delivered, isOwn: true });
+    return applied;
+  }
+
+  /** Settles the routes of a committed transaction, or continues with those that met an obstacle. */
+  #handleApplied(
+    deliveries: readonly Prepared[],
+    { obstacles, delivered, overfilled }: DeliveryResult,
+    stalls: number,
+  ): void {
+    const hasProgressed = ({ changes }: Prepared): boolean => [...changes.keys()].some((key) => delivered.has(key));
+    for (const [receiver, group] of Map.groupBy(deliveries, (delivery) => delivery.receiver)) {
+      const [slow, due]: [Prepared[], Prepared[]] = [[], []];
+      let ready = Promise.resolve();
+      for (const delivery of group) {
+        const { route } = delivery;
+        const obstacle = obstacles.get(delivery);
+        if (obstacle === undefined) {
+          const isOverfilled = overfilled.has(receiver);
+          this.#settle([route], { kind: "done", hasProgressed: hasProgressed(delivery), isOverfilled });
+        } else if (obstacle.kind === "slow") {
+          slow.push(delivery);
+          ready = obstacle.ready;
+        } else if (obstacle.kind === "alarm") due.push(delivery);
+        else if (obstacle.kind === "rejected") void this.#recordFailures(route, this.#causesOf(obstacle.rejected));
+        else this.#settle([route], waitingOutcome(obstacle) as Outcome);
+      }
+      if (slow.length > 0) void this.#commitWhenReady(slow, ready, group.some(hasProgressed) ? 1 : stalls + 1);
+      if (due.length > 0) void this.#commitAfterAlarms(due, obstacles, stalls);
+    }
+  }
+
+  /**
+   * Commits deliveries whose evaluation outlasted their locks. The result is used however long it took, because a
+   * transition that is always killed after the deadline would otherwise never become a failure.
+   */
+  async #commitWhenReady(deliveries: readonly Prepared[], ready: Promise<void>, stalls: number): Promise<void> {
+    // Prepare the remaining messages again, so that their time and permissions are recent.
+    if (this.#node.clock.now() > this.#deadline) {
+      const routes = deliveries.map(({ route }) => route);
+      return this.#settle(routes, { kind: "done", hasProgressed: false });
+    }
+    await ready;
+    await this.#commit(deliveries, stalls);
+  }
+
+  /** The due alarms of a receiver fire before it receives a message (R24). */
+  async #commitAfterAlarms(
+    deliveries: readonly Prepared[],
+    initialObstacles: DeliveryResult["obstacles"],
+    stalls: number,
+  ): Promise<void> {
+    const alarmObstacleOf = (obstacles: DeliveryResult["obstacles"], delivery: Prepared) => {
+      const obstacle: Obstacle | undefined = obstacles.get(delivery);
+      return obstacle?.kind === "alarm" ? obstacle : undefined;
+    };
+    let [waiting, obstacles, isFirst] = [deliveries, initialObstacles, true];
+    try {
+      await runAfterDueAlarms(this.#node, this.#deadline, async (dueBy) => {
+        if (!isFirst) {
+          const applied = await this.#transact(waiting, stalls, dueBy);
+          const others = waiting.filter((delivery) => alarmObstacleOf(applied.obstacles, delivery) === undefined);
+          [waiting, obstacles] = [waiting.filter((delivery) => !others.includes(delivery)), applied.obstacles];
+          this.#handleApplied(others, applied, stalls);
+        }
+        isFirst = false;
+        const [next] = waiting;
+        const alarm = next && alarmObstacleOf(obstacles, next)?.alarm;
+        if (next !== undefined && alarm !== undefined) throw new AlarmsDue(new Map([[next.receiver, alarm]]));
+      });
+    } catch (error) {
+      this.#handleError(waiting, error);
+    }
+  }
+
+  #handleError(deliveries: readonly Prepared[], error: unknown): void {
+    const routes = deliveries.map(({ route }) => route);
+    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE") {
+      return this.#settle(routes, { kind: "error", error });
+    }
+    const [only, ...others] = deliveries;
+    if (only === undefined || others.length > 0 || only.changes.size > 1)
+      return this.#settle(routes, { kind: "too-large" });
+    const message = `the sender and the receiver are too large for one transaction: ${error.message}`;
+    void this.#recordFailures(only.route, [[only.first, { reason: error.reason, message }]]);
+  }
+
+  #causesOf(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
+    return all.map(({ message, ran }) => {
+      const { machine, id, transition } = message;
+      // The runner has already logged a transition that it killed.
+      if (!("isFinal" in ran)) this.#node.failureLog.report({ machine, id, transition }, ran);
+      return [message, causeOfRejection(ran)];
+    });
+  }
+
+  /** Moves messages from the outbox to the failures (R35), after which the later messages of the route are next. */
+  async #recordFailures(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
+    const node = this.#node;
+    const deadline = node.clock.now() + node.requestTimeoutMs;
+    const outcome = await recordFailedMessages(node, route.sender, failures, deadline).then(
+      (hasProgressed): Outcome => ({ kind: "done", hasProgressed }),
+      (error: unknown): Outcome => ({ kind: "error", error }),
+    );
+    this.#hooks.routes.cache(route, []);
+    this.#settle([route], outcome);
+  }
+
+  #settle(routes: readonly Route[], outcome: Outcome): undefined {
+    for (const route of routes) this.#hooks.settle(route, outcome);
+  }
+}
+
+/** The outcome for an obstacle that only time can remove; undefined for any other. */
+function waitingOutcome(obstacle: Obstacle): Outcome | undefined {
+  if (obstacle.kind === "full") return obstacle;
+  if (obstacle.kind === "untried") return { kind: "later", retryMs: untriedRetryMs };
+  return obstacle.kind === "outdated" ? { kind: "later", retryMs: outdatedRetryMs } : undefined;
+}
+
+/** Runs a task whose waits share one timer. A wait resolves with false if the timer fires first. */
+async function withTimer<Result>(
+  clock: Clock,
+  ms: number,
+  task: (waitFor: (promise: Promise<unknown>) => Promise<boolean>) => Promise<Result>,
+): Promise<Result> {
+  const { promise: expired, resolve } = Promise.withResolvers<boolean>();
+  const endMs = clock.now() + ms;
+  let cancel: (() => void) | undefined;
+  try {
+    return await task((promise) => {
+      // After a pause of this process, timers fire before the responses that have arrived meanwhile are read.
+      cancel ??= clock.after(Math.max(0, endMs - clock.now()), () => clock.defer(() => resolve(false)));
+      return Promise.race([promise.then(() => true), expired]);
+    });
+  } finally {
+    cancel?.();
+  }
+}

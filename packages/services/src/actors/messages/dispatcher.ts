@@ -1,0 +1,322 @@
+import { type Clock, type Current, OperationError } from "@quorate/replica";
+import { ServiceError } from "../../base/error.ts";
+import { Scheduler } from "../../base/scheduler.ts";
+import { recordFailure } from "../failures/record.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { parseTag } from "../transitions/tag.ts";
+import { BlockedRoutes } from "./deadlock.ts";
+import { BatchDelivery, type Outcome } from "./deliver.ts";
+import { Handovers, handoverResponse, isHandover } from "./handover.ts";
+import { Inquiries, serveInquiry, isInquiry } from "./inquiry.ts";
+import { type Batch, ReadyQueue } from "./ready-queue.ts";
+import { type Route, Routes } from "./routes.ts";
+
+/** No further batch starts while this many routes are in the transactions of batches. */
+const committingMax = 256;
+/** The limits on the number and size of all routes in delivery, including those that wait for a slow receiver. */
+const activeMax = 2_048;
+const activeBytesMax = 32 * 1024 * 1024;
+
+/** The retry delay doubles from the first value to the second. */
+const retryMsMin = 100;
+const retryMsMax = 5_000;
+
+/** The longest pause between two batches of a sender. */
+const pauseMsMax = 50;
+
+/** The takeover delay of other members starts when a message has been undelivered for this long. */
+const overdueMs = 200;
+/**
+ * A member waits for this fraction of a message's age before it checks again whether another member is delivering it.
+ */
+const inquiryFraction = 1 / 4;
+/** After this many attempts without progress, a node lets the others try too. */
+const attemptsMax = 3;
+
+/** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
+const deadlockMs = 5_000;
+
+/** The routes that this node took over share one flow. */
+const takenOverFlow = -1;
+
+/** Whether a peer request comes from the dispatcher of another node. */
+export function isDeliveryRequest(request: Uint8Array): boolean {
+  return isHandover(request) || isInquiry(request);
+}
+
+/**
+ * Delivers the messages in the local store (R33). The node that wrote a message delivers it immediately, and the other
+ * voters take over in turn. Instances without undelivered messages cost neither memory nor timers.
+ */
+export class MessageDispatcher {
+  readonly #clock: Clock;
+  readonly #timers: Scheduler;
+  readonly #ready = new ReadyQueue();
+  readonly #blocked = new BlockedRoutes();
+  readonly #routes = new Routes({
+    advanced: (route, isOwn) => this.#onRouteAdvanced(route, isOwn),
+    removed: (route) => this.#onRouteRemoved(route),
+  });
+  readonly #handovers = new Handovers(this.#routes);
+  readonly #inquiries = new Inquiries();
+  /** The routes in delivery, by receiver. The messages that a receiver sends meanwhile inherit the flow. */
+  readonly #receiving = new Map<string, Route>();
+  #node: MachineContext | undefined;
+  #isVoter = (): boolean => false;
+  #flows = 0;
+  #committing = 0;
+  #active = 0;
+  #activeBytes = 0;
+  #isDispatchDue = false;
+  #isStopped = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#timers = new Scheduler(clock);
+  }
+
+  /** Starts delivering. `rank` returns this node's rank among the voters, or undefined while it is not a voter. */
+  begin(node: MachineContext, rank: () => number | undefined): void {
+    this.#node = node;
+    this.#isVoter = () => rank() !== undefined;
+    this.#timers.begin({
+      rankOf: (name) => {
+        const ownRank = rank();
+        if (ownRank === undefined) return undefined;
+        if (this.#routes.findByName(name)?.isOwn === true) return 0;
+        // The coordinator is first, because it also delivers for contended registers.
+        return node.replica().relay?.coordinator() === undefined ? 1 : ownRank + 2;
+      },
+      // An inquiry must not occupy the scheduler, because it takes long while a voter is down.
+      act: async (name) => void this.#onRouteDue(node, this.#routes.findByName(name)),
+    });
+    this.#scheduleDispatch();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timers.stop();
+  }
+
+  /** Must be called when the local store writes an instance. */
+  stored(register: string, current: Current | undefined, isOwn: boolean): void {
+    const bytes = (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
+    this.#routes.stored(register, parseTag(current?.tag).outbox ?? [], bytes, isOwn);
+    this.#updateGauge();
+  }
+
+  /** Ends the retry delay of all messages, for example because the machine code has changed. */
+  retryNow(): void {
+    for (const route of this.#routes.all) if (route.stage === "waiting" && route.isOwn) this.#enqueue(route);
+  }
+
+  /** Serves a request for which {@link isDeliveryRequest} is true. */
+  async serve(request: Uint8Array): Promise<Uint8Array> {
+    const isServing = !this.#isStopped && this.#isVoter();
+    if (isInquiry(request))
+      return serveInquiry(request, (name) => isServing && isDelivering(this.#routes.findByName(name)));
+    if (!isServing || this.#node?.machines.size === 0) return handoverResponse(false);
+    for (const route of this.#handovers.adopt(request, this.#clock.now())) {
+      if (route.isOwn) continue;
+      route.isOwn = true;
+      if (route.stage === "waiting") this.#enqueue(route);
+    }
+    return handoverResponse(true);
+  }
+
+  #onRouteAdvanced(route: Route, isWrittenHere: boolean): void {
+    const nowMs = this.#clock.now();
+    const isOwn = isWrittenHere || this.#handovers.isAdopted(route, nowMs);
+    if (route.flow === 0) route.flow = this.#receiving.get(route.sender)?.flow ?? ++this.#flows;
+    route.sinceMs = nowMs;
+    route.attempts = 0;
+    route.isWaitingForReceiver = false;
+    route.isOwn = isOwn;
+    if (!isOwn) {
+      route.takeovers = 0;
+      this.#unblock(route);
+    }
+    if (route.stage !== "active") this.#schedule(route);
+  }
+
+  #onRouteRemoved(route: Route): void {
+    if (route.stage === "ready") this.#ready.remove(route);
+    this.#timers.clear(route.name);
+    this.#unblock(route);
+  }
+
+  #schedule(route: Route): void {
+    if (route.isOwn) this.#enqueue(route);
+    else this.#retryAfter(route, overdueMs);
+  }
+
+  async #onRouteDue(node: MachineContext, route: Route | undefined): Promise<void> {
+    if (route?.stage !== "waiting") return;
+    if (route.isOwn) return this.#enqueue(route);
+    const { head } = route;
+    route.isInquiring = true;
+    const isDelivered = await this.#inquiries.isDeliveredElsewhere(node, route.name).catch(() => false);
+    route.isInquiring = false;
+    // Any change of the route meanwhile has scheduled it again.
+    if (route.stage !== "waiting" || route.isOwn || route.head !== head) return;
+    const ageMs = this.#clock.now() - route.sinceMs;
+    if (isDelivered) return this.#retryAfter(route, Math.min(retryMsMax, inquiryFraction * ageMs));
+    route.isOwn = true;
+    route.takeovers++;
+    route.flow = takenOverFlow;
+    this.#enqueue(route);
+  }
+
+  #retryAfter(route: Route, ms: number): void {
+    if (route.stage === "ready") this.#ready.remove(route);
+    route.stage = "waiting";
+    this.#routes.cache(route, []);
+    this.#timers.set(route.name, ms, route.sinceMs);
+  }
+
+  #enqueue(route: Route): void {
+    if (route.stage === "ready") return;
+    const pauseMs = route.pausedUntilMs - this.#clock.now();
+    if (pauseMs > 0) return this.#retryAfter(route, pauseMs);
+    if (this.#tryHandOver(route)) return;
+    this.#timers.clear(route.name);
+    route.stage = "ready";
+    this.#ready.add(route);
+    this.#scheduleDispatch();
+  }
+
+  /** Returns true if the route is now handed over to the coordinator, which gets one more chance after a takeover. */
+  #tryHandOver(route: Route): boolean {
+    if (this.#node === undefined || route.takeovers > 1 || !this.#handovers.isHandedOver(this.#node, route))
+      return false;
+    route.isOwn = false;
+    this.#retryAfter(route, overdueMs);
+    return true;
+  }
+
+  /** Routes that become ready in the same tick share a batch. */
+  #scheduleDispatch(): void {
+    if (this.#isDispatchDue) return;
+    this.#isDispatchDue = true;
+    this.#clock.defer(() => {
+      this.#isDispatchDue = false;
+      if (this.#node !== undefined) this.#dispatch(this.#node);
+    });
+  }
+
+  #dispatch(node: MachineContext): void {
+    const limits = { bytesMax: node.valueBytesMax / 2, sizeOf: (key: string) => node.replica().sizeAtHand?.(key) };
+    while (!this.#isStopped && this.#committing < committingMax) {
+      if (this.#active >= activeMax || this.#activeBytes >= activeBytesMax) return;
+      const batch = this.#ready.take(limits);
+      if (batch === undefined) return;
+      void this.#deliver(node, batch);
+    }
+  }
+
+  async #deliver(node: MachineContext, batch: Batch): Promise<void> {
+    for (const route of batch.routes) route.stage = "active";
+    const routes = batch.routes.filter((route) => !this.#tryHandOver(route));
+    const share = Math.ceil(batch.bytes / batch.routes.length);
+    for (const route of routes) this.#receiving.set(route.receiver, route);
+    this.#committing += routes.length;
+    this.#active += routes.length;
+    this.#activeBytes += routes.length * share;
+    const settle = (route: Route, outcome: Outcome): void => {
+      if (this.#receiving.get(route.receiver) === route) this.#receiving.delete(route.receiver);
+      this.#active--;
+      this.#activeBytes -= share;
+      if (route.stage === "active" && !this.#isStopped) this.#settle(node, route, outcome);
+      this.#updateGauge();
+      this.#scheduleDispatch();
+    };
+    const startedAt = this.#clock.now();
+    await new BatchDelivery(node, { routes: this.#routes, settle }).run(routes);
+    this.#committing -= routes.length;
+    this.#release(batch, this.#clock.now() - startedAt);
+  }
+
+  /**
+   * Frees the registers of a batch. A sender that keeps sending gets no new batch for as long as this one took, so that
+   * its own transitions can run. Otherwise it would be locked nearly all the time, and each batch would find only a few
+   * messages.
+   */
+  #release(batch: Batch, tookMs: number): void {
+    const paused = this.#ready.activeSenders(batch);
+    this.#ready.release(batch, (register) => !paused.has(register));
+    this.#scheduleDispatch();
+    if (paused.size === 0) return;
+    this.#clock.after(Math.min(tookMs, pauseMsMax), () => {
+      this.#ready.release(batch, (register) => paused.has(register));
+      this.#scheduleDispatch();
+    });
+  }
+
+  #settle(node: MachineContext, route: Route, outcome: Outcome): void {
+    if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
+    route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
+    if (!route.isOwn) return this.#retryAfter(route, overdueMs);
+    if (outcome.kind === "full") return this.#waitForSpace(node, route, outcome);
+    if (outcome.kind === "later") return this.#retryAfter(route, outcome.retryMs);
+    if (outcome.kind === "error") return this.#backOff(route);
+    route.isAlone = outcome.kind === "too-large";
+    if (outcome.kind === "too-large") return this.#enqueue(route);
+    if (outcome.isOverfilled !== true) this.#unblock(route);
+    // One attempt without progress is normal, because the messages may have changed since they were prepared.
+    if (outcome.hasProgressed || route.attempts++ === 0) this.#enqueue(route);
+    else this.#backOff(route);
+  }
+
+  #backOff(route: Route): void {
+    this.#retryAfter(route, Math.min(retryMsMax, retryMsMin * 2 ** route.attempts++));
+  }
+
+  /**
+   * Handles a full receiver. Full instances that wait for each other first exceed their limit, and as a last resort
+   * fail a message.
+   */
+  #waitForSpace(node: MachineContext, route: Route, { message, isOutboxFull }: Outcome & { kind: "full" }): void {
+    if (!isOutboxFull) {
+      this.#unblock(route);
+      return this.#backOff(route);
+    }
+    const nowMs = this.#clock.now();
+    route.blockedSinceMs ??= nowMs;
+    this.#blocked.add(route);
+    if (!this.#blocked.isDeadlocked(route)) return this.#backOff(route);
+    if (!route.mayOverfill) {
+      route.mayOverfill = true;
+      return this.#enqueue(route);
+    }
+    if (nowMs - route.blockedSinceMs < deadlockMs) return this.#backOff(route);
+    // The pause limits the rate at which an endless loop produces failures.
+    route.pausedUntilMs = nowMs + retryMsMin;
+    const cause = { reason: "OVERLOADED", message: "deadlock: the receiver's outbox is full and waits for the sender" };
+    recordFailure(node, route.sender, { kind: "message", message }, cause, nowMs + node.requestTimeoutMs)
+      .catch((error: unknown) => logUnexpected(node, route, error))
+      .finally(() => route.stage === "active" && this.#retryAfter(route, retryMsMin));
+  }
+
+  #unblock(route: Route): void {
+    if (route.blockedSinceMs === undefined) return;
+    route.blockedSinceMs = undefined;
+    route.mayOverfill = false;
+    this.#blocked.delete(route);
+  }
+
+  #updateGauge(): void {
+    if (this.#node !== undefined) this.#node.workCounters.messagesPending = this.#routes.pending;
+  }
+}
+
+/** A route that waits for code or for space is not being delivered: another node may have the code, or see a deadlock. */
+function isDelivering(route: Route | undefined): boolean {
+  if (route === undefined || route.isWaitingForReceiver || route.attempts > attemptsMax) return false;
+  return route.isOwn || route.isInquiring;
+}
+
+/** Logs an error unless it is a routine one, such as a timeout or a lost quorum, which is reported elsewhere. */
+function logUnexpected({ log }: MachineContext, { sender, receiver }: Route, error: unknown): void {
+  if (error instanceof OperationError || error instanceof ServiceError) return;
+  log.error({ err: error, sender, receiver }, "could not deliver a message; it will be retried");
+}

@@ -1,0 +1,226 @@
+import { instanceRegister } from "../../base/instance-register.ts";
+import type { PendingMessage } from "../transitions/tag.ts";
+
+// The undelivered messages that this node knows of, by sender and receiver. They are hints only. Pure.
+
+/** One delivery takes at most this many messages of a route, and no further ones beyond this size. */
+const messagesMax = 128;
+const bytesMax = 128 * 1024;
+/** The approximate size of a message without its input. */
+const messageBytes = 200;
+/** The memory for messages that wait for their delivery. Further ones are read again when their turn comes. */
+const cachedBytesMax = 32 * 1024 * 1024;
+
+/** The register of a message's receiver. */
+export function receiverOf({ machine, id }: PendingMessage): string {
+  return instanceRegister(machine, id);
+}
+
+/** The messages that the next delivery of a route takes, and their approximate size. */
+export function nextDeliveryOf(messages: readonly PendingMessage[]): { messages: PendingMessage[]; bytes: number } {
+  let [count, bytes] = [0, 0];
+  while (count < messages.length && count < messagesMax && bytes < bytesMax) {
+    bytes += messageBytes + (messages[count++]?.input?.length ?? 0);
+  }
+  return { messages: messages.slice(0, count), bytes };
+}
+
+/** A sender and a receiver with undelivered messages between them. */
+export class Route {
+  /** Identifies the route among scheduled tasks. */
+  readonly name: string;
+  readonly sender: string;
+  readonly receiver: string;
+  /** `waiting` for a timer, `ready` for a free slot, `active` in a delivery, or `gone` from the table. */
+  stage: "waiting" | "ready" | "active" | "gone" = "waiting";
+  /** Whether this node delivers the messages, rather than wait for another node to do so. */
+  isOwn = false;
+  /** How often this node took the route over since it last saw another member make progress on it. */
+  takeovers = 0;
+  /** Whether this node is about to take the route over, unless another one is delivering it. */
+  isInquiring = false;
+  /** Routes that originate from the same request share a flow, and flows take turns. */
+  flow = 0;
+  /** The key of the first message, and when this node first saw that message at the head of the route. */
+  head = "";
+  sinceMs = 0;
+  count = 0;
+  /** The messages of the next delivery; undefined if they must be read first. */
+  messages: readonly PendingMessage[] | undefined;
+  /** The size of those messages, and of the sender's register. */
+  bytes = 0;
+  senderBytes = 0;
+  /** The number of consecutive deliveries that made no progress. */
+  attempts = 0;
+  /** How often a batch passed the route over because its other register was in use. */
+  skips = 0;
+  /** Set after a batch was too large for one transaction. */
+  isAlone = false;
+  /** Whether the last delivery found the receiver full, or its code missing. */
+  isWaitingForReceiver = false;
+  /** Since when the receiver has been too full for the first message. */
+  blockedSinceMs: number | undefined;
+  mayOverfill = false;
+  /** No delivery starts before this time. */
+  pausedUntilMs = 0;
+  /**
+   * The sequence number ({@link Routes.nextSequence}) at which the local store last reported the route, and its last
+   * message then.
+   */
+  storedAt = 0;
+  storedLast = "";
+  /** The sequence number at which a transaction or read last confirmed the route. */
+  confirmedAt = 0;
+
+  constructor(sender: string, receiver: string) {
+    this.name = `${sender.length} ${sender}${receiver}`;
+    this.sender = sender;
+    this.receiver = receiver;
+  }
+}
+
+/** Sets of routes by key. A key without routes takes no memory. */
+export class RouteIndex<Key> extends Map<Key, Set<Route>> {
+  add(key: Key, route: Route): void {
+    this.set(key, (this.get(key) ?? new Set()).add(route));
+  }
+
+  remove(key: Key, route: Route): void {
+    const routes = this.get(key);
+    if (routes?.delete(route) === true && routes.size === 0) this.delete(key);
+  }
+
+  first(key: Key): Route | undefined {
+    return this.get(key)?.values().next().value;
+  }
+}
+
+export interface RouteEvents {
+  /** The route is new, or has a new first message. `isOwn` is true if this process wrote it. */
+  readonly advanced: (route: Route, isOwn: boolean) => void;
+  readonly removed: (route: Route) => void;
+}
+
+/** The result of a transaction or read that began at the sequence number `startedAt`. */
+export interface Confirmation {
+  readonly startedAt: number;
+  readonly delivered: ReadonlySet<string>;
+  /** Whether this process wrote the outbox. */
+  readonly isOwn: boolean;
+}
+
+/**
+ * Merges two sources that can overtake each other: the local store, and this node's own transactions and reads. A route
+ * that is kept too long costs one needless delivery, but one that is removed too early would never be delivered.
+ */
+export class Routes {
+  /** The number of messages on all routes. */
+  pending = 0;
+  readonly #events: RouteEvents;
+  readonly #bySender = new Map<string, Map<string, Route>>();
+  readonly #byReceiver = new RouteIndex<string>();
+  readonly #byName = new Map<string, Route>();
+  #cachedBytes = 0;
+  #sequence = 0;
+
+  constructor(events: RouteEvents) {
+    this.#events = events;
+  }
+
+  get all(): Iterable<Route> {
+    return this.#byName.values();
+  }
+
+  findByName(name: string): Route | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** The routes from and to a register. */
+  *involving(register: string): Iterable<Route> {
+    yield* this.#byReceiver.get(register) ?? [];
+    yield* this.#fromSender(register);
+  }
+
+  /** Returns a number that is higher than all earlier ones. */
+  nextSequence(): number {
+    return ++this.#sequence;
+  }
+
+  /** Replaces the routes of a sender with those in the local store. */
+  stored(sender: string, outbox: readonly PendingMessage[], senderBytes: number, isOwn: boolean): void {
+    if (outbox.length === 0 && !this.#bySender.has(sender)) return;
+    const groups = Map.groupBy(outbox, receiverOf);
+    for (const route of this.#fromSender(sender)) if (!groups.has(route.receiver)) this.#remove(route);
+    for (const [receiver, messages] of groups) {
+      const route = this.#update(sender, receiver, messages, isOwn);
+      route.storedAt = this.nextSequence();
+      route.storedLast = messages.at(-1)?.key ?? "";
+      route.senderBytes = senderBytes;
+    }
+  }
+
+  /**
+   * Merges an outbox that a quorum confirmed. The local store does not report a register while it is locked, so this
+   * may be the only update for a busy one.
+   */
+  confirmed(sender: string, outbox: readonly PendingMessage[], { startedAt, delivered, isOwn }: Confirmation): void {
+    const groups = Map.groupBy(outbox, receiverOf);
+    for (const route of this.#fromSender(sender)) {
+      if (groups.has(route.receiver)) continue;
+      const mayHaveNewer = route.storedAt > startedAt && !delivered.has(route.storedLast);
+      if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
+      else this.cache(route, route.messages?.filter(({ key }) => !delivered.has(key)) ?? []);
+    }
+    for (const [receiver, messages] of groups)
+      this.#update(sender, receiver, messages, isOwn).confirmedAt = this.nextSequence();
+  }
+
+  /** Keeps the next messages of a route that this node delivers, if there is memory for them. */
+  cache(route: Route, all: readonly PendingMessage[]): void {
+    if (route.messages !== undefined) this.#cachedBytes -= route.bytes;
+    route.messages = undefined;
+    if (all.length === 0) return;
+    const { messages, bytes } = nextDeliveryOf(all);
+    route.bytes = bytes;
+    if (!route.isOwn || this.#cachedBytes + bytes > cachedBytesMax) return;
+    route.messages = messages;
+    this.#cachedBytes += bytes;
+  }
+
+  #fromSender(sender: string): Iterable<Route> {
+    return this.#bySender.get(sender)?.values() ?? [];
+  }
+
+  #update(sender: string, receiver: string, messages: readonly PendingMessage[], isOwn: boolean): Route {
+    const route = this.#bySender.get(sender)?.get(receiver) ?? this.#add(new Route(sender, receiver));
+    this.pending += messages.length - route.count;
+    route.count = messages.length;
+    const head = messages[0]?.key ?? "";
+    if (head !== route.head) {
+      route.head = head;
+      this.#events.advanced(route, isOwn);
+    }
+    this.cache(route, messages);
+    return route;
+  }
+
+  #add(route: Route): Route {
+    const routes = this.#bySender.get(route.sender) ?? new Map<string, Route>();
+    this.#bySender.set(route.sender, routes.set(route.receiver, route));
+    this.#byReceiver.add(route.receiver, route);
+    this.#byName.set(route.name, route);
+    return route;
+  }
+
+  #remove(route: Route): void {
+    const routes = this.#bySender.get(route.sender);
+    routes?.delete(route.receiver);
+    if (routes?.size === 0) this.#bySender.delete(route.sender);
+    this.#byReceiver.remove(route.receiver, route);
+    this.#byName.delete(route.name);
+    this.pending -= route.count;
+    this.cache(route, []);
+    this.#events.removed(route);
+    route.stage = "gone";
+  }
+}

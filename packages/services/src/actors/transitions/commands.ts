@@ -1,0 +1,54 @@
+import type { Change, Command } from "@quorate/replica";
+import {
+  type CommandHandlers,
+  commandKind,
+  decodeJson,
+  encodeCommand,
+  encodeJson,
+  withEncodedOutput,
+} from "../../base/commands.ts";
+import { type AlarmDue, unlessAlarmDue } from "./due-alarm.ts";
+import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
+import type { Step } from "./job.ts";
+import type { TransitionResult } from "./transition-result.ts";
+
+type Forwarded = readonly [fingerprint: string, name: string, id: string, ...Step];
+
+/** A transition with validated input as a command. Only a node that runs the same code executes it (R30). */
+export function transitionCommand(
+  { name, fingerprint }: HostedMachine,
+  id: string,
+  step: Step,
+  dueBy?: number,
+): Command<TransitionResult | AlarmDue> {
+  return {
+    encode: () =>
+      dueBy === undefined
+        ? encodeCommand(commandKind.transition, encodeJson([fingerprint, name, id, ...step]))
+        : encodeCommand(commandKind.transitionAfterAlarms, encodeJson([dueBy, fingerprint, name, id, ...step])),
+    decode: decodeJson,
+  };
+}
+
+/** Executes the transitions that other nodes forward. */
+export function transitionCommands(machines: Machines, host?: TransitionHost): CommandHandlers {
+  return {
+    [commandKind.transition]: (content) =>
+      forwardedTransitionChange(machines, host, decodeJson<Forwarded>(content), undefined),
+    [commandKind.transitionAfterAlarms]: (content) => {
+      const [dueBy, ...forwarded] = decodeJson<readonly [number, ...Forwarded]>(content);
+      return forwardedTransitionChange(machines, host, forwarded, dueBy);
+    },
+  };
+}
+
+function forwardedTransitionChange(
+  machines: Machines,
+  host: TransitionHost | undefined,
+  [fingerprint, name, id, ...step]: Forwarded,
+  dueBy: number | undefined,
+): Change<Uint8Array> | undefined {
+  const machine = machines.get(name);
+  const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step, host) : undefined;
+  return change && withEncodedOutput(unlessAlarmDue(change, dueBy));
+}

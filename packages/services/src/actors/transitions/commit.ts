@@ -1,0 +1,196 @@
+import { createHash } from "node:crypto";
+import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine";
+import { levelOf } from "@quorate/membership";
+import type { Current, Decision } from "@quorate/replica";
+import { keyBytesMax } from "../../base/context.ts";
+import { randomId } from "../../base/random.ts";
+import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
+import type { TransitionHost } from "./hosted-machine.ts";
+import { type Step, authorOf, operationIdOf } from "./job.ts";
+import {
+  type InstanceWrite,
+  type PendingEffect,
+  type Tag,
+  deletionWrite,
+  encodeTag,
+  isStateless,
+  parseTag,
+} from "./tag.ts";
+import { type TransitionResult, type RunnerResult, levelTooLow } from "./transition-result.ts";
+import {
+  describeAlarmExcess,
+  hasWork,
+  instanceBytes,
+  describeSizeExcess,
+  describeWorkExcess,
+  workLevel,
+} from "./work-limits.ts";
+
+type Applied = TransitionRun & { readonly kind: "applied" };
+type Stored = Pick<Current, "payload" | "tag">;
+
+/** One transition of one instance, and the code that runs it. */
+export interface Writer {
+  readonly step: Step;
+  readonly machine: LoadedCode;
+  readonly host: TransitionHost | undefined;
+}
+
+/** The state that a result stores; undefined if it keeps or deletes the state. */
+export function payloadOf(result: RunnerResult): Uint8Array | undefined {
+  if (result.kind === "rejected" || result.state === undefined || result.isDeleted === true) return undefined;
+  return Buffer.from(result.state);
+}
+
+/**
+ * Converts the result of a transition to a decision that stores its state, alarms, messages and effects in one write.
+ * `payload` comes from {@link payloadOf}. Rejects the transition if the result exceeds a limit.
+ */
+export function toDecision(
+  result: RunnerResult,
+  payload: Uint8Array | undefined,
+  current: Stored | undefined,
+  writer: Writer,
+): Decision<TransitionResult> {
+  if (result.kind === "rejected") return { kind: "keep", output: result };
+  const output = { kind: "applied", output: result.output } as const;
+  if (payload === undefined && result.isDeleted !== true) {
+    const isAbsent = current?.tag !== undefined && isStateless(current);
+    return { kind: "keep", output: isAbsent ? { ...output, isAbsent } : output };
+  }
+  const isPlain = result.alarms === undefined && result.send === undefined && result.effects === undefined;
+  if (payload !== undefined && isPlain && current?.tag === undefined && writer.machine.version === 1) {
+    return { kind: "write", payload, output };
+  }
+  const addsWork = (result.send?.length ?? 0) > 0 || Object.values(result.effects ?? {}).some((each) => each !== null);
+  const rejection = addsWork || payload === undefined ? rejectUnsupportedWork(result, hostOf(writer)) : undefined;
+  if (rejection !== undefined) return { kind: "keep", output: rejection };
+
+  const before = parseTag(current?.tag);
+  const added = addsWork ? createPendingWork(result, current, writer) : {};
+  const tag = nextTag(before, result, added, writer);
+  const alarms = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
+  if (alarms !== undefined) return { kind: "keep", output: transitionFailure(`the instance would have ${alarms}`) };
+  const text = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
+  const write = payload === undefined ? deletionWrite(tag) : ({ kind: "write", payload, tag: text } as const);
+  const excess = hasWork(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
+  if (excess !== undefined) return { kind: "keep", output: excess };
+  if (payload !== undefined) return { ...write, output };
+  const absent = { ...output, isAbsent: true } as const;
+  return current === undefined && write.kind === "delete"
+    ? { kind: "keep", output: absent }
+    : { ...write, output: absent };
+}
+
+function hostOf({ host }: Writer): TransitionHost {
+  if (host === undefined) throw new TypeError("a transition with messages, effects or delete needs a host");
+  return host;
+}
+
+/** Whether the cluster's format level allows messages, effects and deletion by a transition. */
+export function supportsPendingWork({ replica }: Pick<TransitionHost, "replica">): boolean {
+  if (upgraded.has(replica())) return true;
+  const { configuration } = replica().status();
+  if (configuration === undefined || levelOf(configuration) < workLevel) return false;
+  upgraded.add(replica());
+  return true;
+}
+
+/**
+ * The replicas known to be at the required level. This is cached because the level never decreases, and the status of a
+ * replica is too costly to build for every transition.
+ */
+const upgraded = new WeakSet<object>();
+
+function rejectUnsupportedWork({ send = [] }: Applied, host: TransitionHost): TransitionResult | undefined {
+  for (const message of send) {
+    const problem = validateReceiver(message, host);
+    if (problem !== undefined) return transitionFailure(problem);
+  }
+  return supportsPendingWork(host) ? undefined : levelTooLow;
+}
+
+function validateReceiver({ machine, id }: SentMessage, { machines }: TransitionHost): string | undefined {
+  if (!machines.has(machine)) {
+    return `cannot send a message to state machine ${JSON.stringify(machine)}, which is not loaded on this node`;
+  }
+  if (!id.isWellFormed()) return "the id of a message's receiver must be valid Unicode, got a lone surrogate";
+  const bytes = Buffer.byteLength(id);
+  if (bytes >= 1 && bytes <= keyBytesMax) return undefined;
+  return `the id of a message's receiver must be 1 to ${keyBytesMax} bytes, got ${bytes}`;
+}
+
+const nonces = new WeakMap<Writer, string>();
+
+/**
+ * Creates the messages and effects of a result, with their keys and ids. These cannot derive from the time and seed,
+ * which a client may replay, or from the revision, which is tentative. The nonce separates operations. The rest of the
+ * hash separates the attempts of one operation, because a store may hold an attempt that was not chosen.
+ */
+function createPendingWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
+  const nonce = nonces.get(writer) ?? randomId(hostOf(writer).random, 16);
+  nonces.set(writer, nonce);
+  const base = createHash("sha256")
+    .update(JSON.stringify([nonce, current?.tag?.length, send, effects]))
+    .digest("base64url");
+  const origin = { at: writer.step[2] ?? 0, code: encodeStamp(writer.machine), ...authorOf(writer.step) };
+  return {
+    outbox: send.map(({ version, ...message }, index) => ({
+      ...message,
+      key: `${base.slice(0, 16)}${index}`,
+      ...origin,
+      code: encodeStamp(writer.machine, version ?? hostOf(writer).machines.get(message.machine)?.version),
+    })),
+    effects: Object.entries(effects).flatMap(([name, effect], index): PendingEffect[] =>
+      effect === null ? [] : [{ ...effect, name, id: `e${base.slice(16, 38)}${index}`, attempt: 0, ...origin }],
+    ),
+  };
+}
+
+function nextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag {
+  const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
+  if (result.isDeleted === true) return { outbox };
+  const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
+  const alarms = result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer);
+  return { version: writer.machine.version, alarms, outbox, effects: [...kept, ...(added.effects ?? [])] };
+}
+
+function applyAlarmChanges(before: Tag, changes: AlarmChanges, { step, machine }: Writer): NonNullable<Tag["alarms"]> {
+  const origin = { code: encodeStamp(machine), set: operationIdOf(step), ...authorOf(step) };
+  const alarms = new Map(Object.entries(before.alarms ?? {}));
+  for (const [name, alarm] of Object.entries(changes)) {
+    alarms.delete(name);
+    if (alarm !== null) alarms.set(name, { ...alarm, ...origin });
+  }
+  return Object.fromEntries(alarms);
+}
+
+/**
+ * Returns a rejection if the result does not fit. It is permanent if the result would not fit even after all earlier
+ * work has finished.
+ */
+function rejectIfOverLimit(
+  write: InstanceWrite,
+  current: Stored | undefined,
+  tag: Tag,
+  added: Tag,
+  { valueBytesMax }: TransitionHost,
+): TransitionResult | undefined {
+  const bytes = instanceBytes(write.payload, write.tag);
+  const tagBytes = bytes - (write.payload?.length ?? 0);
+  const oversize = describeSizeExcess(bytes, valueBytesMax);
+  // A transition that does not grow the instance must run, or an instance above the limit could not finish its work.
+  const growth = oversize !== undefined && bytes > instanceBytes(current?.payload, current?.tag) ? oversize : undefined;
+  const excess = (hasWork(added) ? describeWorkExcess(tag, valueBytesMax, tagBytes) : undefined) ?? growth;
+  if (excess === undefined) return undefined;
+  const alone = instanceBytes(write.payload, encodeTag({ ...tag, outbox: [], effects: [], ...added }));
+  if (hasWork(added) || (write.payload?.length ?? 0) > valueBytesMax) {
+    const permanent = describeWorkExcess(added, valueBytesMax) ?? describeSizeExcess(alone, valueBytesMax);
+    if (permanent !== undefined) return transitionFailure(`the instance would have ${permanent}`);
+  }
+  return { kind: "rejected", message: `the instance would have ${excess}`, isFull: true };
+}
+
+function transitionFailure(message: string): TransitionResult {
+  return { kind: "rejected", message, isMistake: true };
+}

@@ -1,0 +1,18 @@
+import type { WorkCounters } from "../../base/work-counters.ts";
+import type { KvContext } from "../../kv/kv.ts";
+import type { AuthContext } from "../../auth/context.ts";
+import type { Machines } from "./hosted-machine.ts";
+import type { FailureLog } from "./failure-log.ts";
+
+/** The dependencies of everything that runs transitions. */
+export interface MachineContext extends KvContext, AuthContext {
+  readonly machines: Machines;
+  /** No other node has different code, so nothing waits for a rollout. */
+  readonly isSoleCode?: boolean | undefined;
+  readonly failureLog: FailureLog;
+  readonly workCounters: WorkCounters;
+  /** The instances whose due alarms could not fire at the last attempt. */
+  readonly alarms: { isWaiting(register: string): boolean; setWaiting(register: string, isWaiting: boolean): void };
+  /** The failures in the local store. */
+  readonly failureIndex: { has(register: string): boolean; alarmsOf(instance: string): number };
+}

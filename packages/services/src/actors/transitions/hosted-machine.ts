@@ -1,0 +1,29 @@
+import type { Change } from "@quorate/replica";
+import type { KvContext } from "../../kv/kv.ts";
+import type { CheckedText, MachineFacts, Step } from "./job.ts";
+import type { RunnerRejection, TransitionResult, RunnerResult, Start } from "./transition-result.ts";
+
+/** What a transition needs from its node to store messages and effects, or to delete its instance. */
+export interface TransitionHost extends Pick<KvContext, "replica" | "random" | "valueBytesMax"> {
+  readonly machines: Machines;
+}
+
+/** A state machine as the services use it. A machine runner implements this interface. */
+export interface HostedMachine extends MachineFacts {
+  /**
+   * Validates the name and input of a transition before anything is sent or stored. `inputVersion` is set if the input is
+   * written for an earlier version of the machine, and must be migrated.
+   */
+  check(id: string, transition: string, input: unknown, inputVersion?: number): Promise<CheckedText | RunnerRejection>;
+  /** The transition as a change of the instance's register. The input must be the one that `check` returned. */
+  change(id: string, step: Step, host?: TransitionHost): Change<TransitionResult>;
+  /** Whether the transition may be forwarded to another node. */
+  mayTravel(id: string, step: Step): boolean;
+  /** The change for a transition that another node forwarded; undefined to decline it. */
+  forwardedChange(id: string, step: Step, host?: TransitionHost): Change<TransitionResult> | undefined;
+  /** Migrates a state that an earlier machine version wrote. */
+  migrated(id: string, start: Start): Promise<RunnerResult | undefined>;
+}
+
+/** The machines a node runs, by name. */
+export type Machines = ReadonlyMap<string, HostedMachine>;

@@ -1,0 +1,171 @@
+import { type Change, PendingDecision } from "@quorate/replica";
+import { clusterTime, sampleMoment } from "../../base/cluster-time.ts";
+import { ServiceError } from "../../base/error.ts";
+import { instanceRegister } from "../../base/instance-register.ts";
+import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
+import { supportsPendingWork } from "./commit.ts";
+import type { MachineContext } from "./context.ts";
+import { stepOf } from "./job.ts";
+import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
+import type { EffectSource } from "./tag.ts";
+import type { TransitionResult } from "./transition-result.ts";
+
+/** A transition that an alarm, a message or the result of an effect calls. It may be internal. */
+export interface InternalCall {
+  readonly machine: string;
+  readonly id: string;
+  readonly transition: string;
+  /** JSON. */
+  readonly input?: string | undefined;
+  /** The id of the user with whose permissions the transition runs (R27). */
+  readonly by?: string | undefined;
+  /** The code that created the call; see {@link CodeStamp}. */
+  readonly code: string;
+  /** When the call became due, as Unix time in milliseconds. */
+  readonly at: number;
+  /** Set for the result of an effect. The input is then dropped if the transition takes none. */
+  readonly effect?: EffectSource | undefined;
+  /** The machine that sent a message. An alarm or effect belongs to `machine` itself. */
+  readonly sender?: string;
+  /** Names the caller in the audit log, such as "an alarm". */
+  readonly from?: string;
+}
+
+/** The transition as a change of its instance, a delay before the next try, or the reason why it can never run. */
+export type PreparedCall =
+  | { readonly kind: "ready"; readonly change: Change<TransitionResult> }
+  | { readonly kind: "later"; readonly retryMs: number }
+  | {
+      readonly kind: "failed";
+      readonly reason:
+        | "PERMISSION_DENIED"
+        | "MACHINE_OUTDATED"
+        | "UNKNOWN_MACHINE"
+        | "UNKNOWN_TRANSITION"
+        | "INVALID_ARGUMENT"
+        | "TRANSITION_FAILED";
+      readonly message: string;
+    };
+
+/** Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. */
+export async function prepareCall(node: MachineContext, call: InternalCall, deadline: number): Promise<PreparedCall> {
+  const { machine: name, id, transition, by, effect } = call;
+  const register = instanceRegister(name, id);
+  if (by !== undefined && !(await node.access.mayExecute(by, register))) {
+    const from = call.from ?? (effect === undefined ? "an alarm or message" : "an effect");
+    node.access.audit.refused({ user: by, from, call: transition, on: register }, "PERMISSION_DENIED");
+    const message = `the user who started this work may not execute transitions of ${name} ${JSON.stringify(id)}`;
+    return { kind: "failed", reason: "PERMISSION_DENIED", message };
+  }
+  const machine = node.machines.get(name);
+  if (machine === undefined) {
+    const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
+    // The sender's node had the machine, so another node is likely to have it now. A node that does not run the sender
+    // either cannot know whether the machine was removed, however old the call is.
+    return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
+      ? { kind: "later", retryMs: outdatedRetryMs }
+      : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
+  }
+  const stamp = decodeStamp(call.code, node.machines.get(call.sender ?? name), machine);
+  const newer =
+    describeVersionMismatch(node, call.sender ?? name, stamp.version) ??
+    describeVersionMismatch(node, name, stamp.inputVersion);
+  if (newer !== undefined) {
+    return remainingRolloutMs(node, call.at) > 0
+      ? { kind: "later", retryMs: outdatedRetryMs }
+      : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
+  }
+  const isIgnored = effect !== undefined && machine.transitions[transition] === false;
+  const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
+  const inputVersion = stamp.inputVersion < machine.version && !isIgnored ? stamp.inputVersion : undefined;
+  const check = await node.deadlines.within(
+    deadline,
+    machine.check(id, transition, input, inputVersion),
+    runnerBusyError,
+  );
+  if (check.kind === "ok") {
+    const moment = await sampleMoment(node, deadline);
+    const source = effect && stamp.version < machine.version ? { ...effect, version: stamp.version } : effect;
+    const step = stepOf(transition, check.input, source === undefined ? moment : { ...moment, effect: source }, by);
+    return { kind: "ready", change: withStateSizeLimit(machine.change(id, step, node), node.valueBytesMax) };
+  }
+  if (check.kind === "rejected") {
+    if (check.isUntried) return { kind: "later", retryMs: untriedRetryMs };
+    return { kind: "failed", reason: "TRANSITION_FAILED", message: `${name}.${transition} failed: ${check.message}` };
+  }
+  return failOrAwaitRollout(
+    node,
+    call,
+    stamp,
+    check.kind === "invalid-input"
+      ? {
+          kind: "failed",
+          reason: "INVALID_ARGUMENT",
+          message: `invalid input for ${name}.${transition}: ${check.message}`,
+        }
+      : {
+          kind: "failed",
+          reason: "UNKNOWN_TRANSITION",
+          message: `state machine ${name} has no transition ${JSON.stringify(transition)}`,
+        },
+  );
+}
+
+/** Describes why this node must not run work of this version of a machine (R30); undefined if it may. */
+export function describeVersionMismatch(
+  { machines }: MachineContext,
+  name: string,
+  version: number,
+): string | undefined {
+  const loaded = machines.get(name)?.version ?? version;
+  if (loaded >= version) return undefined;
+  return `the work needs version ${version} of state machine ${name}, but this node runs version ${loaded}; deploy that version and retry`;
+}
+
+/** How much longer work that became due at `at` waits for a node with newer code, before it becomes a failure. */
+export function remainingRolloutMs(node: MachineContext, at: number): number {
+  // Below the format level of failures, the work would be dropped.
+  if (!supportsPendingWork(node)) return rolloutMsMax;
+  return node.isSoleCode === true ? 0 : at + rolloutMsMax - clusterTime(node);
+}
+
+/**
+ * Wraps a change to reject a state above the size limit. The replica would otherwise throw an error, which the caller
+ * would retry forever.
+ */
+function withStateSizeLimit(change: Change<TransitionResult>, bytesMax: number): Change<TransitionResult> {
+  return (current) => {
+    const decision = change(current);
+    if (decision instanceof PendingDecision || decision.kind !== "write" || decision.payload.length <= bytesMax)
+      return decision;
+    const message = `the state must be at most ${bytesMax} bytes, got ${decision.payload.length}`;
+    return { kind: "keep", output: { kind: "rejected", message, isMistake: true } };
+  };
+}
+
+/**
+ * Returns the failure, or a retry delay if another node may have the code that created the call, as during a rolling
+ * update. The creator of a message may be another machine than its receiver, so any loaded machine may match.
+ */
+function failOrAwaitRollout(
+  node: MachineContext,
+  call: InternalCall,
+  stamp: CodeStamp,
+  failure: PreparedCall,
+): PreparedCall {
+  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === stamp.fingerprint);
+  return !hasCode && node.isSoleCode !== true && isRollingOut(node, call)
+    ? { kind: "later", retryMs: outdatedRetryMs }
+    : failure;
+}
+
+function isRollingOut(node: MachineContext, { at }: InternalCall): boolean {
+  return clusterTime(node) < at + rolloutMsMax;
+}
+
+function runnerBusyError(): ServiceError {
+  return new ServiceError(
+    "OVERLOADED",
+    "timed out running an alarm, message or effect result, because the process that runs state machines is overloaded",
+  );
+}

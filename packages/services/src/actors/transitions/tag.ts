@@ -1,0 +1,185 @@
+import type { Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
+import type { Current } from "@quorate/replica";
+import { machinePrefix } from "../../base/instance-register.ts";
+
+/** The metadata that is stored with the state of an instance. A writer must preserve the fields it does not change. */
+export interface Tag {
+  /** The version of the machine that wrote the state. Default: 1. */
+  readonly version?: number;
+  /** The pending alarms by name. */
+  readonly alarms?: Readonly<Record<string, PendingAlarm>>;
+  /** The undelivered messages, in the order they were sent. */
+  readonly outbox?: readonly PendingMessage[];
+  /** The unfinished effects, in the order they were started. */
+  readonly effects?: readonly PendingEffect[];
+}
+
+/** The code and user that created an alarm, message or effect. */
+export interface Origin {
+  /** The fingerprint and version of the machine that created it; see `CodeStamp`. */
+  readonly code: string;
+  /** The id of the user with whose permissions it runs (R27); absent if authentication was disabled. */
+  readonly by?: string;
+}
+
+/** A pending alarm. `set` identifies the operation that set it. */
+export interface PendingAlarm extends SetAlarm, Origin {
+  readonly set: string;
+}
+
+/** An alarm with the name that its machine gave it. */
+export interface NamedAlarm extends PendingAlarm {
+  readonly name: string;
+}
+
+/** The effect whose result a transition receives. `meta` is JSON. */
+export type EffectSource = NonNullable<Moment["effect"]>;
+
+/** A message in the outbox of its sender. */
+export interface PendingMessage extends Omit<SentMessage, "version">, Origin {
+  /** Globally unique. Two attempts of one transition that send different messages use different keys. */
+  readonly key: string;
+  /** When it was sent, as Unix time in milliseconds. */
+  readonly at: number;
+  /** Set if the message repeats the result transition of an effect. */
+  readonly effect?: EffectSource;
+}
+
+/** An effect that waits for a worker, or that a worker is running. */
+export interface PendingEffect extends StartedEffect, Origin {
+  readonly name: string;
+  /** The effect id: globally unique, and the same for every attempt. */
+  readonly id: string;
+  /** The number of attempts started so far. */
+  readonly attempt: number;
+  /** When the effect is ready, or the deadline of the running attempt, as Unix time in milliseconds. */
+  readonly at: number;
+  /** Identifies the claim of the running attempt. */
+  readonly claim?: string;
+  /** The error of the last failed attempt. */
+  readonly error?: string;
+  /** Set if the effect has finished, but its result could not be applied yet. `at` is then the time of the result. */
+  readonly result?: StoredResult;
+}
+
+/** The call of an effect's `onDone` or `onError` transition. */
+export interface StoredResult {
+  readonly transition: string;
+  /** JSON. */
+  readonly input?: string | undefined;
+}
+
+const emptyTag: Tag = {};
+const none: Readonly<Record<string, PendingAlarm>> = {};
+
+/** One write passes the same tag to several readers, and a delivery alternates between two instances. */
+const recent: { readonly text: string; readonly tag: Tag }[] = [];
+const recentMax = 4;
+
+/** Parses a tag. The result is shared between callers and must not be mutated. Throws if the text is not JSON. */
+export function parseTag(text: string | undefined): Tag {
+  if (text === undefined) return emptyTag;
+  for (const entry of recent) if (entry.text === text) return entry.tag;
+  const tag = dropMalformedFields(JSON.parse(text));
+  if (recent.unshift({ text, tag }) > recentMax) recent.pop();
+  return tag;
+}
+
+/** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
+function dropMalformedFields(parsed: unknown): Tag {
+  if (!isObject(parsed)) return emptyTag;
+  const { version, alarms, outbox, effects } = parsed;
+  return {
+    ...(typeof version === "number" && { version }),
+    ...(isObject(alarms) && { alarms: Object.fromEntries(Object.entries(alarms).filter(([, each]) => isAlarm(each))) }),
+    ...(Array.isArray(outbox) && { outbox: outbox.filter(isMessage) }),
+    ...(Array.isArray(effects) && { effects: effects.filter(isEffect) }),
+  } as Tag;
+}
+
+const isAlarm = hasWorkFields("transition");
+const isMessage = hasWorkFields("machine", "id", "transition", "key");
+const isEffect = hasWorkFields("name", "id", "type");
+
+/** Returns a predicate for an object with a time and these string fields. */
+function hasWorkFields(...fields: readonly string[]): (value: unknown) => boolean {
+  return (value) =>
+    isObject(value) && typeof value["at"] === "number" && fields.every((field) => typeof value[field] === "string");
+}
+
+/** Whether a JSON value is an object. */
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Encodes a tag without its empty fields; undefined if nothing remains. */
+export function encodeTag({ version = 1, alarms = none, outbox = [], effects = [] }: Tag): string | undefined {
+  const text = JSON.stringify({
+    version: version === 1 ? undefined : version,
+    alarms: Object.keys(alarms).length === 0 ? undefined : alarms,
+    outbox: outbox.length === 0 ? undefined : outbox,
+    effects: effects.length === 0 ? undefined : effects,
+  });
+  return text === "{}" ? undefined : text;
+}
+
+/** Whether the register of an instance only holds the undelivered messages of a deleted instance. */
+export function isStateless(current: Pick<Current, "payload"> | undefined): boolean {
+  return current !== undefined && current.payload.length === 0;
+}
+
+/** The register of an instance as clients see it: a stateless register is absent. */
+export function unlessStateless<Stored extends Pick<Current, "payload">>(
+  current: Stored | undefined,
+): Stored | undefined {
+  return isStateless(current) ? undefined : current;
+}
+
+/** Like {@link withState}, for a register that may also be a key, whose value can be empty. */
+export function visibleContent(register: string, current: Current | undefined): Current | undefined {
+  return register.startsWith(machinePrefix) ? unlessStateless(current) : current;
+}
+
+/** A decision for the register of an instance, without its output. */
+export type InstanceWrite =
+  | { readonly kind: "write"; readonly payload: Uint8Array; readonly tag: string | undefined }
+  | { readonly kind: "delete"; readonly payload?: undefined; readonly tag?: undefined };
+
+/** Replaces the tag and keeps the state. Deletes a stateless register whose outbox is now empty. */
+export function writeWithTag(current: Pick<Current, "payload">, tag: Tag): InstanceWrite {
+  return isStateless(current) ? deletionWrite(tag) : { kind: "write", payload: current.payload, tag: encodeTag(tag) };
+}
+
+/** Deletes the state, alarms and effects of an instance. Its undelivered messages stay in a stateless register. */
+export function deletionWrite({ outbox = [] }: Tag): InstanceWrite {
+  if (outbox.length === 0) return { kind: "delete" };
+  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox }) };
+}
+
+/** The alarms of an instance by their names. */
+export function parseAlarms(tag: string | undefined): Readonly<Record<string, PendingAlarm>> {
+  return parseTag(tag).alarms ?? none;
+}
+
+/** The version of the machine that wrote a state. */
+export function parseMachineVersion(tag: string | undefined): number {
+  return parseTag(tag).version ?? 1;
+}
+
+/** The tag with all of its alarms, messages and effects attributed to this user. */
+export function attributeToUser({ alarms = none, outbox = [], effects = [], ...others }: Tag, by: string): Tag {
+  return {
+    ...others,
+    alarms: Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, by }])),
+    outbox: outbox.map((message) => ({ ...message, by })),
+    effects: effects.map((effect) => ({ ...effect, by })),
+  };
+}
+
+/**
+ * Whether two alarms are the same. Comparing `set` is not enough: it identifies the operation, and a store may hold the
+ * alarm of an attempt that ran on another state and was not chosen.
+ */
+export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
+  return (["set", "at", "transition", "input", "by"] as const).every((field) => one[field] === other[field]);
+}

@@ -1,0 +1,352 @@
+import { type Configuration, type Member, levelOf, findMember, rolesLevel } from "@quorate/membership";
+import type { Access } from "../../auth/access.ts";
+import type { BaseContext } from "../../base/context.ts";
+import { ServiceError } from "../../base/error.ts";
+import {
+  type Claim,
+  type DirectoryEntry,
+  type Entries,
+  type Registration,
+  type Retention,
+  conflictingClaims,
+  conflictingMembers,
+  decodeDirectory,
+  directoryRegister,
+  encodeDirectory,
+  isCommittedMember,
+  findEntryWithSameIdentity,
+  reconcileEntries,
+  withInvitation,
+  withRegistration,
+  withSuspects,
+  withoutStandbys,
+} from "./content.ts";
+
+/** While the directory has entries, a voter reads it and removes stale ones at this interval. */
+export const sweepMs = 5_000;
+/**
+ * A voter marks a standby as suspect after this many sweeps without a heartbeat, and takes it off the list after twice as
+ * many. A standby that reaches any voter clears the mark, so one bad link does not remove it.
+ */
+export const missedSweepsMax = 6;
+/** After this many sweeps without a heartbeat, another standby may take a standby's name or URL. */
+const missedSweepsAlive = 2;
+/** The timeout for probing a node whose name or URL a standby claims. */
+const probeMs = 1_000;
+
+/** The dependencies of the directory. */
+export interface DirectoryOptions extends BaseContext {
+  readonly access: () => Access;
+  /** Whether this node is a voter. Only a voter reads and writes the register. */
+  readonly isVoter: () => boolean;
+}
+
+/**
+ * The standbys of the cluster and the zones of its members (G1). A voter reads them from a quorum; any other node
+ * receives them with its heartbeats. The getters return the last known state, without I/O.
+ */
+export class Directory {
+  readonly #node: DirectoryOptions;
+  #entries: Entries = [];
+  /** The version of the register that {@link entries} comes from. The register is never deleted. */
+  #version = 0;
+  /**
+   * The number of sweeps since each standby's last heartbeat, by store. Unlike elapsed time, it does not grow while
+   * this voter is paused.
+   */
+  readonly #missed = new Map<string, number>();
+  readonly #listeners = new Set<() => void>();
+  #reading: Promise<void> | undefined;
+  #nextRead: Promise<void> | undefined;
+  #cancelSweep: (() => void) | undefined;
+  /** Whether the local store has a version that no quorum read has covered yet. */
+  #isOutdated = false;
+  #isStopped = false;
+
+  constructor(node: DirectoryOptions) {
+    this.#node = node;
+  }
+
+  get entries(): Entries {
+    return this.#entries;
+  }
+
+  get version(): number {
+    return this.#version;
+  }
+
+  /** The registered standbys in the order of their names, including one whose promotion is not committed yet. */
+  standbys(): Entries {
+    const { configuration } = this.#node.replica().status();
+    return this.#entries
+      .filter(({ kind, store }) => kind === "standby" && !(configuration && isCommittedMember(configuration, store)))
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** The zone of the member or standby with this store. */
+  zoneOf(store: string): string | undefined {
+    return this.#entries.find((entry) => entry.store === store && entry.kind !== "absent")?.zone;
+  }
+
+  /** The store of the standby or member that authenticates with this token. */
+  storeOfToken(hash: string): string | undefined {
+    const entry = this.#entries.find(({ kind, tokenHash }) => tokenHash === hash && kind !== "absent");
+    if (entry?.kind !== "member") return entry?.store;
+    const { configuration } = this.#node.replica().status();
+    return configuration && findMember(configuration, entry.store as Member["store"])?.store;
+  }
+
+  /** Reads the directory from a quorum. Concurrent callers share a read, which starts after their calls. */
+  refresh(): Promise<void> {
+    if (this.#reading === undefined) {
+      this.#reading = this.#read().finally(() => {
+        this.#reading = undefined;
+      });
+      return this.#reading;
+    }
+    const readAgain = (): Promise<void> => {
+      this.#nextRead = undefined;
+      return this.refresh();
+    };
+    this.#nextRead ??= this.#reading.then(readAgain, readAgain);
+    return this.#nextRead;
+  }
+
+  /** Records a chosen value of the register, unless a later one is known. */
+  learn(entries: Entries, version: number): void {
+    if (version <= this.#version) return;
+    const wasSuspect = new Set(this.#entries.filter(({ isSuspect }) => isSuspect).map(({ store }) => store));
+    this.#entries = entries;
+    this.#version = version;
+    for (const store of this.#missed.keys()) {
+      const entry = entries.find((each) => each.store === store && each.kind === "standby");
+      if (entry === undefined || (wasSuspect.has(store) && entry.isSuspect !== true)) this.#missed.delete(store);
+    }
+    this.#scheduleSweep();
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Calls the listener whenever the entries change, until the returned function is called. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Must be called when the local store writes the register. The value may not be chosen, so it only triggers a read. */
+  stored(version: number): void {
+    if (version <= this.#version) return;
+    this.#isOutdated = true;
+    this.#node.clock.defer(() => void this.refresh().catch(() => undefined));
+    this.#scheduleSweep();
+  }
+
+  /** Records a heartbeat that this voter received from a standby. */
+  heard(store: string): void {
+    this.#missed.delete(store);
+  }
+
+  /** Adds or updates the entry of a standby or member. Writes nothing if the entry is current. */
+  async register(node: Registration, deadline: number): Promise<void> {
+    const isAlive = ({ store }: DirectoryEntry): boolean => (this.#missed.get(store) ?? 0) < missedSweepsAlive;
+    const { configuration: known } = this.#node.replica().status();
+    await this.#rejectCopy(node, deadline);
+    const responded = await this.#probe(known ? conflictingClaims(this.#entries, node, known) : [], deadline);
+    const retention = this.#retention();
+    await this.#update(
+      (entries, configuration) => withRegistration(entries, node, configuration, isAlive, responded, retention),
+      deadline,
+    );
+    this.heard(node.store);
+  }
+
+  /** Takes a standby that is stopping off the list. It can register again with its own token. */
+  async deregister(store: string, deadline: number): Promise<void> {
+    await this.#update(
+      this.#createRemoval((entry) => entry.store === store),
+      deadline,
+    );
+  }
+
+  /**
+   * Deletes the entries of the standby or absent node with this name, which revokes its token. Resolves with whether
+   * there was one. A running standby that has an administrator's token or a node certificate registers again.
+   */
+  async remove(name: string, deadline: number): Promise<boolean> {
+    return await this.#update(
+      (entries, configuration) =>
+        entries.filter((entry) => entry.name !== name || isCommittedMember(configuration, entry.store)),
+      deadline,
+    );
+  }
+
+  /** Lets a member return as a standby, with its own token (G8). Call it just before the change that replaces it. */
+  async invite(member: Member, deadline: number): Promise<void> {
+    const { users } = this.#node.access().userIndex;
+    const memberToken = users.nodes?.find(({ store }) => store === member.store)?.hash;
+    await this.#update((entries) => {
+      const tokenHash = memberToken ?? entries.find(({ store }) => store === member.store)?.tokenHash;
+      return withInvitation(entries, member, users.isEnabled ? tokenHash : undefined, this.#nowMs());
+    }, deadline);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelSweep?.();
+  }
+
+  async #read(): Promise<void> {
+    const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
+    const { cluster, configuration } = replica().status();
+    if (this.#isStopped || !isVoter() || configuration === undefined || levelOf(configuration) < rolesLevel) return;
+    const current = await replica().read(directoryRegister, clock.now() + requestTimeoutMs);
+    if (this.#nextRead === undefined) this.#isOutdated = false;
+    this.learn(decodeDirectory(current?.payload, cluster), current?.version ?? 0);
+  }
+
+  /** Resolves with whether the entries changed. */
+  async #update(
+    change: (entries: Entries, configuration: Configuration) => Entries,
+    deadline: number,
+  ): Promise<boolean> {
+    const replica = this.#node.replica();
+    const { cluster = "", configuration: first } = replica.status();
+    if (first === undefined) throw new ServiceError("NOT_READY", `${this.#node.name} has not joined a cluster yet`);
+    if (levelOf(first) < rolesLevel) {
+      const requirement = `standbys and zones require format level ${rolesLevel}, got ${levelOf(first)}`;
+      throw new ServiceError("MEMBER_OUTDATED", `${requirement}; update all members, then run \`quorate upgrade\``);
+    }
+    const { output, version } = await replica.change<ServiceError | { entries: Entries; isChanged: boolean }>(
+      directoryRegister,
+      (current) => {
+        try {
+          const before = decodeDirectory(current?.payload, cluster);
+          // The round runs in this node's current epoch, which is at least as new as that of any entry.
+          const entries = change(before, replica.status().configuration ?? first);
+          if (canonicalText(entries) === canonicalText(before))
+            return { kind: "keep", output: { entries, isChanged: false } };
+          return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
+        } catch (error) {
+          if (error instanceof ServiceError) return { kind: "keep", output: error };
+          throw error;
+        }
+      },
+      deadline,
+    );
+    if (output instanceof ServiceError) throw output;
+    this.learn(output.entries, version);
+    return output.isChanged;
+  }
+
+  #createRemoval(isGone: (entry: DirectoryEntry) => boolean): (entries: Entries) => Entries {
+    const retention = this.#retention();
+    return (entries) => withoutStandbys(entries, isGone, retention);
+  }
+
+  #retention(): Retention {
+    return { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
+  }
+
+  /**
+   * Throws if the node runs on a copy of another running node's data directory. Both would respond with the same store
+   * id (R12).
+   */
+  async #rejectCopy(node: Registration, deadline: number): Promise<void> {
+    const original = findEntryWithSameIdentity(this.#entries, node);
+    if (original === undefined || node.isMember === true) return;
+    const until = Math.min(deadline, this.#node.clock.now() + probeMs);
+    const probes = [original.url, node.url].map(async (url) => await this.#node.replica().probe?.(url, until));
+    const [atOldUrl, atNewUrl] = await Promise.all(probes);
+    if (atOldUrl?.store !== original.store) return;
+    // A node that only changed its advertised URL may still respond at the old one.
+    if (atOldUrl.node === node.name && atOldUrl.process === atNewUrl?.process) return;
+    const cause = `the data directory of ${node.name} at ${node.url} is a copy of that of ${original.name}, which is running at ${original.url}`;
+    const message = `${cause}; start this node with an empty data directory and its own name`;
+    throw new ServiceError("STORE_MISMATCH", message, { copyOf: original.name });
+  }
+
+  /** Resolves with whether each store responds at its URL. */
+  async #probe(claims: readonly Claim[], deadline: number): Promise<ReadonlyMap<string, boolean>> {
+    const replica = this.#node.replica();
+    const until = Math.min(deadline, this.#node.clock.now() + probeMs);
+    const probe = async ({ store, url }: Claim): Promise<[string, boolean]> => [
+      store,
+      store === replica.status().store || (await replica.probe?.(url, until))?.store === store,
+    ];
+    return new Map(await Promise.all(claims.map(probe)));
+  }
+
+  /** The stores of the standbys that took the name or URL of an unreachable member, which has since returned. */
+  async #conflictingStandbys(): Promise<ReadonlySet<string>> {
+    const { configuration } = this.#node.replica().status();
+    if (configuration?.kind !== "stable") return new Set();
+    const conflicts = this.standbys().flatMap((standby) =>
+      conflictingMembers(standby, configuration).map(({ store, address }) => ({ standby, store, url: address })),
+    );
+    const responded = await this.#probe(conflicts, Number.POSITIVE_INFINITY);
+    return new Set(conflicts.filter(({ store }) => responded.get(store)).map(({ standby }) => standby.store));
+  }
+
+  /** The time from which an entry expires. It errs on the late side, so that one slow clock cannot shorten it (R24). */
+  #nowMs(): number {
+    const { replica, clock } = this.#node;
+    return Math.floor(replica().timeAtMost?.() ?? clock.wall?.() ?? 0);
+  }
+
+  #scheduleSweep(): void {
+    if (this.#cancelSweep !== undefined || this.#isStopped) return;
+    if (this.#entries.length === 0 && !this.#isOutdated) return;
+    const { clock, log } = this.#node;
+    this.#cancelSweep = clock.after(sweepMs, () => {
+      void this.#sweep()
+        .catch((error: unknown) => log.debug({ err: error }, "failed to update the directory of standbys"))
+        .finally(() => {
+          this.#cancelSweep = undefined;
+          this.#scheduleSweep();
+        });
+    });
+  }
+
+  async #sweep(): Promise<void> {
+    const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
+    if (!isVoter()) return this.#missed.clear();
+    await this.refresh();
+    for (const { store } of this.standbys()) this.#missed.set(store, (this.#missed.get(store) ?? 0) + 1);
+    const missed = ({ store }: DirectoryEntry): number => this.#missed.get(store) ?? 0;
+    const isExpired = (entry: DirectoryEntry): boolean =>
+      entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
+    const conflicting = await this.#conflictingStandbys();
+    const withoutGone = this.#createRemoval((entry) => isExpired(entry) || conflicting.has(entry.store));
+    const nowMs = replica().time?.();
+    const change = (entries: Entries, configuration: Configuration): Entries => {
+      // A standby that is being promoted must keep its entry.
+      if (configuration.kind === "joint") return entries;
+      const current = withoutGone(reconcileEntries(entries, configuration, nowMs));
+      return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
+    };
+    const { configuration } = replica().status();
+    if (
+      configuration === undefined ||
+      canonicalText(change(this.#entries, configuration)) === canonicalText(this.#entries)
+    )
+      return;
+    await this.#update(change, clock.now() + requestTimeoutMs);
+  }
+}
+
+const fields = [
+  "kind",
+  "name",
+  "url",
+  "store",
+  "zone",
+  "machines",
+  "neverPromote",
+  "tokenHash",
+  "isSuspect",
+  "sinceMs",
+];
+
+/** Returns a canonical string for comparing directories. */
+function canonicalText(entries: Entries): string {
+  return JSON.stringify(entries.map((entry) => JSON.stringify(entry, fields)).toSorted());
+}

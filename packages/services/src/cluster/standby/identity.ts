@@ -1,0 +1,88 @@
+import type { Access } from "../../auth/access.ts";
+import { Caller, type Credentials, system } from "../../auth/caller.ts";
+import type { Identity } from "../../auth/user-index.ts";
+import { invalidArgument } from "../../base/error.ts";
+import type { Metadata } from "./port.ts";
+
+// Carries the identity of a client from the node that proxies its call to the voter that authorizes it (G2, R27).
+
+/** The metadata key of the client's credentials. */
+export const proxiedForKey = "quorate-relayed-for";
+
+/** No valid header is longer. Metadata that exceeds the limit of HTTP/2 would close the connection that all clients share. */
+const authorizationLengthMax = 4_096;
+
+/** A client's credentials as the proxying node received them. */
+interface Presented {
+  readonly authorization?: string | undefined;
+  readonly certified?: string | undefined;
+  readonly from: string;
+  readonly isNode?: boolean | undefined;
+  readonly unlessUser?: readonly string[] | undefined;
+}
+
+/** The metadata with which a node authenticates itself. */
+export function ownMetadata({ pass }: { readonly pass: string | undefined }): Metadata {
+  return pass === undefined ? {} : { authorization: `Bearer ${pass}` };
+}
+
+/** Returns the metadata of a call that this node proxies for `caller`. */
+export function proxyMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
+  const own = ownMetadata(access);
+  const { authorization: given, certified, from, isNode, unlessUser } = caller.credentials;
+  const authorization = given !== undefined && given.length > authorizationLengthMax ? "invalid" : given;
+  const presented: Presented =
+    caller === system
+      ? { authorization: own["authorization"], from: "in-process" }
+      : { authorization, certified: certified(), from: from(), isNode, unlessUser };
+  return { ...own, [proxiedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url") };
+}
+
+/**
+ * The client of a proxied call. The proxying node vouches for its certificate, so it is identified only as long as that
+ * node is authenticated. It never has the rights of that node.
+ */
+export class ProxiedClient extends Caller {
+  readonly #proxyNode: Caller;
+
+  /** Throws INVALID_ARGUMENT if `metadata` is malformed. */
+  constructor(access: Pick<Access, "userIndex">, proxyNode: Caller, metadata: string) {
+    super(() => access.userIndex, parseProxiedCredentials(metadata, proxyNode));
+    this.#proxyNode = proxyNode;
+  }
+
+  override get hasTrustedRelay(): boolean {
+    return this.#proxyNode.known?.isNode === true;
+  }
+
+  override get known(): Identity | undefined {
+    return this.hasTrustedRelay ? super.known : undefined;
+  }
+}
+
+function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
+  const { authorization, certified, from, isNode = false, unlessUser = [] } = parse(metadata);
+  return {
+    authorization,
+    certified: () => certified,
+    from: () => `${from} via ${proxyNode.from()}`,
+    isNode,
+    unlessUser,
+  };
+}
+
+function parse(metadata: string): Presented {
+  try {
+    const presented = JSON.parse(Buffer.from(metadata, "base64url").toString()) as Presented;
+    const { authorization = "", certified = "", from, isNode = false, unlessUser = [] } = presented;
+    const texts = [authorization, certified, from, ...unlessUser];
+    const isValid = Array.isArray(unlessUser) && typeof isNode === "boolean";
+    if (isValid && texts.every((text) => typeof text === "string")) return presented;
+  } catch {
+    // The error is thrown below.
+  }
+  throw invalidArgument(
+    proxiedForKey,
+    `the metadata ${proxiedForKey} is malformed; only nodes of the cluster may send it`,
+  );
+}

@@ -1,0 +1,189 @@
+import { type SessionAnswer, type SessionOperation, services } from "@quorate/protos/codecs";
+import type { Current } from "@quorate/replica";
+import type { Caller } from "../../auth/caller.ts";
+import { ServiceError } from "../../base/error.ts";
+import type { TraceHeaders } from "../../base/tracing.ts";
+import { ProxiedClient, proxyMetadata } from "./identity.ts";
+import type { Metadata } from "./port.ts";
+import { Registration, type RegistrationContext } from "./registration.ts";
+import { ProxySession } from "./session.ts";
+import { type Downstream, pipeStream } from "./stream.ts";
+import { type Callee, type UnaryCall, callUnary, requestBytesMax, requestTooLargeError } from "./unary.ts";
+import { Voters } from "./voters.ts";
+
+/** The maximum number of proxied calls in progress, including streams. */
+const proxiedCallsMax = 16_384;
+
+const sessionReads: ReadonlySet<string> = new Set(["get", "list", "readState", "listStates"]);
+
+/** A request in the form in which a voter can run it. */
+export interface ProxiedRequest<Output> {
+  /** See `RelayCallRequest.form`. */
+  readonly form: string;
+  readonly request: Uint8Array;
+  /** Whether the operation changes nothing, so that its outcome is always `not-applied`. */
+  readonly isRead: boolean;
+  readonly decode: (response: Buffer) => Output;
+}
+
+/** What the proxy needs to know about a unary call. */
+export interface ProxiedCall extends Partial<TraceHeaders> {
+  readonly deadline: number;
+  readonly signal?: AbortSignal | undefined;
+  isClosed(): boolean;
+}
+
+/** Proxies the calls of clients to a voter, with their identity, while this node is not a voter (G2). */
+export class VoterProxy {
+  readonly registration: Registration;
+  /** The number of calls proxied since the node started. */
+  calls = 0;
+  readonly #node: RegistrationContext;
+  readonly #voters: Voters;
+  /** The calls that may block for long. They are cancelled when the node stops. */
+  readonly #blocking = new Set<UnaryCall<unknown>>();
+  /** The latest session of each client. */
+  readonly #sessions = new WeakMap<Caller, ProxySession>();
+  #pending = 0;
+  #isDraining = false;
+
+  constructor(node: RegistrationContext) {
+    this.#node = node;
+    this.#voters = new Voters(node);
+    this.registration = new Registration(node, this.#voters);
+  }
+
+  /** The number of proxied calls in progress. */
+  get pending(): number {
+    return this.#pending;
+  }
+
+  /** Runs an operation of a session or an embedded client on a voter. Rejects with a ServiceError. */
+  operate(caller: Caller, operation: SessionOperation, call: ProxiedCall): Promise<SessionAnswer> {
+    const { deadline } = call;
+    const attempt = (callee: Callee): Promise<SessionAnswer> => {
+      let session = this.#sessions.get(caller);
+      if (session?.isOpen !== true || session.callee.connection !== callee.connection) {
+        session = new ProxySession(callee, this.#metadataFor(caller));
+        this.#sessions.set(caller, session);
+      }
+      const response = session.operate(operation, deadline, traceMetadata(call));
+      return sessionReads.has(operation.kind) ? response.catch(throwReadError) : response;
+    };
+    return this.#runWithinLimit(caller, () =>
+      this.#voters.run({ deadline, isCancelled: () => call.isClosed(), attempt }),
+    );
+  }
+
+  /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
+  async call<Output>(caller: Caller, proxied: ProxiedRequest<Output>, call: ProxiedCall): Promise<Output> {
+    const { form, request, isRead } = proxied;
+    if (request.length > requestBytesMax) throw requestTooLargeError(request.length);
+    const { deadline, signal } = call;
+    const metadata = { ...this.#metadataFor(caller), ...traceMetadata(call) };
+    const attempt = async (callee: Callee): Promise<Buffer> => {
+      const timeoutMs = deadline - callee.clock.now();
+      const sent = callUnary(callee, services.Standby.Call, { form, request }, timeoutMs, metadata);
+      signal?.addEventListener("abort", sent.cancel);
+      if (signal !== undefined) this.#blocking.add(sent);
+      try {
+        return (await sent.response).response;
+      } catch (error) {
+        throw isRead ? toReadError(error) : error;
+      } finally {
+        signal?.removeEventListener("abort", sent.cancel);
+        this.#blocking.delete(sent);
+      }
+    };
+    const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
+    return proxied.decode(
+      await this.#runWithinLimit(caller, () => this.#voters.run({ deadline, isCancelled, attempt })),
+    );
+  }
+
+  /** Runs a streaming RPC on a voter, until either side ends it. Rejects with a ServiceError. */
+  async stream(caller: Caller, path: string, client: Downstream, isRead: boolean): Promise<void> {
+    const { clock, requestTimeoutMs } = this.#node;
+    const metadata = this.#metadataFor(caller);
+    const endsAt = clock.now() + client.timeoutMs;
+    let hasStarted = false;
+    const attempt = (callee: Callee): Promise<void> =>
+      pipeStream(callee, { path, timeoutMs: endsAt - clock.now(), metadata }, client, () => {
+        hasStarted = true;
+      }).catch((error: unknown) => {
+        throw isRead ? toReadError(error) : error;
+      });
+    const deadline = Math.min(endsAt, clock.now() + requestTimeoutMs);
+    await this.#runWithinLimit(caller, () =>
+      this.#voters.run({ deadline, isCancelled: () => client.signal.aborted, attempt, mayRepeat: () => !hasStarted }),
+    );
+  }
+
+  /** Reads the users register linearizably, through a voter. */
+  readUsers(deadline: number): Promise<Current | undefined> {
+    return this.#voters.readUsers(deadline);
+  }
+
+  /** Rejects new calls and cancels those that block. The others continue. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const call of this.#blocking) call.cancel();
+  }
+
+  /** Like {@link drain}, and stops the heartbeats and the registration. */
+  stop(): void {
+    this.drain();
+    this.registration.stop();
+    this.#voters.stop();
+  }
+
+  /** Closes all connections immediately. */
+  close(): void {
+    this.stop();
+    this.#voters.stop(true);
+  }
+
+  #metadataFor(caller: Caller): Metadata {
+    return proxyMetadata(this.#node.access(), caller);
+  }
+
+  async #runWithinLimit<Result>(caller: Caller, run: () => Promise<Result>): Promise<Result> {
+    // A call takes at most one hop, so nodes that disagree about their roles cannot pass it around.
+    if (caller instanceof ProxiedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
+    if (this.#isDraining) throw new ServiceError("DRAINING", `${this.#node.name} is shutting down`);
+    if (this.#pending >= proxiedCallsMax) {
+      const message = `${this.#node.name} is already relaying ${proxiedCallsMax} calls; send fewer at a time`;
+      throw new ServiceError("OVERLOADED", message, { limit: String(proxiedCallsMax) });
+    }
+    this.calls++;
+    this.#pending++;
+    try {
+      return await run();
+    } finally {
+      this.#pending--;
+    }
+  }
+}
+
+/**
+ * Converts an unknown outcome to a retryable error. A read without a response has changed nothing, so it may move to
+ * another voter.
+ */
+function toReadError(error: unknown): unknown {
+  const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
+  return isLost ? new ServiceError("NO_QUORUM", error.message) : error;
+}
+
+function throwReadError(error: unknown): never {
+  throw toReadError(error);
+}
+
+/**
+ * Returns the trace headers as metadata, without invalid values. A client chooses these values, and HTTP/2 accepts only
+ * printable ASCII.
+ */
+function traceMetadata(headers: Partial<TraceHeaders>): Metadata | undefined {
+  if (headers.traceparent === undefined) return undefined;
+  const entries = (["traceparent", "tracestate"] as const).map((key) => [key, [headers[key] ?? []].flat().join(",")]);
+  return Object.fromEntries(entries.filter(([, value = ""]) => /^[!-~][ -~]{0,510}[!-~]$/.test(value))) as Metadata;
+}

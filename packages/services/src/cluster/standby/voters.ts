@@ -1,0 +1,232 @@
+import type { Member } from "@quorate/membership";
+import { type HeartbeatRequest, type HeartbeatResponseReceived, services } from "@quorate/protos/codecs";
+import type { Current } from "@quorate/replica";
+import type { Access } from "../../auth/access.ts";
+import type { BaseContext } from "../../base/context.ts";
+import { ServiceError } from "../../base/error.ts";
+import { decodeDirectory } from "../directory/content.ts";
+import type { Directory } from "../directory/directory.ts";
+import type { ClusterView, LocalRole } from "../directory/local-role.ts";
+import { ownMetadata } from "./identity.ts";
+import type { Connect } from "./port.ts";
+import { type Callee, callUnary } from "./unary.ts";
+import { fromWireView, viewOf } from "./view.ts";
+import { type ConnectionOwner, VoterConnection } from "./voter-connection.ts";
+
+/** The pause before a call goes to a voter that has already rejected it. */
+const pauseMs = 50;
+
+/** The error reasons that mean that a voter is not serving. */
+const unavailable: ReadonlySet<string> = new Set(["NOT_READY", "NO_QUORUM", "DRAINING", "NOT_A_MEMBER"]);
+
+/** The dependencies of a node that proxies calls. */
+export interface ProxyContext extends BaseContext {
+  readonly access: () => Access;
+  readonly role: LocalRole;
+  readonly directory: Directory;
+  readonly connect: Connect;
+}
+
+/** A call that may go to several voters in turn. */
+export interface RetryableCall<Result> {
+  readonly deadline: number;
+  /** Whether the caller has stopped waiting. */
+  isCancelled(): boolean;
+  /** Calls one voter. Rejects with a ServiceError. */
+  attempt(callee: Callee): Promise<Result>;
+  /** Whether the call may be repeated at all; true by default. */
+  mayRepeat?(): boolean;
+}
+
+/** Follows the voters of the cluster as they change, and chooses the one that receives a call. */
+export class Voters {
+  /** Called when the directory needs this node's registration, or no voter responds. */
+  onUnregistered: () => void = () => {};
+  readonly #node: ProxyContext;
+  readonly #owner: ConnectionOwner;
+  /** By store and URL. */
+  readonly #connections = new Map<string, VoterConnection>();
+  /** Calls stay with one voter while it serves, which keeps its promises and list snapshots usable. */
+  #current: VoterConnection | undefined;
+  readonly #waiters = new Set<() => void>();
+  #users: Current | undefined;
+  #isStopped = false;
+
+  constructor(node: ProxyContext) {
+    this.#node = node;
+    this.#owner = {
+      ...node,
+      heartbeat: () => ({ request: this.#buildHeartbeat(), metadata: ownMetadata(node.access()) }),
+      onHeartbeatResponse: (response) => this.#handleHeartbeatResponse(response),
+      onFailure: ({ reason }) => void (reason === "UNAUTHENTICATED" && this.onUnregistered()),
+      onChange: () => {
+        this.follow();
+        if (!this.isConnected) this.onUnregistered();
+        this.#wake();
+      },
+    };
+    node.role.onChange(() => {
+      this.follow();
+      this.#wake();
+    });
+  }
+
+  /** Whether any voter responds, with or without a quorum. */
+  get isConnected(): boolean {
+    return [...this.#connections.values()].some((voter) => voter.callee !== undefined);
+  }
+
+  /**
+   * Adopts `received` or the local configuration if it is newer, and connects to its voters while this node proxies.
+   */
+  follow(received?: ClusterView): void {
+    const { role, replica } = this.#node;
+    const { cluster, configuration, store, stage } = replica().status();
+    const isMember = stage.kind === "member" && cluster !== undefined && configuration !== undefined;
+    if (received !== undefined) role.learn(received);
+    if (isMember && role.relays) role.learn(viewOf(cluster, configuration));
+    const { members = [], joining = [] } = (role.relays && !this.#isStopped ? role.view : undefined) ?? {};
+    const voters = [...members, ...joining].filter((member) => member.role !== "witness" && member.store !== store);
+    const wanted = new Map(voters.map((member) => [`${member.store} ${member.address}`, member]));
+    for (const [key, voter] of this.#connections) {
+      if (wanted.has(key) || this.#isStopped) continue;
+      voter.close();
+      this.#connections.delete(key);
+    }
+    for (const [key, member] of wanted) {
+      if (!this.#connections.has(key)) this.#connections.set(key, new VoterConnection(this.#owner, member));
+    }
+  }
+
+  /**
+   * Runs a call on one voter after another, until one does not reject it or the deadline passes. A call whose outcome is
+   * unknown is never repeated (G2, R16).
+   */
+  async run<Result>(call: RetryableCall<Result>): Promise<Result> {
+    const { clock, name, role } = this.#node;
+    const tried = new Set<VoterConnection>();
+    let last: ServiceError | undefined;
+    while (clock.now() < call.deadline && !call.isCancelled()) {
+      if (this.#isStopped) throw new ServiceError("DRAINING", `${name} is shutting down`);
+      if (!role.relays) throw new ServiceError("NOT_READY", `the role of ${name} has just changed; retry the request`);
+      const voter = this.#chooseVoter(tried);
+      const callee = voter?.callee;
+      if (voter === undefined || callee === undefined) {
+        if (last?.reason === "MACHINE_OUTDATED") break;
+        tried.clear();
+        await this.#pause(Math.min(last === undefined ? call.deadline : clock.now() + pauseMs, call.deadline));
+        continue;
+      }
+      tried.add(voter);
+      try {
+        return await call.attempt(callee);
+      } catch (error) {
+        if (!(error instanceof ServiceError) || call.isCancelled()) throw error;
+        if (unavailable.has(error.reason)) voter.isServing = false;
+        if (!canRetryElsewhere(error) || call.mayRepeat?.() === false) throw this.#translateVoterError(error);
+        last = error;
+      }
+    }
+    if (last !== undefined) throw this.#translateVoterError(last);
+    const names = (role.view?.members ?? []).filter(isVoter).map(({ node }) => node);
+    if (names.length === 0) throw new ServiceError("NOT_READY", `${name} has not registered with a cluster yet`);
+    throw new ServiceError("NO_QUORUM", `${name} cannot reach any of the voters ${names.join(", ")}`);
+  }
+
+  /** Reads the users register linearizably, through a voter. */
+  async readUsers(deadline: number): Promise<Current | undefined> {
+    const { clock, access } = this.#node;
+    const attempt = async (callee: Callee): Promise<void> => {
+      const request = { ...this.#buildHeartbeat(), readUsers: true, usersVersion: this.#users?.version ?? 0 };
+      const timeoutMs = deadline - clock.now();
+      const { response } = callUnary(callee, services.Standby.Heartbeat, request, timeoutMs, ownMetadata(access()));
+      const heartbeatResponse = await response.catch((error: ServiceError) => {
+        throw new ServiceError(error.reason === "NO_QUORUM" ? "NO_QUORUM" : "NOT_READY", error.message);
+      });
+      if (!this.#handleHeartbeatResponse(heartbeatResponse))
+        throw new ServiceError("NOT_READY", `${callee.name} does not recognize this node`);
+      const { users } = heartbeatResponse;
+      if (users === null || Number(users.version) <= (this.#users?.version ?? 0)) return;
+      this.#users = { payload: users.payload, version: Number(users.version), revision: "" };
+    };
+    await this.run({ deadline, isCancelled: () => false, attempt });
+    return this.#users;
+  }
+
+  /** Rejects new calls. Those in progress continue, unless `abortsCalls` is set. */
+  stop(abortsCalls = false): void {
+    this.#isStopped = true;
+    for (const voter of this.#connections.values()) voter.close(abortsCalls);
+    this.#wake();
+  }
+
+  /**
+   * Rewrites a voter's error, so that the client does not conclude that this node is stopping or has left the cluster.
+   */
+  #translateVoterError(error: ServiceError): ServiceError {
+    if (error.reason !== "DRAINING" && error.reason !== "NOT_A_MEMBER") return error;
+    return new ServiceError("NOT_READY", error.message, error.metadata, error.outcome);
+  }
+
+  #buildHeartbeat(): HeartbeatRequest {
+    const { replica, access, directory } = this.#node;
+    return { storeId: replica().status().store, token: access().pass ?? "", directoryVersion: directory.version };
+  }
+
+  #handleHeartbeatResponse({ view, directory: copy, registered }: HeartbeatResponseReceived): boolean {
+    const { role, directory } = this.#node;
+    if (view === null || view.clusterId !== role.view?.cluster) return false;
+    this.follow(fromWireView(view));
+    if (copy !== null && copy.payload.length > 0) {
+      directory.learn(decodeDirectory(copy.payload, view.clusterId), Number(copy.version));
+    }
+    if (!registered) this.onUnregistered();
+    return copy !== null;
+  }
+
+  /**
+   * Chooses a voter, preferring one that is serving and in this node's zone. One without a quorum can still serve a
+   * status request.
+   */
+  #chooseVoter(tried: ReadonlySet<VoterConnection>): VoterConnection | undefined {
+    const isUsable = (voter: VoterConnection): boolean => !tried.has(voter) && voter.callee !== undefined;
+    const current = this.#current;
+    if (current?.isServing === true && isUsable(current)) return current;
+    const { random, role, directory } = this.#node;
+    const usable = [...this.#connections.values()].filter(isUsable);
+    const serving = usable.filter((voter) => voter.isServing);
+    const near = serving.filter(
+      ({ member }) => role.zone !== undefined && directory.zoneOf(member.store) === role.zone,
+    );
+    const best = [near, serving, usable].find((connections) => connections.length > 0);
+    this.#current = best?.[random.uint32() % best.length];
+    return this.#current;
+  }
+
+  /** Resolves at `until`, or after the next heartbeat. */
+  #pause(until: number): Promise<void> {
+    const { clock } = this.#node;
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        cancelTimer();
+        this.#waiters.delete(wake);
+        resolve();
+      };
+      const cancelTimer = clock.after(Math.max(1, until - clock.now()), wake);
+      this.#waiters.add(wake);
+    });
+  }
+
+  #wake(): void {
+    for (const wake of this.#waiters) wake();
+  }
+}
+
+/** Whether another voter may receive a call that one has rejected. */
+function canRetryElsewhere({ reason, outcome }: ServiceError): boolean {
+  return outcome === "not-applied" && (unavailable.has(reason) || reason === "MACHINE_OUTDATED");
+}
+
+function isVoter({ role }: Member): boolean {
+  return role === undefined;
+}
