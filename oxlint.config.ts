@@ -1,5 +1,5 @@
 import type { OxlintConfig, OxlintOverride } from "oxlint";
-import { type Folder, folders, testImports } from "./tools/layout.ts";
+import { type Folder, commonImports, folders, testImports } from "./tools/layout.ts";
 
 /** Patterns in which every import is forbidden except relative ones and the given packages. */
 function forbidAllExcept(names: readonly string[]): string[] {
@@ -17,8 +17,15 @@ function higherLayerPattern(
   depth: number,
 ): { readonly regex: string; readonly message: string } {
   const index = layers.indexOf(layer);
+  const higher = layers.slice(index + 1);
+  const [parent, child] = layer.split("/");
+  const siblings = higher.flatMap((each) => (each.startsWith(`${parent}/`) ? each.split("/").slice(1) : []));
+  const outside = (levels: number, names: readonly string[]) =>
+    `(\\.\\./){${levels}}((${names.join("|") || "-"})/|[^/]+$)`;
+  const patterns =
+    child === undefined ? [outside(depth + 1, higher)] : [outside(depth + 1, siblings), outside(depth + 2, higher)];
   return {
-    regex: `^(\\.\\./){${depth + 1}}((${layers.slice(index + 1).join("|") || "-"})/|[^/]+$)`,
+    regex: `^(${patterns.join("|")})`,
     message: `${layer} may import only the layers below it: ${layers.slice(0, index).join(", ") || "none"}.`,
   };
 }
@@ -34,7 +41,7 @@ function importRule(
 ): NonNullable<OxlintOverride["rules"]> {
   const types = folder.importsTypes ?? [];
   const limited = Object.entries(folder.importsOnly ?? {}).filter(() => !more.includes("node:*"));
-  const allowed = [...folder.imports, ...types, ...limited.map(([name]) => name), ...more];
+  const allowed = [...commonImports, ...folder.imports, ...types, ...limited.map(([name]) => name), ...more];
   const message = `${folder.path} may import only its own files${allowed.map((name) => `, ${name}`).join("")}.`;
   return {
     "eslint/no-restricted-imports": [
@@ -82,7 +89,8 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
     files: [`${folder.path}/**/*.{ts,tsx}`],
     rules: { ...importRule(folder, []), ...(folder.pure ? purity : {}) },
   },
-  ...(folder.layers ?? []).flatMap((layer) =>
+  // A later override wins, so a layer must come before its subfolders.
+  ...(folder.layers ?? []).toReversed().flatMap((layer) =>
     Array.from({ length: depthMax + 1 }, (_, depth) => ({
       files: [`${folder.path}/src/${layer}/${"*/".repeat(depth)}*.ts`],
       rules: importRule(folder, [], higherLayerPattern(folder, layer, depth)),

@@ -218,6 +218,9 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../../packages/machine
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../../packages/primitives
       '@quorate/protos':
         specifier: workspace:*
         version: link:../../protos
@@ -242,6 +245,9 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../../packages/machine
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../../packages/primitives
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -288,6 +294,9 @@ importers:
       '@quorate/membership':
         specifier: workspace:*
         version: link:../../packages/membership
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../../packages/primitives
       '@quorate/protos':
         specifier: workspace:*
         version: link:../../protos
@@ -376,6 +385,9 @@ importers:
       '@quorate/linearizability':
         specifier: workspace:*
         version: link:../../packages/linearizability
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../../packages/primitives
       '@quorate/simulator':
         specifier: workspace:*
         version: link:../../packages/simulator
@@ -437,6 +449,9 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../machine
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/protos':
         specifier: workspace:*
         version: link:../../protos
@@ -458,6 +473,9 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../machine
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
     devDependencies:
       zod:
         specifier: 'catalog:'
@@ -474,15 +492,23 @@ importers:
 
   packages/membership:
     dependencies:
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/synod':
         specifier: workspace:*
         version: link:../synod
+
+  packages/primitives: {}
 
   packages/replica:
     dependencies:
       '@quorate/membership':
         specifier: workspace:*
         version: link:../membership
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/synod':
         specifier: workspace:*
         version: link:../synod
@@ -498,6 +524,9 @@ importers:
       '@quorate/membership':
         specifier: workspace:*
         version: link:../membership
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/protos':
         specifier: workspace:*
         version: link:../../protos
@@ -526,6 +555,9 @@ importers:
       '@quorate/membership':
         specifier: workspace:*
         version: link:../membership
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/replica':
         specifier: workspace:*
         version: link:../replica
@@ -535,6 +567,9 @@ importers:
 
   packages/store-level:
     dependencies:
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/replica':
         specifier: workspace:*
         version: link:../replica
@@ -552,6 +587,9 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../machine
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/replica':
         specifier: workspace:*
         version: link:../replica
@@ -571,6 +609,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
       '@quorate/protos':
         specifier: workspace:*
         version: link:../../protos
@@ -628,6 +669,9 @@ importers:
       '@quorate/node':
         specifier: workspace:*
         version: link:../apps/node
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../packages/primitives
       '@quorate/protos':
         specifier: workspace:*
         version: link:../protos
@@ -682,6 +726,9 @@ importers:
       '@changesets/cli':
         specifier: 'catalog:'
         version: 3.0.3
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../packages/primitives
       '@quorate/simulator':
         specifier: workspace:*
         version: link:../packages/simulator

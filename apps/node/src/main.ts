@@ -17,9 +17,9 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
 async function loadForNode(): Promise<typeof Cli> {
   const { listenForSignals } = await import("./start/signals.ts");
   listenForSignals();
-  const { letYoungGrow: setYoungGenerationGrowth, sizeHeap } = await import("./start/memory/heap.ts");
+  const { setYoungGenerationGrowth, sizeHeap } = await import("./start/memory/heap.ts");
   await sizeHeap();
-  letYoungGrow(false);
+  setYoungGenerationGrowth(false);
   return await import("./cli/main.ts");
 }
 

@@ -95,7 +95,17 @@ export {
   stepFailover,
   unreachableMembersOf,
 } from "./failover.ts";
-export { snapshotLevel, levelFields, newestLevel, rolesLevel, transactionsLevel, truncationLevel } from "./level.ts";
+export {
+  type Feature,
+  featureLevels,
+  supports,
+  snapshotLevel,
+  levelFields,
+  newestLevel,
+  rolesLevel,
+  transactionsLevel,
+  truncationLevel,
+} from "./level.ts";
 export { type Plan, type PlanEntry, planChange } from "./plan.ts";
 export { compareByCodePoint } from "./keys.ts";
 export {

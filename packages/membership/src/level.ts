@@ -4,6 +4,47 @@
  */
 export const newestLevel = 5;
 
+/** The first format level of each feature that an older release would reject or misread (R26). */
+export const featureLevels = {
+  /** Consecutive epochs with the same members. */
+  sameMembers: 2,
+  /** Locks and commit records in registers. */
+  transactions: 2,
+  /** Backup snapshots (R25). Older releases would start rounds too early. */
+  snapshots: 3,
+  /** Truncated configuration histories and skipped epochs (T5). Older releases need every entry to catch up. */
+  truncation: 4,
+  /** Members with roles. Older releases would count a witness as a voter (W1). */
+  roles: 4,
+  /** Commit records that store revisions and versions, so that a group can commit several writers (R32). */
+  groupCommit: 4,
+  /** Requests on the peer channel, such as forwarded transactions. */
+  peerChannel: 4,
+  /** Messages, effects and failures in the tag of an instance. */
+  pendingWork: 4,
+  /** Keys with which members authenticate each other. */
+  peerKeys: 4,
+  /** Idempotency records that store rejections and are scoped to a user. */
+  idempotencyRecords: 4,
+  /** A TTL that is stored in the tag of its key. */
+  ttlTags: 4,
+  /** Locks that record their grants and requests. */
+  lockRecords: 4,
+  /** Idempotency digests of the canonical form of a request. */
+  canonicalDigests: 5,
+  /** Leases that end in several transactions. */
+  leaseEndInParts: 5,
+  /** Lease and lock registers that are exempt from `--max-value-bytes`. */
+  internalValueLimit: 5,
+} as const;
+
+export type Feature = keyof typeof featureLevels;
+
+/** Whether a cluster may use a feature. False if its configuration is not known yet. */
+export function supports(configuration: { readonly level?: number } | undefined, feature: Feature): boolean {
+  return (configuration?.level ?? 1) >= featureLevels[feature];
+}
+
 /**
  * The first format level at which consecutive epochs may have the same members. Release 0.1.0 rejects such an epoch.
  */

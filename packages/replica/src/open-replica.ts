@@ -1,3 +1,4 @@
+import { withDeadline } from "@quorate/primitives";
 import {
   type ChangeResult,
   type ConfigurationEntry,
@@ -31,7 +32,6 @@ import { Bootstrap } from "./bootstrap.ts";
 import { checkQuery, describePage, readPage } from "./inspection.ts";
 import { forwardingCodecOf } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./encoding/keys.ts";
-import { withDeadline } from "./transactions/with-deadline.ts";
 import type { OnKey } from "./transactions/lock-resolver.ts";
 import { transformToChange, unwrapTransformed } from "./transactions/single-key.ts";
 import type {

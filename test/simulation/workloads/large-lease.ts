@@ -74,8 +74,8 @@ export class LargeLeaseWorkload implements Workload {
     const keys = Array.from({ length: this.#sizes.keysPerLease }, (_, index) => padKey(plan, `${prefix}${index}/`));
     for (let batch = 128; keys.length > 0; ) {
       const then = keys.slice(0, batch).map((key) => ({ put: { key, value: "up", lease: lease.id } }));
-      // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
       const isAttached = await this.#withRetries(() =>
+        // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
         this.#holder.client.txn({ then }).then(() => true, rethrowUnlessTooLarge),
       );
       if (isAttached === undefined || lease.signal.aborted) return;

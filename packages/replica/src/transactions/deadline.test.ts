@@ -2,7 +2,6 @@ import { expect, it } from "vitest";
 import { emptyEnvelope } from "../encoding/envelope.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { withDeadline } from "./with-deadline.ts";
 import { Transactions } from "./transactions.ts";
 
 it("a transaction fails at its deadline even if the rounds that release its locks get no response", async () => {
@@ -45,12 +44,4 @@ it("a transaction fails at its deadline even if the rounds that release its lock
   transactions.run(["a", "b"], nothing, 1_000).catch((error: unknown) => (end = error));
   await clock.advance(1_010);
   expect(end).toMatchObject({ outcome: "not-applied" });
-});
-
-it("withDeadline sets no timer for a task without a deadline", async () => {
-  const delays: number[] = [];
-  const clock = { ...createManualClock(), after: (delayMs: number) => (delays.push(delayMs), () => undefined) };
-  const late = () => new Error("late");
-  expect(await withDeadline(clock, Number.POSITIVE_INFINITY, Promise.resolve("done"), late)).toBe("done");
-  expect(delays).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { withDeadline } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
@@ -5,7 +6,6 @@ import type { Clock, Failpoint } from "../api/ports.ts";
 import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
 import type { SecondaryUpdate, Lock, TransactionState, CommitRecord } from "../encoding/transaction-state.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { withDeadline } from "./with-deadline.ts";
 import { removeCommitRecord, abortUnlessCommitted, unlockStep } from "./steps.ts";
 
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */

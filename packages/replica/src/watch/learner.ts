@@ -1,3 +1,4 @@
+import { Semaphore } from "@quorate/primitives";
 import type { ProposerId } from "@quorate/synod";
 import { type Ballot, compareBallots } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
@@ -8,7 +9,6 @@ import type { CurrentConfiguration } from "../membership/current-configuration.t
 import { hasTransactionState, hasStamp } from "../encoding/envelope.ts";
 import { tryDecodeContent } from "./contents.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
-import { Semaphore } from "./semaphore.ts";
 import { PayloadCache } from "./payload-cache.ts";
 import { ProposalCache } from "./proposal-cache.ts";
 import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";

@@ -1,9 +1,9 @@
+import { Semaphore } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { PassRequest } from "../list/page-requests.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { RangeLearner } from "./range-learner.ts";
-import { Semaphore } from "./semaphore.ts";
 import { PayloadCache } from "./payload-cache.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];

@@ -1,3 +1,4 @@
+import type { Semaphore } from "@quorate/primitives";
 import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
@@ -7,7 +8,6 @@ import type { Lister } from "../list/lister.ts";
 import type { PassResult } from "../list/pass.ts";
 import { Wakeup } from "./wakeup.ts";
 import { tryDecodeContent, isLocked } from "./contents.ts";
-import type { Semaphore } from "./semaphore.ts";
 import type { PayloadCache } from "./payload-cache.ts";
 import type { CommitDetector } from "./commit-detector.ts";
 import { isSingleKeyRange } from "./range-index.ts";

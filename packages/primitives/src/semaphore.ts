@@ -20,3 +20,18 @@ export class Semaphore {
     }
   }
 }
+
+/** Runs `task` for each item, at most `limit` at a time. Resolves with the results in the order of the items. */
+export async function mapConcurrently<Item, Result>(
+  items: Iterable<Item>,
+  limit: number,
+  task: (item: Item, index: number) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  const pending = [...items].entries();
+  const work = async (): Promise<void> => {
+    for (const [index, item] of pending) results[index] = await task(item, index);
+  };
+  await Promise.all(Array.from({ length: limit }, work));
+  return results;
+}

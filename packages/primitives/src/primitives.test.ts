@@ -1,0 +1,98 @@
+import { describe, expect, it, vi } from "vitest";
+import {
+  BoundedMap,
+  MultiMap,
+  backoffMs,
+  mapConcurrently,
+  waitForCallback,
+  withDeadline,
+  withJitter,
+  withTimeout,
+} from "./index.ts";
+
+function manualTimers() {
+  const tasks = new Set<() => void>();
+  const after = (_: number, task: () => void) => (tasks.add(task), () => void tasks.delete(task));
+  return { tasks, now: () => 0, after, fire: () => tasks.forEach((task) => task()) };
+}
+
+const never = new Promise<never>(() => {});
+
+describe("backoff", () => {
+  it("doubles the delay up to its limit", () => {
+    expect([0, 1, 2, 3, 5_000].map((retries) => backoffMs(10, retries, 50))).toEqual([10, 20, 40, 50, 50]);
+    expect(backoffMs(0, 5_000)).toBe(0);
+  });
+
+  it("removes at most the given share of a delay as jitter", () => {
+    expect([0, 0.5].map((random) => withJitter(100, 0.5, random))).toEqual([50, 75]);
+  });
+});
+
+describe("BoundedMap", () => {
+  it("evicts the least recently written entry", () => {
+    const map = new BoundedMap<string, number>(2).set("a", 1).set("b", 2).set("a", 3).set("c", 4);
+    expect(Object.fromEntries(map)).toEqual({ a: 3, c: 4 });
+  });
+});
+
+describe("MultiMap", () => {
+  it("removes a key with its last value", () => {
+    const map = new MultiMap<string, number>();
+    for (const value of [1, 2]) map.add("a", value);
+    expect([map.delete("a", 1), map.delete("a", 1), map.size]).toEqual([true, false, 1]);
+    expect([map.delete("a", 2), map.size, map.get("a").size]).toEqual([true, 0, 0]);
+  });
+});
+
+describe("withTimeout and withDeadline", () => {
+  it("cancel the timer when the task settles", async () => {
+    const timers = manualTimers();
+    expect(await withTimeout(timers, 5, Promise.resolve("done"))).toBe("done");
+    expect(timers.tasks.size).toBe(0);
+  });
+
+  it("return the fallback or reject when the time is up", async () => {
+    const timers = manualTimers();
+    const waits = [
+      withTimeout(timers, 5, never, () => "late"),
+      withDeadline(timers, 5, never, () => new Error("late")),
+    ];
+    timers.fire();
+    expect(await Promise.allSettled(waits)).toMatchObject([{ value: "late" }, { reason: { message: "late" } }]);
+  });
+
+  it("set no timer for an infinite deadline", () => {
+    const timers = manualTimers();
+    void withDeadline(timers, Number.POSITIVE_INFINITY, never, () => new Error("late"));
+    expect(timers.tasks.size).toBe(0);
+  });
+});
+
+describe("waitForCallback", () => {
+  it.each([
+    ["the callback is called synchronously", "value"],
+    ["the wait times out", undefined],
+  ])("unsubscribes once and leaves no timer if %s", async (_, value) => {
+    const [timers, unsubscribe] = [manualTimers(), vi.fn<() => void>()];
+    const wait = waitForCallback<string>(timers, 5, (callback) => {
+      if (value !== undefined) callback(value);
+      return unsubscribe;
+    });
+    timers.fire();
+    expect([await wait, unsubscribe.mock.calls.length, timers.tasks.size]).toEqual([value, 1, 0]);
+  });
+});
+
+describe("mapConcurrently", () => {
+  it("runs at most `limit` tasks at a time, and keeps the order of the results", async () => {
+    let [running, runningMax] = [0, 0];
+    const results = await mapConcurrently([3, 1, 2, 0], 2, async (ticks) => {
+      runningMax = Math.max(runningMax, ++running);
+      for (let tick = 0; tick < ticks; tick++) await Promise.resolve();
+      running--;
+      return ticks;
+    });
+    expect([results, runningMax]).toEqual([[3, 1, 2, 0], 2]);
+  });
+});
