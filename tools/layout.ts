@@ -110,6 +110,7 @@ const libraries: readonly Folder[] = [
       "auth",
       "kv",
       "leases",
+      "locks",
       "actors/transitions",
       "actors/failures",
       "actors/alarms",

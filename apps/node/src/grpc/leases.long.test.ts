@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { endLease } from "@quorate/services/leases/lease";
-import { acquireLock, readHolder } from "@quorate/services/leases/lock";
+import { acquireLock, readHolder } from "@quorate/services/locks/lock";
 import { createGrpcServer } from "./server.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 

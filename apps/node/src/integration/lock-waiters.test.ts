@@ -5,8 +5,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers } from "./interfaces.test-support.ts";
 import { encodeContent, parseLock } from "@quorate/services/leases/content";
 import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/leases/lease";
-import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/leases/lock";
-import { lockChange } from "@quorate/services/leases/queue";
+import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/locks/lock";
+import { lockChange } from "@quorate/services/locks/queue";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
 const name = "job";

@@ -32,15 +32,16 @@ import { failurePrefix } from "../actors/failures/failure-id.ts";
 import { FailureIndex } from "../actors/failures/failure-index.ts";
 import { runForwardedTxn } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
-import { lockCommands } from "../leases/commands.ts";
+import { lockCommands } from "../locks/commands.ts";
 import { leasePrefix, timePrefix } from "../leases/content.ts";
 import { deleteExpired } from "../leases/delete-expired.ts";
 import { createExpiryRanker } from "../leases/expiry-rank.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
 import { rankOf } from "../leases/lease.ts";
-import { type LockFollowers, notifyLockFollowers } from "../leases/lock-events.ts";
-import { LockMaintenance } from "../leases/lock-maintenance.ts";
-import { LockWaiters } from "../leases/lock-waiters.ts";
+import { listLocksOfLease } from "../locks/list.ts";
+import { type LockFollowers, notifyLockFollowers } from "../locks/lock-events.ts";
+import { LockMaintenance } from "../locks/lock-maintenance.ts";
+import { LockWaiters } from "../locks/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { deleteStateCommands } from "../actors/instances/delete-state.ts";
 import { MessageDispatcher, isDeliveryRequest } from "../actors/messages/dispatcher.ts";
@@ -163,6 +164,7 @@ export function createServices(options: ServicesOptions): Services {
     watchers,
     ...followers,
     ...locks,
+    listLocks: listLocksOfLease,
     health,
     version: options.version ?? "0.0.0",
     insecure: options.insecure ?? false,

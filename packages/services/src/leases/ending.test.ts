@@ -4,7 +4,7 @@ import type { RequestContext } from "../assembly/services.ts";
 import { VirtualCluster, type VirtualClusterOptions } from "../testing/virtual-cluster.test-support.ts";
 import { encodeContent, leasePrefix } from "./content.ts";
 import { grantLease, renewLease, revokeLease, readLeaseStatus } from "./lease.ts";
-import { acquireLock, readHolder } from "./lock.ts";
+import { acquireLock, readHolder } from "../locks/lock.ts";
 import { putWithLease } from "./put.ts";
 
 const mebibyte = 1024 * 1024;

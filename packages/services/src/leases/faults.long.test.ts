@@ -4,7 +4,7 @@ import { z } from "zod";
 import { execute, readState } from "../actors/instances/execute.ts";
 import { transact } from "../txn/txn.ts";
 import { grantLease, readLease, renewLease } from "./lease.ts";
-import { acquireLock, acquireOrLeave, releaseLock } from "./lock.ts";
+import { acquireLock, acquireOrLeave, releaseLock } from "../locks/lock.ts";
 import { putWithLease } from "./put.ts";
 import { type ClientEnvironment, runWithFaults } from "./faults.test-support.ts";
 

@@ -1,23 +1,26 @@
-import { type Listing, keyAfter, withPrefix } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission, type AuthContext } from "../auth/context.ts";
 import { type Rights, type Span, coversPrefix } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";
-import { type Lease, belongsToGrant, parseLock, lockPrefix } from "./content.ts";
+import { keyPrefix } from "../kv/list.ts";
+import type { Lease } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
 import type { LeaseExpiry } from "./expiry.ts";
-import { readFullQueue } from "./lock-pages.ts";
-import type { LockWaiters } from "./lock-waiters.ts";
 
 // Authorization of leases (R27).
 
-/** The dependencies of leases and locks. */
+/** The dependencies of leases. */
 export interface LeaseContext extends KvContext, AuthContext {
   readonly leaseExpiry: LeaseExpiry;
-  readonly lockWaiters: LockWaiters;
+  /** Yields the locks of a lease within a span. It is injected because locks are built on leases. */
+  readonly listLocks: (
+    node: LeaseContext,
+    id: string,
+    lease: Lease,
+    span: Span,
+    deadline: number,
+  ) => AsyncIterable<string>;
 }
-
-const keyPrefix = "kv/";
 
 /** The owner of a lease that the caller is granted; undefined while authentication is disabled. */
 export function ownerFor({ access, caller }: LeaseContext): string | undefined {
@@ -74,7 +77,7 @@ export async function checkLockPermissions(
   const rights = node.caller.rights;
   for (const span of lease.lockSpans ?? []) {
     if (rights !== undefined && isWritable(rights, span)) continue;
-    for await (const name of listLocksOfLease(node, id, lease, span, deadline)) {
+    for await (const name of node.listLocks(node, id, lease, span, deadline)) {
       requirePermission(node, "lease keep-alive", keyPermission("write", name));
     }
   }
@@ -82,28 +85,6 @@ export async function checkLockPermissions(
 
 function isWritable(rights: Rights, { on, isPrefix }: Span): boolean {
   return isPrefix ? coversPrefix(rights.within("write", on), on) : rights.allows("write", on);
-}
-
-/** Yields the names of the locks within a span that the lease holds or waits for. */
-async function* listLocksOfLease(
-  node: LeaseContext,
-  id: string,
-  lease: Lease,
-  span: Span,
-  deadline: number,
-): AsyncGenerator<string> {
-  const first = lockPrefix + span.on.slice(keyPrefix.length);
-  const end = span.isPrefix ? withPrefix(first).end : keyAfter(first);
-  for (let from: string | undefined = first; from !== undefined; ) {
-    const query = { from, end, entriesMax: 1_000, bytesMax: 1024 * 1024, keysOnly: false };
-    const page: Listing = await node.replica().list(query, deadline);
-    for (const { key, current } of page.entries) {
-      const places = await readFullQueue(node.replica(), key, parseLock(current), deadline);
-      const hasEntry = places.some((entry) => entry.lease === id && belongsToGrant(entry, lease));
-      if (hasEntry) yield key.slice(lockPrefix.length);
-    }
-    from = page.next === undefined ? undefined : keyAfter(page.next);
-  }
 }
 
 function auditedDenialError({ access, caller }: LeaseContext, call: string, id: string, message: string): ServiceError {

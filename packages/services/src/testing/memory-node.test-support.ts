@@ -16,7 +16,7 @@ import { Directory } from "../cluster/directory/directory.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
-import { notifyLockFollowers } from "../leases/lock-events.ts";
+import { notifyLockFollowers } from "../locks/lock-events.ts";
 import { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
 import { realClock, realRandom, silentLog } from "./platform.test-support.ts";
 

@@ -10,7 +10,7 @@ import {
   readHolder,
   releaseLock,
   resumeLock,
-} from "../../leases/lock.ts";
+} from "../../locks/lock.ts";
 import { isRestricted } from "../../leases/permissions.ts";
 import { warnAboutIgnoredInput } from "../ignored-input.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";

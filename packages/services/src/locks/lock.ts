@@ -2,7 +2,14 @@ import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Lease, type Lock, encodeWithoutRenewal, belongsToGrant, parseLease, lockPrefix } from "./content.ts";
+import {
+  type Lease,
+  type Lock,
+  encodeWithoutRenewal,
+  belongsToGrant,
+  parseLease,
+  lockPrefix,
+} from "../leases/content.ts";
 import {
   allMembersRecordGrants,
   leaseNotFoundError,
@@ -10,13 +17,18 @@ import {
   registerOfLease,
   renewLease,
   shortId,
-} from "./lease.ts";
+} from "../leases/lease.ts";
 import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep, stepDeadline } from "./lock-register.ts";
-import type { Wait } from "./lock-waiters.ts";
-import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "./permissions.ts";
+import type { LockWaiters, Wait } from "./lock-waiters.ts";
+import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "../leases/permissions.ts";
 import { countEntriesAhead, fencingTokensOf, queueLength } from "./queue-pages.ts";
 import { type Party, type QueuePosition, waitersMax } from "./queue.ts";
-import { registerBytesMax } from "./register-limit.ts";
+import { registerBytesMax } from "../leases/register-limit.ts";
+
+/** The dependencies of locks. */
+export interface LockContext extends LeaseContext {
+  readonly lockWaiters: LockWaiters;
+}
 
 const nameBytesMax = 512;
 const valueBytesMax = 4_096;
@@ -35,7 +47,7 @@ export interface Acquisition extends LockRequest {
  * wait longer. If the call that created the queue entry is cancelled, the entry is removed.
  */
 export async function acquireLock(
-  node: LeaseContext,
+  node: LockContext,
   acquisition: Acquisition,
   until: number,
   cancelled?: AbortSignal,
@@ -61,7 +73,7 @@ export async function acquireLock(
  * its claim, so the entry needs no other.
  */
 export async function resumeLock(
-  node: LeaseContext,
+  node: LockContext,
   acquisition: Acquisition & { readonly fence: number },
   until: number,
   cancelled?: AbortSignal,
@@ -90,7 +102,7 @@ export interface Connection {
  * with the fencing token, or leaves the queue and throws.
  */
 export async function acquireOrLeave(
-  node: LeaseContext,
+  node: LockContext,
   acquisition: Acquisition,
   waitMs: number,
   { ended, isClosed }: Connection,
@@ -134,7 +146,7 @@ export function checkLock({ name, value }: Pick<Acquisition, "name" | "value">):
   checkSize("value", value, valueBytesMax);
 }
 
-async function validateClaim(node: LeaseContext, acquisition: Acquisition): Promise<Claim> {
+async function validateClaim(node: LockContext, acquisition: Acquisition): Promise<Claim> {
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
   checkSize("by", by, byBytesMax);
@@ -146,7 +158,7 @@ async function validateClaim(node: LeaseContext, acquisition: Acquisition): Prom
 }
 
 /** Records the permission that later keep-alives of the lease must still have. */
-async function recordLockPermission(node: LeaseContext, id: string, name: string): Promise<void> {
+async function recordLockPermission(node: LockContext, id: string, name: string): Promise<void> {
   await node.replica().change(
     registerOfLease(id),
     (current) => {
@@ -161,7 +173,7 @@ async function recordLockPermission(node: LeaseContext, id: string, name: string
   );
 }
 
-async function joinQueue(node: LeaseContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
+async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
   const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
   // The rest of the register's capacity is reserved for the page index and for claims on existing entries.
@@ -179,7 +191,7 @@ async function joinQueue(node: LeaseContext, claim: Claim, keepsPlace: boolean):
 
 /** Waits until the entry is first in the queue, `until` has passed or the signal fires. */
 async function waitUnlessHolder(
-  node: LeaseContext,
+  node: LockContext,
   claim: Claim,
   position: QueuePosition,
   until: number,
@@ -189,7 +201,7 @@ async function waitUnlessHolder(
 }
 
 async function awaitTurn(
-  node: LeaseContext,
+  node: LockContext,
   { register, lease, by, granted }: Claim,
   wait: Wait & { readonly fence: number },
 ): Promise<QueuePosition> {
@@ -207,18 +219,18 @@ async function awaitTurn(
   );
 }
 
-function waitForLock(node: LeaseContext, register: string, wait: Wait): Promise<Lock> {
+function waitForLock(node: LockContext, register: string, wait: Wait): Promise<Lock> {
   return node.lockWaiters.wait(register, wait, () => readLiveLock(node, register));
 }
 
 /** Withdraws a request from its queue entry. If this fails, the entry ends with its lease. */
-async function withdraw(node: LeaseContext, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
+async function withdraw(node: LockContext, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
   await applyLockStep(node, register, ["withdraw", { lease, by, request, isFinal }]).catch(() => undefined);
 }
 
 /** Releases a lock or leaves its queue. Resolves with whether the caller had an entry. */
 export async function releaseLock(
-  node: LeaseContext,
+  node: LockContext,
   { name, lease, by, fence }: LockRequest & { readonly fence?: number | undefined },
 ): Promise<boolean> {
   registerOfLease(lease);
@@ -239,7 +251,7 @@ export interface Holder {
 
 /** Returns the holder of a lock. While its fencing token equals `otherThan`, waits for a change until `until`. */
 export async function readHolder(
-  node: LeaseContext,
+  node: LockContext,
   { name, otherThan }: { readonly name: string; readonly otherThan: number | undefined },
   until: number,
   cancelled?: AbortSignal,

@@ -1,5 +1,5 @@
 import type { Current } from "@quorate/replica";
-import { type Lock, type QueueEntry, parseLock } from "./content.ts";
+import { type Lock, type QueueEntry, parseLock } from "../leases/content.ts";
 
 // The JSON of a lock, memoized. When hundreds of waiters arrive at once, one round applies their steps in sequence, and each
 // would otherwise parse and serialize the whole queue.

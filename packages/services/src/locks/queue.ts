@@ -1,5 +1,5 @@
 import type { Change, Decision } from "@quorate/replica";
-import { type Lease, type Lock, type QueueEntry, belongsToGrant } from "./content.ts";
+import { type Lease, type Lock, type QueueEntry, belongsToGrant } from "../leases/content.ts";
 import { encodedSizeOf, decodeLock, encodeLock } from "./queue-encoding.ts";
 import {
   type Pages,

@@ -1,7 +1,7 @@
 import { withPrefix } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { type ClientEnvironment, runWithFaults } from "./faults.test-support.ts";
-import { grantLease } from "./lease.ts";
+import { type ClientEnvironment, runWithFaults } from "../leases/faults.test-support.ts";
+import { grantLease } from "../leases/lease.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 
 const firstSeed = Number(process.env["STORM_FROM"] ?? 1);

@@ -1,12 +1,12 @@
 import type { Clock } from "@quorate/replica";
 import { Scheduler } from "../base/scheduler.ts";
-import type { Lock } from "./content.ts";
-import { raiseTokenFloor } from "./fencing-tokens.ts";
-import { allMembersRecordGrants, rankOf, shortId } from "./lease.ts";
+import type { Lock } from "../leases/content.ts";
+import { raiseTokenFloor } from "../leases/fencing-tokens.ts";
+import { allMembersRecordGrants, rankOf, shortId } from "../leases/lease.ts";
 import { HolderIndex } from "./lock-holders.ts";
 import { deletePage, pagePrefix, readPage, writePage } from "./lock-pages.ts";
 import { readLiveLock, readLock, applyLockStep, stepDeadline } from "./lock-register.ts";
-import type { LeaseContext } from "./permissions.ts";
+import type { LeaseContext } from "../leases/permissions.ts";
 import { needsPaging, shiftTokens, splitIntoPages } from "./queue-pages.ts";
 
 /**

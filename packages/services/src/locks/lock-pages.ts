@@ -1,6 +1,6 @@
 import type { Replica } from "@quorate/replica";
 import { decodeJson, encodeJson } from "../base/commands.ts";
-import { type Lock, type QueueEntry, parseLock, timePrefix } from "./content.ts";
+import { type Lock, type QueueEntry, parseLock, timePrefix } from "../leases/content.ts";
 import { type Pages, withPagesLoaded } from "./queue-pages.ts";
 
 // The registers that hold the pages of long wait queues. A page is written before its lock lists it, is never modified, and

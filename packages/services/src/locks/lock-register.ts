@@ -1,9 +1,9 @@
 import { lockCommand } from "./commands.ts";
-import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "./content.ts";
-import { readTokenFloor } from "./fencing-tokens.ts";
-import { readLease, shortId } from "./lease.ts";
+import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "../leases/content.ts";
+import { readTokenFloor } from "../leases/fencing-tokens.ts";
+import { readLease, shortId } from "../leases/lease.ts";
 import { readFullQueue, readPages } from "./lock-pages.ts";
-import type { LeaseContext } from "./permissions.ts";
+import type { LeaseContext } from "../leases/permissions.ts";
 import type { Pages } from "./queue-pages.ts";
 import { type EnterRequest, type LockStep, type LockStepResult, type QueuePosition, lockChange } from "./queue.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { encodeContent } from "./content.ts";
+import { encodeContent } from "../leases/content.ts";
 import { decodeLock, encodeLock } from "./queue-encoding.ts";
 
 it("decodeLock reuses the last encoded lock for an equal payload, and parses any other", () => {

@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import type { Lock, QueueEntry } from "./content.ts";
+import type { Lock, QueueEntry } from "../leases/content.ts";
 import { HolderIndex } from "./lock-holders.ts";
 import { fencingTokensOf } from "./queue-pages.ts";
 

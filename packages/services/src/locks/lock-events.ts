@@ -1,5 +1,5 @@
 import type { Current } from "@quorate/replica";
-import { leasePrefix, parseLock, lockPrefix } from "./content.ts";
+import { leasePrefix, parseLock, lockPrefix } from "../leases/content.ts";
 import type { LockMaintenance } from "./lock-maintenance.ts";
 import { pagePrefix } from "./lock-pages.ts";
 import type { LockWaiters } from "./lock-waiters.ts";

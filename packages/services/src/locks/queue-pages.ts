@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { Lock, PageIndex, QueueEntry } from "./content.ts";
+import type { Lock, PageIndex, QueueEntry } from "../leases/content.ts";
 import { encodedSizeOf } from "./queue-encoding.ts";
 
 // Every change rewrites the lock's register, so the middle of a long wait queue is moved to immutable pages. The

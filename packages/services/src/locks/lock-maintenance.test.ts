@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "../testing/memory-node.test-support.ts";
-import { lockPrefix } from "./content.ts";
+import { lockPrefix } from "../leases/content.ts";
 import { LockMaintenance } from "./lock-maintenance.ts";
 
 it.each([3, 4])(
