@@ -79,6 +79,11 @@ export class Cluster {
     this.#faults = isOn ? this.#options.plan.faults : noFaults;
   }
 
+  /** @deprecated Use `setFaultsEnabled`. */
+  storm(isOn: boolean): void {
+    this.setFaultsEnabled(isOn);
+  }
+
   node(name: string): SimNode {
     const found = this.nodes.find((node) => node.name === name);
     if (found === undefined) throw new Error(`there is no node ${name}`);

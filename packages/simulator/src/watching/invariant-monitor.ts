@@ -122,6 +122,11 @@ export class InvariantMonitor {
     this.#trace.note("violation", invariant, 0, () => detail);
   }
 
+  /** @deprecated Use `reportViolation`. */
+  accuse(invariant: string, rule: string, detail: string): void {
+    this.reportViolation(invariant, rule, detail);
+  }
+
   #reportIfViolated({ name, rule }: Invariant, problem: string | undefined): void {
     if (problem !== undefined) this.reportViolation(name, rule, problem);
   }

@@ -53,6 +53,11 @@ export class SimNode {
     return seen.some(({ process, durable }) => process !== this.process && durable > this.openedAt);
   }
 
+  /** @deprecated Use `detectsRollback`. */
+  isBetrayedBy(frame: Frame): boolean {
+    return this.detectsRollback(frame);
+  }
+
   get target(): Target {
     return { node: this.name, address: this.address };
   }
