@@ -1,15 +1,25 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { root } from "../workspace.ts";
-import { apiPages } from "./api.ts";
-import { apiFolder } from "./pages.ts";
+import { apiPages, exportReports } from "./api.ts";
+import { declaredStability, entryPoints } from "./entry-points.ts";
+import { reportFolder } from "./pages.ts";
 
-it(`${apiFolder} is up to date`, { timeout: 300_000 }, async () => {
-  const folder = join(root, apiFolder);
-  const committed = new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]));
-  const generated = await apiPages();
-  const names = new Set([...committed.keys(), ...generated.keys()]);
-  const stale = [...names].filter((name) => committed.get(name) !== generated.get(name));
-  expect(stale, "run `npm run reference`").toEqual([]);
+describe("the public surface", { timeout: 300_000 }, () => {
+  it("declares the stability of every entry point", () => {
+    expect([...declaredStability().keys()].toSorted()).toEqual([...entryPoints().values()].toSorted());
+  });
+
+  it("matches the committed lists of exported names", async () => {
+    const folder = join(root, reportFolder);
+    const committed = new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+    expect(await exportReports(), "run `npm run reference`").toEqual(committed);
+  });
+
+  it("has an API reference for the stable entry points only", async () => {
+    const names = [...(await apiPages()).keys()];
+    expect(names).toContain("@quorate.client.md");
+    expect(names).not.toContain("@quorate.replica.md");
+  });
 });

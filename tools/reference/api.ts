@@ -1,31 +1,17 @@
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Application, type TypeDocOptions } from "typedoc";
+import {
+  Application,
+  type DeclarationReflection,
+  type ProjectReflection,
+  ReflectionKind,
+  type TypeDocOptions,
+} from "typedoc";
 import type { PluginOptions } from "typedoc-plugin-markdown";
-import { publishedPackages, root } from "../workspace.ts";
-import { page } from "./markdown.ts";
-
-/** The messages are documented in the `.proto` files, and the visualizer exports only the path of its page. */
-const undocumented = new Set(["@quorate/protos", "@quorate/visualizer"]);
-
-/** The source file of each import specifier of the published packages, such as `@quorate/client/tls`. */
-function entryPoints(): ReadonlyMap<string, string> {
-  return new Map(
-    publishedPackages()
-      .filter(({ manifest }) => !undocumented.has(manifest.name))
-      .flatMap(({ path, manifest }) =>
-        Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
-          const source = (target as Partial<Record<string, string>>)["@quorate/source"];
-          // These subpaths serve only other packages of this repository.
-          const isInternal = ["@quorate/services", "@quorate/testing"].includes(manifest.name) && subpath !== ".";
-          return source === undefined || isInternal
-            ? []
-            : [[join(root, path, source), join(manifest.name, subpath)] as const];
-        }),
-      ),
-  );
-}
+import { root } from "../workspace.ts";
+import { declaredStability, entryPoints } from "./entry-points.ts";
+import { code, page } from "./markdown.ts";
 
 const markdown: PluginOptions = {
   outputFileStrategy: "modules",
@@ -48,9 +34,39 @@ const markdown: PluginOptions = {
   tableColumnSettings: { hideModifiers: true, hideInherited: true, hideOverrides: true, hideSources: true },
 };
 
-/** Runs TypeDoc on the public entry points and returns the pages by file name. */
+/** Returns the API reference of the stable entry points, by file name. */
 export async function apiPages(): Promise<ReadonlyMap<string, string>> {
-  const modules = entryPoints();
+  const stability = declaredStability();
+  const stable = new Map([...entryPoints()].filter(([, specifier]) => stability.get(specifier) === "stable"));
+  return await withTypeDoc(stable, { excludeInternal: true }, async (project, application, out) => {
+    await application.generateOutputs(project);
+    return new Map(readdirSync(out).map((name) => [name, page([readFileSync(join(out, name), "utf8").trimEnd()])]));
+  });
+}
+
+/** Returns a list of the exported names for each entry point, by file name, so that a new export shows in a diff. */
+export async function exportReports(): Promise<ReadonlyMap<string, string>> {
+  return await withTypeDoc(entryPoints(), { excludeExternals: false }, async ({ children = [] }) => {
+    const reports = children.map((module) => {
+      const file = `${module.name.replace("@quorate/", "").replaceAll("/", "-")}.md`;
+      return [file, page([`# ${module.name}`, exportedNames(module).toSorted().join("\n")])] as const;
+    });
+    return new Map(reports);
+  });
+}
+
+function exportedNames({ children = [] }: DeclarationReflection, prefix = ""): readonly string[] {
+  return children.flatMap((child) => {
+    if (child.kindOf(ReflectionKind.Namespace)) return exportedNames(child, `${child.name}.`);
+    return `- ${code(prefix + child.name)}${child.isDeprecated() ? " (deprecated)" : ""}`;
+  });
+}
+
+async function withTypeDoc<Result>(
+  modules: ReadonlyMap<string, string>,
+  overrides: TypeDocOptions,
+  render: (project: ProjectReflection, application: Application, out: string) => Promise<Result>,
+): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-api-"));
   const [out, tsconfig] = [join(folder, "out"), join(folder, "tsconfig.json")];
   const compilerOptions = { composite: false, types: ["node"], typeRoots: [join(root, "node_modules/@types")] };
@@ -70,13 +86,13 @@ export async function apiPages(): Promise<ReadonlyMap<string, string>> {
     groupOrder: ["Functions", "Classes", "Variables", "Interfaces", "*"],
     disableSources: true,
     excludeExternals: true,
-    excludeInternal: true,
     excludeProtected: true,
     // The `types` check does this, with the compiler that builds the packages.
     skipErrorChecking: true,
     logLevel: "Warn",
     validation: { notExported: false },
     ...markdown,
+    ...overrides,
   };
   try {
     writeFileSync(tsconfig, JSON.stringify(project));
@@ -89,8 +105,7 @@ export async function apiPages(): Promise<ReadonlyMap<string, string>> {
     });
     const converted = await application.convert();
     if (converted === undefined) throw new Error("TypeDoc could not read the packages; see the messages above");
-    await application.generateOutputs(converted);
-    return new Map(readdirSync(out).map((name) => [name, page([readFileSync(join(out, name), "utf8").trimEnd()])]));
+    return await render(converted, application, out);
   } finally {
     rmSync(folder, { recursive: true });
   }

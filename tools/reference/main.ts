@@ -1,14 +1,18 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../workspace.ts";
-import { apiPages } from "./api.ts";
-import { apiFolder, pages } from "./pages.ts";
+import { apiPages, exportReports } from "./api.ts";
+import { pages, reportFolder } from "./pages.ts";
 
-// `npm run reference`: writes the generated pages of docs/reference.
+// `npm run reference`: writes the generated pages of docs/reference and the lists of exported names.
 
 for (const [path, render] of Object.entries(pages)) writeFileSync(join(root, path), await render());
 
-const api = await apiPages();
-rmSync(join(root, apiFolder), { recursive: true, force: true });
-mkdirSync(join(root, apiFolder));
-for (const [name, text] of api) writeFileSync(join(root, apiFolder, name), text);
+writeFolder(reportFolder, await exportReports());
+writeFolder("docs/reference/api", await apiPages());
+
+function writeFolder(folder: string, files: ReadonlyMap<string, string>): void {
+  rmSync(join(root, folder), { recursive: true, force: true });
+  mkdirSync(join(root, folder));
+  for (const [name, text] of files) writeFileSync(join(root, folder, name), text);
+}

@@ -10,5 +10,5 @@ export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/metrics.md": metricsPage,
 };
 
-/** The folder of the generated API pages. */
-export const apiFolder = "docs/reference/api";
+/** The folder of the lists of exported names. */
+export const reportFolder = "api";

@@ -126,7 +126,27 @@ export {
   suspendedIn,
   votersIn,
 } from "./roles.ts";
-export * from "./autopilot/index.ts";
+export { attemptOutcomeOf } from "./autopilot/attempts.ts";
+export { decideAutopilot, autopilotRequestOf, voterCountOf } from "./autopilot/decide.ts";
+export {
+  type NodeHealth,
+  type Observation,
+  type SurveyReport,
+  nodeHealthOf,
+  hasReached,
+  recordSurvey,
+  surveyIntervalMs,
+} from "./autopilot/observations.ts";
+export { type Obstacle, findPromotionObstacle } from "./autopilot/placement.ts";
+export type {
+  AutopilotAction,
+  AutopilotAttempt,
+  AutopilotDecision,
+  AutopilotReason,
+  AutopilotSettings,
+  AutopilotView,
+  Candidate,
+} from "./autopilot/types.ts";
 export {
   type Chain,
   type ChainStep,

@@ -1,6 +1,28 @@
 // What @quorate/node needs besides the public API. These exports may change in any release.
 
-export * from "./index.ts";
+export {
+  type RequestContext,
+  type Services,
+  type ServicesOptions,
+  createServices,
+  type Caller,
+  type Credentials,
+  system,
+  withCaller,
+  Logger,
+  type ErrorReason,
+  ServiceError,
+  HostedMachine,
+  Machines,
+  inlineMachines,
+  type Put,
+  type WriteOptions,
+  executeTransition,
+  put,
+  remove,
+  removeState,
+  runTxn,
+} from "./index.ts";
 export * as autopilotOperations from "./api/operations/autopilot.ts";
 export { isSurvey } from "./cluster/autopilot/survey.ts";
 export type { AutopilotStatus } from "./cluster/autopilot/status.ts";

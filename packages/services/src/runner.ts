@@ -1,7 +1,22 @@
 // The jobs that the services give to a machine runner. The sandbox process loads only this entry point.
 
-export * from "./actors/transitions/fingerprint.ts";
-export * from "./actors/transitions/job.ts";
+export { fingerprintOf, rememberSource, Sources, type SourceTexts } from "./actors/transitions/fingerprint.ts";
+export {
+  type MachineFacts,
+  type Step,
+  type Job,
+  type Done,
+  type Checked,
+  type CheckedText,
+  migration,
+  stepOf,
+  checkStepOf,
+  momentOf,
+  operationIdOf,
+  authorOf,
+  serializeCheckResult,
+  describeMachine,
+} from "./actors/transitions/job.ts";
 
 // The names under which earlier releases exported these symbols.
 export {

@@ -26,13 +26,13 @@ export const archive: readonly Mutant[] = [
     breaks: "a key that a committed transaction still locks is restored with its old value",
     rewrites: [
       {
-        file: `${folder}settling.ts`,
+        file: `${folder}backup-resolver.ts`,
         from: "if (write !== undefined)\n      return toBackupEntry(key, write.payload, write.assigned?.version ?? version + 1, write.tag);",
         to: "if (write === transactionState?.lock) return undefined;",
       },
     ],
     killer: byTest(
-      `${folder}settling.test.ts`,
+      `${folder}backup-resolver.test.ts`,
       "applies a committed transaction's writes and deletes to locked keys, and keeps keys that it only read",
     ),
   },

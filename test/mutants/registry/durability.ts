@@ -176,7 +176,10 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/store-level/src/directory-monitor.long.test.ts", "was renamed acknowledges no more"),
+    killer: byTest(
+      "packages/store-level/src/directory-monitor.long.test.ts",
+      "DISPLACED after the directory was renamed",
+    ),
   },
   {
     name: "page-with-gaps",

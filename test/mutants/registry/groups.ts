@@ -73,7 +73,7 @@ export const groups: readonly Mutant[] = [
     breaks: "a secondary lock is proposed before a quorum has promised the ballot of the primary lock",
     rewrites: [
       {
-        file: `${folder}attempt.ts`,
+        file: `${folder}commit-attempt.ts`,
         from: "gate.guard(lockStep(this.#ownLock, false))",
         to: "lockStep(this.#ownLock, false)",
       },
@@ -115,7 +115,7 @@ export const groups: readonly Mutant[] = [
     name: "group-reuses-stale-run",
     rule: "R15, R23",
     breaks: "the result of a slow transform is committed although its keys have changed since it read them",
-    rewrites: [{ file: `${folder}member.ts`, from: "this.keys.every(", to: "[].every(" }],
+    rewrites: [{ file: `${folder}pending-transaction.ts`, from: "this.keys.every(", to: "[].every(" }],
     killer: byTest(tests, "gives a slow transform enough time on its second run, although its keys stay busy"),
   },
   {

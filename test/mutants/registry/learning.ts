@@ -1,8 +1,8 @@
 import { type Mutant, byTest, bySimulator } from "../mutant.ts";
 
 const folder = "packages/replica/src/watch";
-const file = `${folder}/follower.ts`;
-const finder = `${folder}/finder.ts`;
+const file = `${folder}/range-learner.ts`;
+const finder = `${folder}/commit-detector.ts`;
 const watcher = `${folder}/watcher.ts`;
 const host = "packages/replica/src/acceptor/acceptor-host.ts";
 
@@ -21,7 +21,7 @@ export const learning: readonly Mutant[] = [
     breaks: "acceptances reported by a minority before the cluster shrank count as chosen",
     rewrites: [{ file: finder, from: "unresolved.ballot.epoch < since || ", to: "" }],
     killer: byTest(
-      `${folder}/finder.test.ts`,
+      `${folder}/commit-detector.test.ts`,
       "does not count reports from before a membership change toward a quorum",
     ),
   },
@@ -30,7 +30,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "a pass scans members that are not yet reporting their acceptances",
     rewrites: [{ file, from: "runs && ((store: StoreId) => runs.has(store))", to: "undefined" }],
-    killer: byTest(`${folder}/follower.test.ts`, "scans only the members that have acknowledged the subscription"),
+    killer: byTest(`${folder}/range-learner.test.ts`, "scans only the members that have acknowledged the subscription"),
   },
   {
     name: "untold-ballot-forgotten",
@@ -38,7 +38,7 @@ export const learning: readonly Mutant[] = [
     breaks: "a ballot that no quorum has reported is never read",
     rewrites: [{ file: finder, from: "if (dueMs <= now && !isReading)", to: "if (dueMs < 0 && !isReading)" }],
     killer: byTest(
-      `${folder}/finder.test.ts`,
+      `${folder}/commit-detector.test.ts`,
       "reads the key after a timeout if the local store lacks the reported value",
     ),
   },
@@ -48,7 +48,7 @@ export const learning: readonly Mutant[] = [
     breaks: "a ballot missing from one read is assumed never to be chosen",
     rewrites: [{ file: finder, from: "|| (isInDoubt && isSame));", to: "|| isSame);" }],
     killer: byTest(
-      `${folder}/finder.test.ts`,
+      `${folder}/commit-detector.test.ts`,
       "runs a round if a read does not return the reported ballot, which could still be chosen",
     ),
   },
@@ -115,7 +115,7 @@ export const learning: readonly Mutant[] = [
     breaks: "a watcher is reported as up to date before the members were asked",
     rewrites: [{ file, from: "? await this.#waitForCoverAcknowledgement() :", to: "? true :" }],
     killer: byTest(
-      `${folder}/follower.test.ts`,
+      `${folder}/range-learner.test.ts`,
       "grants a progress request once the members have responded and their reports are resolved",
     ),
   },
@@ -131,7 +131,7 @@ export const learning: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      `${folder}/follower.test.ts`,
+      `${folder}/range-learner.test.ts`,
       "grants a progress request once the members have responded and their reports are resolved",
     ),
   },
@@ -173,7 +173,7 @@ export const learning: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      `${folder}/finder.test.ts`,
+      `${folder}/commit-detector.test.ts`,
       "keeps a caller waiting while the key is locked, because the transaction may have committed",
     ),
   },

@@ -17,7 +17,7 @@ export const limits: readonly Mutant[] = [
         to: "3 * recordBytes > bounds.payloadBytesMax",
       },
     ],
-    killer: byTest(endingTest, "loses 1000 keys"),
+    killer: byTest(endingTest, "deletes 1000 keys"),
   },
   {
     name: "large-transaction-unstamped",
@@ -30,7 +30,7 @@ export const limits: readonly Mutant[] = [
         to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
       },
     ],
-    killer: byTest(endingTest, "loses 600 keys"),
+    killer: byTest(endingTest, "deletes 600 keys"),
   },
   {
     name: "ending-lease-renewed",

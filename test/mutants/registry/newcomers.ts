@@ -13,7 +13,7 @@ export const newcomers: readonly Mutant[] = [
         to: "const { allowDegraded = true } =",
       },
     ],
-    killer: byTest("packages/replica/src/membership/newcomer-lost.long.test.ts", "a newcomer that dies"),
+    killer: byTest("packages/replica/src/membership/newcomer-lost.long.test.ts", "if a joining node crashes"),
   },
   {
     name: "newcomer-left-behind",
@@ -83,8 +83,8 @@ export const newcomers: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/copy-rounds.ts",
-        from: "return holders.length === 0 ||",
-        to: "return holders.length >= 0 ||",
+        from: "holders.length === 0 ||",
+        to: "holders.length >= 0 ||",
       },
     ],
     killer: byTest("packages/replica/src/membership/copy-rounds.test.ts", "must be repeated if the new member"),

@@ -153,6 +153,6 @@ export const repair: readonly Mutant[] = [
         to: "attempts.length > 0 || ",
       },
     ],
-    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "everybody takes 4000 ms"),
+    killer: byTest("packages/replica/src/repair/repair.long.test.ts", "every peer takes 4000 ms"),
   },
 ];

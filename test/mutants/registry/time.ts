@@ -206,7 +206,7 @@ export const time: readonly Mutant[] = [
         to: "socket.once",
       },
     ],
-    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "closes its connection leaves the queue"),
+    killer: byTest("apps/node/src/integration/lock-waiters.test.ts", "closes its connection is removed from the queue"),
   },
   {
     name: "regrant-revives-lock",

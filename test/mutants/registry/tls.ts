@@ -1,18 +1,15 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const nodesOnly = byTest(
-  "apps/node/src/grpc/peer-only.test.ts",
-  "a client's certificate does not speak as a node, whatever its connection is called",
-);
+const nodesOnly = byTest("apps/node/src/grpc/peer-only.test.ts", "a client certificate cannot make peer RPCs");
 
 const peerRules = "apps/node/src/start/security/peer-authenticator.test.ts";
 const toggled = byTest(
   "apps/node/src/start/security/peer-authentication.long.test.ts",
-  "requires the peer key while authentication is enabled, of open streams too, and fails no write",
+  "requires the peer key on new and open peer streams",
 );
 const userCertificates = byTest(
   "apps/node/src/net/tls/user-certificates.long.test.ts",
-  "does not take the certificate of a restricted or deleted user for a node's",
+  "restricted or deleted user is not accepted as a node's certificate",
 );
 
 /** Mutants of peer authentication. */

@@ -29,7 +29,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction locks a key that another transaction has locked",
     rewrites: [
       {
-        file: `${folder}interventions.ts`,
+        file: `${folder}steps.ts`,
         from: 'if (transactionState?.lock !== undefined)\n      return { kind: "keep", output: { kind: "refused", lock: transactionState.lock } };',
         to: "",
       },
@@ -47,7 +47,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction uses a primary key that still has another transaction's commit record",
     rewrites: [
       {
-        file: `${folder}interventions.ts`,
+        file: `${folder}steps.ts`,
         from: "if (isPrimary && commitRecord !== undefined)",
         to: "if (isPrimary && commitRecord?.transaction === lock.transaction)",
       },
@@ -60,7 +60,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction commits although the lock on its primary key was released",
     rewrites: [
       {
-        file: `${folder}interventions.ts`,
+        file: `${folder}steps.ts`,
         from: '    if (!isLockedBy(envelope, transaction)) return { kind: "keep", output: "lost" };\n',
         to: "    void envelope;\n",
       },
@@ -73,12 +73,12 @@ export const transactions: readonly Mutant[] = [
     breaks: "a commit record is removed before the transaction's other keys are updated",
     rewrites: [
       {
-        file: `${folder}settler.ts`,
+        file: `${folder}lock-resolver.ts`,
         from: "    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
         to: "",
       },
       {
-        file: `${folder}settler.ts`,
+        file: `${folder}lock-resolver.ts`,
         from: "    await dropped;\n",
         to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
@@ -91,7 +91,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "an operation that finds a lock releases it without applying the committed write",
     rewrites: [
       {
-        file: `${folder}settler.ts`,
+        file: `${folder}lock-resolver.ts`,
         from: 'status.kind === "decided" ?',
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
@@ -104,7 +104,7 @@ export const transactions: readonly Mutant[] = [
     breaks: "a transaction with an unknown outcome is run again",
     rewrites: [
       {
-        file: `${folder}attempt.ts`,
+        file: `${folder}commit-attempt.ts`,
         from: 'if (status === undefined || status.output.kind === "over") throw error;',
         to: "if (status === undefined) throw error;",
       },
