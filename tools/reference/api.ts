@@ -58,7 +58,8 @@ export async function exportReports(): Promise<ReadonlyMap<string, string>> {
 function exportedNames({ children = [] }: DeclarationReflection, prefix = ""): readonly string[] {
   return children.flatMap((child) => {
     if (child.kindOf(ReflectionKind.Namespace)) return exportedNames(child, `${child.name}.`);
-    return `- ${code(prefix + child.name)}${child.isDeprecated() ? " (deprecated)" : ""}`;
+    const { name } = child.isReference() ? child.getTargetReflectionDeep() : child;
+    return `- ${code(prefix + child.name)}${name === child.name ? "" : `, an alias of ${code(name)}`}`;
   });
 }
 

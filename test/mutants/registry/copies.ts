@@ -198,7 +198,7 @@ export const copies: readonly Mutant[] = [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
         from: 'entry.kind === "asked" ? this.#step(pending, entry) : entry.step(pending)',
-        to: '        entry.kind !== "asked" ? entry.step(pending) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.respond(vote) : vote)(this.#step(pending, entry)),',
+        to: '        entry.kind !== "asked" ? entry.step(pending) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.respond(vote) : vote)(this.#step(pending, entry))',
       },
     ],
     killer: bySimulator(100),

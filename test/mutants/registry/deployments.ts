@@ -2,11 +2,11 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const [call, commit, poll, results, resolve] = [
-  "transitions/internal-call",
-  "transitions/commit",
-  "effects/poll",
-  "effects/results",
-  "failures/resolve",
+  "actors/transitions/internal-call",
+  "actors/transitions/commit",
+  "actors/effects/poll",
+  "actors/effects/results",
+  "actors/failures/resolve",
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string, string];
 const waiting = `${services}/actors/transitions/waiting.test.ts`;
 const alarms = "packages/testing/src/alarms.test.ts";
@@ -104,6 +104,6 @@ export const deployments: readonly Mutant[] = [
     rule: "R35",
     breaks: "work that was accepted at a limit cannot be retried",
     rewrites: [{ file: resolve, from: "describeAlarmExcess(counted)", to: "describeAlarmExcess(tag)" }],
-    killer: byTest(`${services}/actors/failures/limits.test.ts`, "the largest alarm"),
+    killer: byTest(`${services}/actors/failures/limits.test.ts`, "a maximum-size alarm"),
   },
 ];

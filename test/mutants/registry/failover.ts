@@ -48,12 +48,12 @@ export const failover: readonly Mutant[] = [
       {
         file: "packages/replica/src/open-replica.ts",
         from: "    checkKey(key, limits.keyBytesMax);\n    return await this.#core.reader.read(",
-        to: "    const { host, currentConfiguration } = this.#core;\n    const value = host.heldOf(key)?.value;\n    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && currentConfiguration.dataElectorate().members.length === 2) {\n      const { currentOf, decodeContent } = envelope;\n      return currentOf(decodeContent(value));\n    }\n    return await this.#core.reader.read(",
+        to: "    const { host, currentConfiguration } = this.#core;\n    const value = host.cachedRegisterOf(key)?.value;\n    if (value !== undefined && this.#core.failover.unreachable?.length === 2 && currentConfiguration.dataQuorumContext().members.length === 2) {\n      const { currentOf, decodeContent } = envelope;\n      return currentOf(decodeContent(value));\n    }\n    return await this.#core.reader.read(",
       },
       {
         file: "packages/replica/src/open-replica.ts",
         from: "import { Bootstrap }",
-        to: 'import * as envelope from "./content/envelope.ts";\nimport { Bootstrap }',
+        to: 'import * as envelope from "./encoding/envelope.ts";\nimport { Bootstrap }',
       },
     ],
     killer: bySimulator(400),

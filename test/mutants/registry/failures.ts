@@ -3,10 +3,10 @@ import { type Mutant, byTest } from "../mutant.ts";
 const services = "packages/services/src";
 const test = `${services}/actors/failures/failures.test.ts`;
 const [fire, list, resolve, consume] = [
-  "alarms/fire",
-  "failures/list",
-  "failures/resolve",
-  "transitions/consume-work",
+  "actors/alarms/fire",
+  "actors/failures/list",
+  "actors/failures/resolve",
+  "actors/transitions/consume-work",
 ].map((name) => `${services}/${name}.ts`) as [string, string, string, string];
 
 /** Mutants of the handling of failed alarms, messages and effects. */

@@ -147,7 +147,7 @@ export const forwarding: readonly Mutant[] = [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
         from: "        return this.#recordAttempt(forwarded, reply);\n",
-        to: '        this.#recordAttempt(forwarded, reply);\n        return forwarded.end({ kind: "chosen", answers: resultsAt(forwarded, reply.ballot) ?? [] });\n',
+        to: '        this.#recordAttempt(forwarded, reply);\n        return forwarded.end({ kind: "chosen", results: resultsAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
     killer: bySimulator(100),

@@ -13,7 +13,7 @@ export const hints: readonly Mutant[] = [
       {
         file,
         from: '    if ((await this.network.directory.checkLiveness(owner)).kind !== "alive") return;\n',
-        to: "    owner.familiar = true;\n",
+        to: "    owner.isClusterVerified = true;\n",
       },
     ],
     killer: byTest(routeTest, "sends no write to a node of another cluster"),

@@ -13,7 +13,7 @@ export const transactions: readonly Mutant[] = [
       {
         file: "packages/replica/src/operations/operation.ts",
         from: "return lock === undefined ?",
-        to: "return lock === undefined || lock.home !== undefined ?",
+        to: "return lock === undefined || lock.primaryKey !== undefined ?",
       },
       {
         file: "packages/replica/src/encoding/envelope.ts",
