@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { messageOf } from "@quorate/primitives";
 
 /** Selects the set of cells and the length of each measurement. */
 export type Mode = "quick" | "normal" | "full";
@@ -70,7 +71,7 @@ function parseFlags(argv: readonly string[]) {
       allowPositionals: false,
     }).values;
   } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
+    throw new UsageError(messageOf(error));
   }
 }
 

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { readArguments, usage, UsageError } from "./arguments.ts";
 import { buildPlan } from "./plan.ts";
 import { runPlan } from "./run.ts";
+import { stackOf } from "./stack.ts";
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
@@ -47,7 +48,7 @@ async function main(argv: readonly string[]): Promise<number> {
       process.stderr.write(`bench: ${error.message}\n\n${usage}`);
       return EXIT_USAGE;
     }
-    process.stderr.write(`bench: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
+    process.stderr.write(`bench: ${stackOf(error)}\n`);
     return EXIT_FAILED;
   }
 }

@@ -11,7 +11,7 @@ import { keyCounts, scaleCell } from "./scenarios/scale.ts";
 import { wideAreaCell } from "./scenarios/wide-area.ts";
 import { witnessCell } from "./scenarios/witness.ts";
 import { applicationCell, applications, starvationCell } from "./workloads/applications.ts";
-import type { Cell } from "./workloads/cell.ts";
+import { type Cell, VALUE_BYTES } from "./workloads/cell.ts";
 import { listCell, listedKeys } from "./workloads/lists.ts";
 import { sharedCell, sharedInFlight } from "./workloads/shared.ts";
 import { throughputCell, type ThroughputOperation } from "./workloads/throughput.ts";
@@ -30,7 +30,6 @@ export interface Plan {
   readonly keys: number;
 }
 
-const SMALL = 128;
 const KIBIBYTE = 1024;
 
 const timings: Readonly<Record<Mode, Omit<Plan, "mode" | "cells">>> = {
@@ -66,17 +65,17 @@ function cellsForMode(mode: Mode): readonly Cell[] {
   switch (mode) {
     case "quick":
       return [
-        limitsCell(SMALL),
-        ...throughputCells(["put", "get", "modify"], [256], SMALL),
+        limitsCell(VALUE_BYTES),
+        ...throughputCells(["put", "get", "modify"], [256], VALUE_BYTES),
         ...applications.map(applicationCell),
       ];
     case "normal":
       return [
-        limitsCell(SMALL),
-        ...throughputCells(["put", "get", "modify"], [1, 256, 1024], SMALL),
-        throughputCell("hot", 1024, SMALL),
-        throughputCell("list", 1, SMALL),
-        throughputCell("list", 16, SMALL),
+        limitsCell(VALUE_BYTES),
+        ...throughputCells(["put", "get", "modify"], [1, 256, 1024], VALUE_BYTES),
+        throughputCell("hot", 1024, VALUE_BYTES),
+        throughputCell("list", 1, VALUE_BYTES),
+        throughputCell("list", 16, VALUE_BYTES),
         ...commonCells,
         faultsCell(),
         repairCell(),
@@ -95,7 +94,7 @@ function cellsForMode(mode: Mode): readonly Cell[] {
         idleCell(100_000),
         ...keyCounts.map(scaleCell),
         ...changedKeys.map(changeCell),
-        ...[SMALL, 4 * KIBIBYTE, 256 * KIBIBYTE].flatMap((valueBytes) => [
+        ...[VALUE_BYTES, 4 * KIBIBYTE, 256 * KIBIBYTE].flatMap((valueBytes) => [
           limitsCell(valueBytes),
           ...throughputCells(["put", "get", "modify", "mixed", "hot"], [1, 16, 64, 256, 1024], valueBytes),
         ]),

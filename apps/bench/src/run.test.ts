@@ -26,7 +26,7 @@ function runCells(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<
 
 it("reports a failed cell and still measures the others", async () => {
   const broken = cellOf("put/1/128B", () => Promise.reject(new Error("no quorum")));
-  const good = cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)]);
+  const good = cellOf("get/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 5)));
   expect(await runCells([broken, good])).toEqual(["put/1/128B"]);
   expect(logged.join("\n")).toContain("no quorum");
   expect(readFileSync(join(folder, "full.txt"), "utf8")).toMatch(/get\/1\/128B +quorate session/);
@@ -34,11 +34,11 @@ it("reports a failed cell and still measures the others", async () => {
 
 it("skips the cells that an earlier full run finished", async () => {
   let runs = 0;
-  const good = cellOf("get/1/128B", async () => {
+  const good = cellOf("get/1/128B", async ({ record }) => {
     runs += 1;
-    return [sampleOf("quorate session", 1, 5)];
+    record(sampleOf("quorate session", 1, 5));
   });
-  const later = cellOf("put/1/128B", async () => [sampleOf("quorate session", 1, 7)]);
+  const later = cellOf("put/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 7)));
   await runCells([good]);
   await runCells([good, later]);
   expect(runs).toBe(1);
@@ -46,7 +46,7 @@ it("skips the cells that an earlier full run finished", async () => {
 });
 
 it("writes a table, a JSON file with every sample, and a chart", async () => {
-  await runCells([cellOf("get/1/128B", async () => [sampleOf("quorate session", 1, 5)])], "quick");
+  await runCells([cellOf("get/1/128B", async ({ record }) => record(sampleOf("quorate session", 1, 5)))], "quick");
   expect(readdirSync(folder).toSorted()).toEqual(["quick.json", "quick.svg", "quick.txt"]);
   const { machine, cells } = JSON.parse(readFileSync(join(folder, "quick.json"), "utf8")) as Record<string, unknown>;
   expect(machine).toMatchObject({ node: process.versions.node });

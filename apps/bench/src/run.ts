@@ -1,10 +1,10 @@
 import type { Plan } from "./plan.ts";
 import { applicationTargets } from "./report/application-targets.ts";
 import { saveCell, loadSavedCells, writeResult } from "./report/files.ts";
-import { findTools, machineFacts } from "./report/machine-facts.ts";
+import { findTools, machineFacts, type MachineFacts } from "./report/machine-facts.ts";
 import { renderChart } from "./report/chart.ts";
 import { indexByCell } from "./report/results.ts";
-import type { CellResult } from "./samples/sample.ts";
+import type { CellResult, Sample } from "./samples/sample.ts";
 import { scenarioTargets } from "./report/scenario-targets.ts";
 import { evaluateTargets, type Target, throughputTargets } from "./report/targets.ts";
 import {
@@ -16,6 +16,7 @@ import {
 } from "./report/text.ts";
 import { createTestbed } from "./workloads/testbed.ts";
 import type { Cell, Context, Tools } from "./workloads/cell.ts";
+import { stackOf } from "./stack.ts";
 
 const targets: readonly Target[] = [...throughputTargets, ...scenarioTargets, ...applicationTargets];
 /** A load average above this means that the machine is busy with other work. */
@@ -50,19 +51,19 @@ export async function runPlan(plan: Plan, output: RunOutput): Promise<readonly s
         done.push(result);
         if (plan.mode === "full") saveCell(folder, RESUME_FILE, result);
       } catch (error) {
-        log(`${cell.id} FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+        log(`${cell.id} FAILED: ${stackOf(error)}`);
         failedCells.push(cell.id);
         // Start fresh clusters, so that the failure does not affect the next cell.
         await testbed.close();
         testbed = createTestbed(plan.keys, log);
       }
-      writeResults(plan, output, facts, done, failedCells);
+      writeResults(plan, folder, facts, { done, failedCells });
     }
   } finally {
     await testbed.close();
   }
-  writeResults(plan, output, facts, done, failedCells);
-  log(`\n${formatReport(plan, done, failedCells)}`);
+  writeResults(plan, folder, facts, { done, failedCells });
+  log(`\n${formatReport(plan, { done, failedCells })}`);
   log(`wrote the table, samples and chart to ${folder}/${plan.mode}.{txt,json,svg}`);
   return failedCells;
 }
@@ -76,33 +77,34 @@ function loadFinishedCells({ cells }: Plan, { folder, log }: RunOutput): CellRes
   return kept;
 }
 
-async function runCell(cell: Cell, context: Omit<Context, "note">): Promise<CellResult> {
+async function runCell(cell: Cell, context: Omit<Context, "record">): Promise<CellResult> {
   context.log(`${cell.id}: ${cell.title}`);
-  const note: Context["note"] = (sample) => context.log(`  ${formatSample(cell.id, sample)}`);
-  return { cell: cell.id, samples: await cell.run({ ...context, note }) };
+  const samples: Sample[] = [];
+  const record = (sample: Sample): void => {
+    samples.push(sample);
+    context.log(`  ${formatSample(cell.id, sample)}`);
+  };
+  await cell.run({ ...context, record });
+  return { cell: cell.id, samples };
 }
 
-function writeResults(
-  plan: Plan,
-  { folder }: RunOutput,
-  facts: object,
-  done: readonly CellResult[],
-  failedCells: readonly string[],
-): void {
+/** The cells that have been measured so far, and those that failed. */
+interface Progress {
+  readonly done: readonly CellResult[];
+  readonly failedCells: readonly string[];
+}
+
+function writeResults(plan: Plan, folder: string, facts: MachineFacts, { done, failedCells }: Progress): void {
   const { mode, repetitions, warmUpMs, measureMs } = plan;
   const results = indexByCell(done);
   const verdicts = evaluateTargets(targets, results).map(({ target, ...verdict }) => ({ ...target, ...verdict }));
   const all = { mode, repetitions, warmUpMs, measureMs, machine: facts, verdicts, cells: done };
   writeResult(folder, `${mode}.json`, `${JSON.stringify(all, null, 2)}\n`);
   writeResult(folder, `${mode}.svg`, renderChart(results));
-  writeResult(folder, `${mode}.txt`, `${formatReport(plan, done, failedCells)}\n`);
+  writeResult(folder, `${mode}.txt`, `${formatReport(plan, { done, failedCells })}\n`);
 }
 
-function formatReport(
-  { repetitions, jitWarmUpMs }: Plan,
-  done: readonly CellResult[],
-  failedCells: readonly string[],
-): string {
+function formatReport({ repetitions, jitWarmUpMs }: Plan, { done, failedCells }: Progress): string {
   const results = indexByCell(done);
   const errors = [formatErrors(results), ...failedCells.map((id) => `${id}: the measurement ended with an error`)]
     .filter((line) => line !== "")

@@ -12,7 +12,7 @@ import { findTools } from "./report/machine-facts.ts";
 import type { Sample } from "./samples/sample.ts";
 import { applicationCell, applications } from "./workloads/applications.ts";
 import { type Testbed, createTestbed, endpointsOf } from "./workloads/testbed.ts";
-import type { Context } from "./workloads/cell.ts";
+import type { Cell } from "./workloads/cell.ts";
 import { contendersFor } from "./workloads/contenders.ts";
 import { throughputCell } from "./workloads/throughput.ts";
 
@@ -25,22 +25,17 @@ beforeAll(() => {
 });
 afterAll(() => testbed.close(), DEADLINE_MS);
 
+async function measureOnce(cell: Cell): Promise<readonly Sample[]> {
+  const samples: Sample[] = [];
+  const timing = { repetitions: 1, warmUpMs: 100, measureMs: 1_000, jitWarmUpMs: 0 };
+  await cell.run({ ...timing, tools, testbed, record: (sample) => samples.push(sample), log: () => undefined });
+  return samples;
+}
+
 it.each(["put", "get", "modify"] as const)(
   "measures a %s with every contender that is installed",
   async (operation) => {
-    const reported: Sample[] = [];
-    const context: Context = {
-      repetitions: 1,
-      warmUpMs: 100,
-      measureMs: 1_000,
-      jitWarmUpMs: 0,
-      tools,
-      testbed,
-      note: (sample) => reported.push(sample),
-      log: () => undefined,
-    };
-    const samples = await throughputCell(operation, 4, 128).run(context);
-    expect(reported).toEqual(samples);
+    const samples = await measureOnce(throughputCell(operation, 4, 128));
     expect(samples.map(({ contender }) => contender)).toEqual(contendersFor({ operation, inFlight: 4 }, { tools }));
     for (const { contender, metrics, errors } of samples) {
       expect(errors, contender).toEqual({});
@@ -54,16 +49,9 @@ it.each(["put", "get", "modify"] as const)(
 it.each(applications)(
   "measures $title without a failure, and counts rounds and syncs",
   async (application) => {
-    const samples = await applicationCell({ ...application, keys: Math.min(application.keys, 50), inFlight: 3 }).run({
-      repetitions: 1,
-      warmUpMs: 100,
-      measureMs: 1_000,
-      jitWarmUpMs: 0,
-      tools,
-      testbed,
-      note: () => undefined,
-      log: () => undefined,
-    });
+    const samples = await measureOnce(
+      applicationCell({ ...application, keys: Math.min(application.keys, 50), inFlight: 3 }),
+    );
     const measured = samples.map(({ contender }) => contender);
     expect(measured).toContain("quorate clients");
     expect(measured.includes("etcd3 clients")).toBe(tools.etcd !== undefined);
@@ -116,12 +104,12 @@ it(
 );
 
 async function createDrivers(): Promise<readonly (readonly [string, Driver])[]> {
-  const quorate = endpointsOf(await testbed.quorate());
+  const quorate = endpointsOf(await testbed.cluster("session"));
   const ours = [
     ["session", sessionDriver(quorate)],
     ["unary", unaryDriver(quorate)],
   ] as const;
   if (tools.etcd === undefined) return ours;
-  const etcd = endpointsOf(await testbed.etcd());
+  const etcd = endpointsOf(await testbed.cluster("etcd"));
   return [...ours, ["etcd", etcdDriver(etcd)], ["etcd3", etcd3Driver(etcd)]];
 }

@@ -1,5 +1,13 @@
+import type { PeerProxies } from "../relays/peer-proxies.ts";
+
 /** The systems that are compared. */
 export type System = "quorate" | "etcd";
+
+export interface ClusterOptions {
+  readonly members: number;
+  /** Routes peer traffic through these proxies. By default the nodes connect directly. */
+  readonly proxies?: PeerProxies;
+}
 
 /** One node process of a cluster under test. */
 export interface StoreNode {
@@ -18,7 +26,7 @@ export interface StoreNode {
 }
 
 /** A cluster under test: real processes with real disks on this machine. */
-export interface StoreCluster {
+export interface StoreCluster extends AsyncDisposable {
   readonly system: System;
   readonly nodes: readonly StoreNode[];
   /** The leader, or the first node if the system has no leader. */
@@ -28,7 +36,7 @@ export interface StoreCluster {
 }
 
 /** Throws if no node has this name. */
-export function nodeNamed(cluster: StoreCluster, name: string): StoreNode {
+export function nodeNamed(cluster: Pick<StoreCluster, "system" | "nodes">, name: string): StoreNode {
   const found = cluster.nodes.find((node) => node.name === name);
   if (found === undefined) throw new Error(`${cluster.system} has no node ${name}`);
   return found;

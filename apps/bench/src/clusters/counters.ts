@@ -1,4 +1,5 @@
 import type { StoreCluster, System } from "./cluster.ts";
+import { totalCpuSeconds } from "./process.ts";
 
 /** The numbers of successful and failed operations that a cluster's nodes have counted since they started. */
 export interface RequestCounts {
@@ -10,11 +11,7 @@ const SCRAPE_MS = 5_000;
 
 /** Scrapes every node. h2load sees only the HTTP status, which in gRPC is the same for success and failure. */
 export async function scrapeRequestCounts(cluster: StoreCluster): Promise<RequestCounts> {
-  const pages = (await scrape(cluster)).map((page) => parseRequestCounts(page, cluster.system));
-  return pages.reduce((one, other) => ({
-    succeeded: one.succeeded + other.succeeded,
-    failed: one.failed + other.failed,
-  }));
+  return parseRequestCounts((await scrape(cluster)).join("\n"), cluster.system);
 }
 
 /** The replication work of a node since it started. */
@@ -25,19 +22,36 @@ export interface ReplicationWork {
 }
 
 /** Scrapes every node and returns the mean work per node. */
-export async function scrapeReplicationWork(cluster: StoreCluster): Promise<ReplicationWork> {
+async function scrapeReplicationWork(cluster: StoreCluster): Promise<ReplicationWork> {
   const pages = await scrape(cluster);
   const { rounds, syncs } = parseReplicationWork(pages.join("\n"), cluster.system);
   return { rounds: rounds / pages.length, syncs: syncs / pages.length };
 }
 
+/** The resources that a cluster used during a task: CPU time in total, and the work of an average node. */
+export interface Usage extends ReplicationWork {
+  readonly cpuSeconds: number;
+  readonly seconds: number;
+}
+
+/** Runs a task and measures the cluster's resource usage meanwhile. */
+export async function measureUsage<Result>(
+  cluster: StoreCluster,
+  task: () => Promise<Result>,
+): Promise<Usage & { readonly result: Result }> {
+  const pids = cluster.nodes.map(({ pid }) => pid);
+  const before = await scrapeReplicationWork(cluster);
+  const [cpuBefore, startedAt] = [await totalCpuSeconds(pids), performance.now()];
+  const result = await task();
+  const seconds = (performance.now() - startedAt) / 1_000;
+  const cpuSeconds = (await totalCpuSeconds(pids)) - cpuBefore;
+  const after = await scrapeReplicationWork(cluster);
+  return { result, rounds: after.rounds - before.rounds, syncs: after.syncs - before.syncs, cpuSeconds, seconds };
+}
+
 /** Sums the work that Prometheus text reports. */
 export function parseReplicationWork(text: string, system: System): ReplicationWork {
-  const sum = (names: string): number =>
-    [...text.matchAll(new RegExp(`^(?:${names}) (\\S+)$`, "gm"))].reduce(
-      (total, [, value]) => total + Number(value),
-      0,
-    );
+  const sum = (names: string): number => sumSeries(text, `(?:${names})`);
   return { rounds: sum(workMetrics[system].rounds), syncs: sum(workMetrics[system].syncs) };
 }
 
@@ -53,8 +67,13 @@ const workMetrics: Readonly<Record<System, Readonly<Record<keyof ReplicationWork
 export async function scrapeMetricTotal(cluster: StoreCluster, metric: string): Promise<number> {
   const text = (await scrape(cluster)).join("\n");
   if (!text.includes(`# TYPE ${metric} `)) throw new Error(`the nodes do not report ${metric}`);
-  const lines = text.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, "gm"));
-  return [...lines].reduce((total, [, value]) => total + Number(value), 0);
+  return sumSeries(text, `${metric}(?:\\{.*\\})?`);
+}
+
+/** Sums the values of the series whose name and labels match a regular expression. */
+function sumSeries(text: string, pattern: string): number {
+  const samples = text.matchAll(new RegExp(`^${pattern} (\\S+)$`, "gm"));
+  return [...samples].reduce((total, [, value]) => total + Number(value), 0);
 }
 
 function scrape({ nodes }: StoreCluster): Promise<string[]> {

@@ -5,13 +5,7 @@ import { freePort, withTimeout } from "@quorate/demo";
 import type { PeerProxies } from "../relays/peer-proxies.ts";
 import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
 import { killAndWait, createTempDir, removeTempDir, spawnChild } from "./cleanup.ts";
-import type { StoreCluster, StoreNode } from "./cluster.ts";
-
-export interface EtcdOptions {
-  readonly members: number;
-  /** Routes peer traffic through these proxies. By default the nodes connect directly. */
-  readonly relays?: PeerProxies;
-}
+import type { StoreCluster, StoreNode, ClusterOptions } from "./cluster.ts";
 
 interface NodeConfig {
   readonly name: string;
@@ -29,13 +23,13 @@ const LOG_LENGTH_MAX = 1_000;
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
 /** Starts etcd nodes e1, e2, … with default settings, including fsync. Resolves when every node reports a leader. */
-export async function startEtcd({ members, relays }: EtcdOptions): Promise<StoreCluster> {
+export async function startEtcd({ members, proxies }: ClusterOptions): Promise<StoreCluster> {
   const folder = await createTempDir("etcd");
   const plans: NodeConfig[] = [];
-  for (let index = 0; index < members; index++) plans.push(await allocateNodeConfig(`e${index + 1}`, relays));
+  for (let index = 0; index < members; index++) plans.push(await allocateNodeConfig(`e${index + 1}`, proxies));
   const initial = plans.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
   const nodes = plans.map((plan) => startNode(plan, initial, folder));
-  for (const { name, pid } of nodes) relays?.registerProcess(name, pid);
+  for (const { name, pid } of nodes) proxies?.registerProcess(name, pid);
   const close = async (): Promise<void> => {
     await Promise.all(nodes.map(({ child }) => killAndWait(child)));
     await removeTempDir(folder);
@@ -51,19 +45,19 @@ export async function startEtcd({ members, relays }: EtcdOptions): Promise<Store
     await close();
     throw new Error(`etcd did not start: ${String(error)}\n${logs}`, { cause: error });
   }
-  return { system: "etcd", nodes, leader: () => findLeader(nodes), close };
+  return { system: "etcd", nodes, leader: () => findLeader(nodes), close, [Symbol.asyncDispose]: close };
 }
 
 type EtcdNode = StoreNode & { readonly child: ChildProcess; log(): string };
 
-async function allocateNodeConfig(name: string, relays: PeerProxies | undefined): Promise<NodeConfig> {
+async function allocateNodeConfig(name: string, proxies: PeerProxies | undefined): Promise<NodeConfig> {
   const peerPort = await freePort();
   const listenPeerUrl = `http://127.0.0.1:${peerPort}`;
   return {
     name,
     clientUrl: `http://127.0.0.1:${await freePort()}`,
     listenPeerUrl,
-    peerUrl: (await relays?.openProxy(name, peerPort)) ?? listenPeerUrl,
+    peerUrl: (await proxies?.openProxy(name, peerPort)) ?? listenPeerUrl,
   };
 }
 

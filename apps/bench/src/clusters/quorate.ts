@@ -1,15 +1,11 @@
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createCluster, freePort, type NodeProcess, withTimeout } from "@quorate/demo";
-import type { PeerProxies } from "../relays/peer-proxies.ts";
-import type { StoreCluster, StoreNode } from "./cluster.ts";
+import { type StoreCluster, type StoreNode, type ClusterOptions, nodeNamed } from "./cluster.ts";
 
-export interface QuorateOptions {
-  readonly members: number;
+export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
-  /** Routes peer traffic through these proxies. By default the nodes connect directly. */
-  readonly relays?: PeerProxies;
   /** The state machine that the nodes load. Default: `tally`. */
   readonly machine?: "tally" | "mailbox";
 }
@@ -26,7 +22,7 @@ const DELAY_REPAIR_ENV = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "r
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
 export async function startQuorate(options: QuorateOptions): Promise<QuorateCluster> {
-  const { members, hasWitness = false, relays, machine = "tally" } = options;
+  const { members, hasWitness = false, proxies, machine = "tally" } = options;
   const file = fileURLToPath(new URL(`../machines/${machine}${extname(import.meta.url)}`, import.meta.url));
   const cluster = await createCluster({ flags: ["--machines", file, "--log-level", "warn"] });
   const nodes: StoreNode[] = [];
@@ -38,9 +34,9 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
   ): Promise<StoreNode> => {
     const port = knownPort ?? (await freePort());
     const url = `http://127.0.0.1:${port}`;
-    const advertised = (await relays?.openProxy(name, port)) ?? url;
+    const advertised = (await proxies?.openProxy(name, port)) ?? url;
     const node = cluster.spawn(name, [...bootstrapFlags, "--listen-url", url, "--advertise-url", advertised], { env });
-    if (node.pid !== undefined) relays?.registerProcess(name, node.pid);
+    if (node.pid !== undefined) proxies?.registerProcess(name, node.pid);
     return await waitUntilReady(node, url);
   };
   try {
@@ -56,11 +52,12 @@ export async function startQuorate(options: QuorateOptions): Promise<QuorateClus
   return {
     system: "quorate",
     nodes,
-    leader: async () => firstNode(nodes),
+    leader: async () => nodeNamed({ system: "quorate", nodes }, "n1"),
     startStandby: (name) => start(name, ["--standby"]),
     restart: ({ name, endpoint }, isRepaired) =>
       start(name, [], Number(new URL(endpoint).port), isRepaired ? {} : DELAY_REPAIR_ENV),
     close: () => cluster.close(),
+    [Symbol.asyncDispose]: () => cluster.close(),
   };
 }
 
@@ -79,10 +76,4 @@ async function waitUntilReady(node: NodeProcess, endpoint: string): Promise<Stor
     pause: () => node.pause(),
     resume: () => node.resume(),
   };
-}
-
-function firstNode(nodes: readonly StoreNode[]): StoreNode {
-  const [first] = nodes;
-  if (first === undefined) throw new Error("the cluster has no node");
-  return first;
 }

@@ -7,9 +7,9 @@ import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
 /** A process that runs loads, one at a time, over persistent connections. */
-export interface Generator {
+export interface Generator extends AsyncDisposable {
   /** Runs a load to completion. Returns one report per interval; see {@link startInterval}. */
-  run(load: Load): Promise<readonly LoadReport[]>;
+  run(load: Load): Promise<readonly [LoadReport, ...LoadReport[]]>;
   preload(preload: Preload): Promise<LoadReport>;
   /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
   watch(watching: Watching): Promise<void>;
@@ -41,9 +41,12 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
     throw error;
   }
   return {
-    run(load) {
+    async run(load) {
       const { warmUpMs, measureMs, lastMs = 0 } = load;
-      return sendRequest("the load run", warmUpMs + measureMs + lastMs + SLACK_MS, { kind: "run", load });
+      const withinMs = warmUpMs + measureMs + lastMs + SLACK_MS;
+      const [first, ...rest] = await sendRequest("the load run", withinMs, { kind: "run", load });
+      if (first === undefined) throw new Error("the load generator returned no result");
+      return [first, ...rest];
     },
     async preload(preload) {
       const [report] = await sendRequest("the key preload", preload.withinMs + SLACK_MS, { kind: "fill", preload });
@@ -56,6 +59,7 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
     startInterval: () => void child.send({ kind: "mark" } satisfies Request),
     stop: () => void child.send({ kind: "stop" } satisfies Request),
     close: () => killAndWait(child),
+    [Symbol.asyncDispose]: () => killAndWait(child),
   };
 }
 

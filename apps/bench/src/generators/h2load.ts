@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { withTimeout } from "@quorate/demo";
+import { once } from "node:events";
 import { createTempDir, removeTempDir, spawnChild } from "../clusters/cleanup.ts";
 import { type H2loadReport, parseH2load, mergeReports } from "./h2load-output.ts";
 
@@ -70,12 +71,8 @@ async function runProcess(
       output += text;
     });
   }
-  const ended = new Promise<void>((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", () => resolve());
-  });
   try {
-    await withTimeout("h2load", warmUpMs + measureMs + SLACK_MS, ended);
+    await withTimeout("h2load", warmUpMs + measureMs + SLACK_MS, once(child, "close"));
   } finally {
     child.kill("SIGKILL");
   }

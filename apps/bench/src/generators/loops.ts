@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "@quorate/demo";
+import { messageOf } from "@quorate/primitives";
 import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Preload, Keys, Load, LoadReport } from "./load.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
@@ -221,7 +222,7 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
   } catch (error) {
     const { operations, errors } = result();
     const what = `${operations} keys were written, failures: ${JSON.stringify(errors)}`;
-    throw new Error(`${error instanceof Error ? error.message : String(error)}; ${what}`, { cause: error });
+    throw new Error(`${messageOf(error)}; ${what}`, { cause: error });
   } finally {
     hasTimedOut = true;
   }
@@ -229,9 +230,7 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
 
   function result(): LoadReport {
     recorder.end(performance.now());
-    const [report] = recorder.reports();
-    if (report === undefined) throw new Error("no measurements were recorded");
-    return report;
+    return recorder.reports()[0];
   }
 }
 

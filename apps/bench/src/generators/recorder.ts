@@ -13,7 +13,7 @@ export interface Recorder {
   /** Ends the last interval. Later failures still count in it; later successes do not. */
   end(now: number): void;
   /** One report per interval. */
-  reports(): readonly LoadReport[];
+  reports(): readonly [LoadReport, ...LoadReport[]];
 }
 
 interface Interval {
@@ -36,7 +36,7 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
   let anyAt = startedAt;
   let hasEnded = false;
   let interval = newInterval(startedAt);
-  const intervals = [interval];
+  const intervals: [Interval, ...Interval[]] = [interval];
   const recordGap = (loop: number, now: number): void => {
     interval.longestGapMs = Math.max(interval.longestGapMs, now - (lastAt[loop] ?? now));
     interval.longestSilenceMs = Math.max(interval.longestSilenceMs, now - anyAt);
@@ -72,7 +72,7 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
       close(now);
       hasEnded = true;
     },
-    reports: () => intervals.map(reportOf),
+    reports: () => [reportOf(intervals[0]), ...intervals.slice(1).map(reportOf)],
   };
 }
 

@@ -83,9 +83,7 @@ export async function startWatchers(
       recorder = undefined;
       for (; missing > 0; missing--) counting.recordFailure(new Error("final state not delivered"));
       for (const watcher of all) watcher.missing.clear();
-      const [report] = counting.reports();
-      if (report === undefined) throw new Error("no measurements were recorded");
-      return report;
+      return counting.reports()[0];
     },
     close: () => driver.close(),
   };

@@ -7,6 +7,7 @@ import { preloadKeys, runLoad, type RunningLoad } from "./loops.ts";
 import { sessionDriver, sessionsDriver } from "./session.ts";
 import { unaryDriver } from "./unary.ts";
 import { startWatchers, type Watchers } from "./watchers.ts";
+import { stackOf } from "../stack.ts";
 
 // A load generator. It is a separate process so that it shares no event loop with the harness, and exits with its
 // parent.
@@ -23,8 +24,7 @@ process.on("message", (request: Request) => {
       if (response !== undefined) process.send?.(response);
     },
     (error: unknown) => {
-      const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      process.send?.({ kind: "failed", message } satisfies Response);
+      process.send?.({ kind: "failed", message: stackOf(error) } satisfies Response);
     },
   );
 });

@@ -1,4 +1,3 @@
-import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 import { formatSize } from "../workloads/throughput.ts";
 import { BATCHES, measureBatchRate, measureSyncRate } from "./disk-rates.ts";
@@ -20,12 +19,9 @@ export function limitsCell(valueBytes: number): Cell {
   return {
     id: `limits/${formatSize(valueBytes).replace(" ", "")}`,
     title: `component limits of this machine, ${formatSize(valueBytes)}`,
-    async run({ repetitions, tools, note }) {
-      const samples: Sample[] = [];
+    async run({ repetitions, tools, record }) {
       const add = (repetition: number, contender: string, perSecond: number): void => {
-        const sample = { contender, repetition, metrics: { perSecond }, errors: {} };
-        note(sample);
-        samples.push(sample);
+        record({ contender, repetition, metrics: { perSecond }, errors: {} });
       };
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         const { unary, plain, stream } = await measureEchoRates(valueBytes, MEASURE_MS, tools.h2load !== undefined);
@@ -37,7 +33,6 @@ export function limitsCell(valueBytes: number): Cell {
         }
         add(repetition, limits.sync, await measureSyncRate(valueBytes, MEASURE_MS));
       }
-      return samples;
     },
   };
 }

@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => {
   for (const socket of sockets) socket.destroy();
-  proxies.close();
+  proxies[Symbol.dispose]();
   server.close();
 });
 

@@ -6,7 +6,7 @@ import { findSocketOwner } from "./socket-owner.ts";
  * TCP proxies at the advertised addresses of a cluster's nodes. The source node of a connection is looked up in /proc.
  * Connections from other processes are forwarded unchanged.
  */
-export interface PeerProxies {
+export interface PeerProxies extends Disposable {
   /** Opens the proxy for a node that listens on this port, and resolves with the proxy's URL. */
   openProxy(node: string, port: number): Promise<string>;
   /** Registers the process of a node. Call it before the node connects to a peer. */
@@ -17,7 +17,6 @@ export interface PeerProxies {
   isolate(node: string): void;
   /** Ends the isolation, and resets the affected connections so that the nodes reconnect. */
   heal(): void;
-  close(): void;
 }
 
 interface Connection {
@@ -87,7 +86,7 @@ export function createPeerProxies(): PeerProxies {
       isolated.clear();
       for (const { sockets } of cut) for (const socket of sockets) socket.resetAndDestroy();
     },
-    close() {
+    [Symbol.dispose]() {
       for (const server of servers) server.close();
       for (const { sockets } of connections) for (const socket of sockets) socket.destroy();
     },

@@ -1,14 +1,9 @@
-import { ratios, series } from "../samples/statistics.ts";
 import { applications, hotTransfersId, starvationId } from "../workloads/applications.ts";
 import { contenders } from "../workloads/contenders.ts";
 import type { Target } from "./targets.ts";
+import { metric, versus } from "./results.ts";
 
-function versusEtcd(cell: string, metric: string): Target["values"] {
-  return (results) => {
-    const samples = results.get(cell) ?? [];
-    return ratios(series(samples, contenders.quorateClients, metric), series(samples, contenders.etcd3Clients, metric));
-  };
-}
+const { etcd3Clients, quorateClients } = contenders;
 
 /** The targets of the application workloads. */
 export const applicationTargets: readonly Target[] = [
@@ -18,7 +13,7 @@ export const applicationTargets: readonly Target[] = [
       sense: "at least",
       required,
       unit: "x",
-      values: versusEtcd(id, "perSecond"),
+      values: versus(id, quorateClients, etcd3Clients),
     }),
   ),
   {
@@ -26,20 +21,20 @@ export const applicationTargets: readonly Target[] = [
     sense: "at most",
     required: 1,
     unit: "x",
-    values: versusEtcd(hotTransfersId, "p99Ms"),
+    values: versus(hotTransfersId, quorateClients, etcd3Clients, "p99Ms"),
   },
   {
     measure: "64 clients on 4 keys: longest wait vs etcd",
     sense: "at most",
     required: 1,
     unit: "x",
-    values: versusEtcd(starvationId, "longestGapMs"),
+    values: versus(starvationId, quorateClients, etcd3Clients, "longestGapMs"),
   },
   {
     measure: "64 clients on 4 keys: failed operations",
     sense: "at most",
     required: 0,
     unit: "failed",
-    values: (results) => series(results.get(starvationId) ?? [], contenders.quorateClients, "failed"),
+    values: metric(starvationId, quorateClients, "failed"),
   },
 ];

@@ -1,4 +1,5 @@
 import type { CellResult, Sample } from "../samples/sample.ts";
+import { maxOfSeries, ratios, type Series, series } from "../samples/statistics.ts";
 
 /** The samples of a run, by cell. */
 export type Results = ReadonlyMap<string, readonly Sample[]>;
@@ -6,4 +7,26 @@ export type Results = ReadonlyMap<string, readonly Sample[]>;
 /** Indexes results by cell. If a cell occurs twice, the later result wins. */
 export function indexByCell(cells: readonly CellResult[]): Results {
   return new Map(cells.map(({ cell, samples }) => [cell, samples]));
+}
+
+/** Computes a value for each repetition; empty if the cells were not measured. */
+export type Query = (results: Results) => Series;
+
+/** A contender's metric in a cell. */
+export function metric(cell: string, contender: string, name = "perSecond"): Query {
+  return (results) => series(results.get(cell) ?? [], contender, name);
+}
+
+export function ratio(measured: Query, against: Query): Query {
+  return (results) => ratios(measured(results), against(results));
+}
+
+/** A contender's metric as a multiple of the same metric of another contender in the cell. */
+export function versus(cell: string, contender: string, baseline: string, name?: string): Query {
+  return ratio(metric(cell, contender, name), metric(cell, baseline, name));
+}
+
+/** The highest throughput of these contenders in each repetition. */
+export function fastest(cell: string, contenders: readonly string[]): Query {
+  return (results) => maxOfSeries(contenders.map((contender) => metric(cell, contender)(results)));
 }

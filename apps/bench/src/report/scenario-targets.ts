@@ -11,18 +11,11 @@ import { contenders } from "../workloads/contenders.ts";
 import { listId } from "../workloads/lists.ts";
 import { sharedId } from "../workloads/shared.ts";
 import { watchId } from "../workloads/watches.ts";
-import type { Results } from "./results.ts";
-import { maxOfSeries, zipSeries, ratios, series } from "../samples/statistics.ts";
+import { fastest, metric, ratio, versus } from "./results.ts";
+import { zipSeries } from "../samples/statistics.ts";
 import type { Target } from "./targets.ts";
 
-const metricSeries = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>
-  series(results.get(cell) ?? [], contender, metric);
-
-/** A contender's metric as a multiple of a metric in the same run. */
-const metricRatio =
-  (cell: string, [over, overMetric]: readonly [string, string], [under, underMetric]: readonly [string, string]) =>
-  (results: Results): ReadonlyMap<number, number> =>
-    ratios(metricSeries(results, cell, over, overMetric), metricSeries(results, cell, under, underMetric));
+const { etcdH2loadAlone, etcdUnary, quorateSession, quorateSessions, quorateUnary } = contenders;
 
 const largest = scaleId(10_000_000);
 
@@ -36,8 +29,8 @@ const faultTargets: readonly Target[] = faults
       unit: "ms",
       values: (results) =>
         zipSeries(
-          metricSeries(results, faultsId, "quorate", `${fault}GapMs`),
-          metricSeries(results, faultsId, "quorate", "calmGapMs"),
+          metric(faultsId, "quorate", `${fault}GapMs`)(results),
+          metric(faultsId, "quorate", "calmGapMs")(results),
           (under, calm) => Math.max(0, under - calm),
         ),
     },
@@ -46,7 +39,7 @@ const faultTargets: readonly Target[] = faults
       sense: "at most",
       required: 0,
       unit: "failed",
-      values: (results) => metricSeries(results, faultsId, "quorate", `${fault}Failed`),
+      values: metric(faultsId, "quorate", `${fault}Failed`),
     },
   ]);
 
@@ -58,29 +51,21 @@ const sharedTargets: readonly Target[] = [
     sense: "at least",
     required: 1,
     unit: "x",
-    values: metricRatio(shared, [contenders.quorateUnary, "perSecond"], [contenders.etcdUnary, "perSecond"]),
+    values: versus(shared, quorateUnary, etcdUnary),
   },
   {
     measure: "put of shared keys, one session per node, vs etcd's fastest generator",
     sense: "at least",
     required: 1.3,
     unit: "x",
-    values: (results) =>
-      ratios(
-        metricSeries(results, shared, contenders.quorateSessions, "perSecond"),
-        maxOfSeries(
-          [contenders.etcdH2loadAlone, contenders.etcdUnary].map((etcd) =>
-            metricSeries(results, shared, etcd, "perSecond"),
-          ),
-        ),
-      ),
+    values: ratio(metric(shared, quorateSessions), fastest(shared, [etcdH2loadAlone, etcdUnary])),
   },
   {
     measure: "put of shared keys, one session per node: CPU time per put vs a single session",
     sense: "at most",
     required: 1.6,
     unit: "x",
-    values: metricRatio(shared, [contenders.quorateSessions, "nodeMicros"], [contenders.quorateSession, "nodeMicros"]),
+    values: versus(shared, quorateSessions, quorateSession, "nodeMicros"),
   },
 ];
 
@@ -89,26 +74,23 @@ const wideAreaTargets: readonly Target[] = regions.map((region) => ({
   sense: "at most",
   required: 1.1,
   unit: "x",
-  values: (results) =>
-    new Map(
-      [...metricSeries(results, wideAreaId, "quorate", `${region}P50Ms`)].map(([repetition, ms]) => [
-        repetition,
-        ms / nearestRoundTripMs(region),
-      ]),
-    ),
+  values: (results) => {
+    const latencies = metric(wideAreaId, "quorate", `${region}P50Ms`)(results);
+    return new Map([...latencies].map(([repetition, ms]) => [repetition, ms / nearestRoundTripMs(region)]));
+  },
 }));
 
 const manyKeysTargets: readonly Target[] = [
   ...[
-    ["through grpc-js", contenders.quorateUnary],
-    ["through a session", contenders.quorateSession],
+    ["through grpc-js", quorateUnary],
+    ["through a session", quorateSession],
   ].map(
     ([client = "", ours = ""]): Target => ({
       measure: `list of 1,000 keys ${client} vs etcd's linearizable range`,
       sense: "at least",
       required: 1,
       unit: "x",
-      values: metricRatio(listId(1_000), [ours, "perSecond"], [contenders.etcdUnary, "perSecond"]),
+      values: versus(listId(1_000), ours, etcdUnary),
     }),
   ),
   {
@@ -116,17 +98,16 @@ const manyKeysTargets: readonly Target[] = [
     sense: "at most",
     required: 100,
     unit: "ms",
-    values: (results) => metricSeries(results, watchId(10_000), contenders.quorateSession, "p99Ms"),
+    values: metric(watchId(10_000), quorateSession, "p99Ms"),
   },
   {
     measure: "10,000 watchers: put throughput with vs without watchers",
     sense: "at least",
     required: 0.8,
     unit: "x",
-    values: metricRatio(
-      watchId(10_000),
-      [contenders.quorateSession, "putsPerSecond"],
-      [contenders.quorateSession, "unwatchedPerSecond"],
+    values: ratio(
+      metric(watchId(10_000), quorateSession, "putsPerSecond"),
+      metric(watchId(10_000), quorateSession, "unwatchedPerSecond"),
     ),
   },
   {
@@ -134,7 +115,7 @@ const manyKeysTargets: readonly Target[] = [
     sense: "at least",
     required: 0.5,
     unit: "x",
-    values: metricRatio("txn/2", [contenders.quorateSession, "perSecond"], [contenders.etcdUnary, "perSecond"]),
+    values: versus("txn/2", quorateSession, etcdUnary),
   },
 ];
 
@@ -152,7 +133,7 @@ export const scenarioTargets: readonly Target[] = [
       sense: "at least",
       required: 0.5,
       unit: "x",
-      values: metricRatio(id, [messageContenders.messages, "perSecond"], [messageContenders.transactions, "perSecond"]),
+      values: versus(id, messageContenders.messages, messageContenders.transactions),
     }),
   ),
   {
@@ -160,73 +141,72 @@ export const scenarioTargets: readonly Target[] = [
     sense: "at most",
     required: 0,
     unit: "/s",
-    values: (results) => metricSeries(results, idleId, "quorate", "roundsPerSecond"),
+    values: metric(idleId, "quorate", "roundsPerSecond"),
   },
   {
     measure: "1,000 vs 50 waiters: CPU per lock handover",
     sense: "at most",
     required: 2,
     unit: "x",
-    values: metricRatio(
-      handoverId,
-      [handoverContender(1_000), "handoverCpuMs"],
-      [handoverContender(50), "handoverCpuMs"],
-    ),
+    values: versus(handoverId, handoverContender(1_000), handoverContender(50), "handoverCpuMs"),
   },
   {
     measure: "10,000,000 vs 10,000 keys: put throughput",
     sense: "at least",
     required: 0.8,
     unit: "x",
-    values: metricRatio(largest, [scaleContender(10_000_000), "perSecond"], [scaleContender(10_000), "perSecond"]),
+    values: versus(largest, scaleContender(10_000_000), scaleContender(10_000)),
   },
   {
     measure: "10,000,000 vs 10,000 keys: resident memory of the largest node",
     sense: "at most",
     required: 1.5,
     unit: "x",
-    values: metricRatio(largest, [scaleContender(10_000_000), "residentMiB"], [scaleContender(10_000), "residentMiB"]),
+    values: versus(largest, scaleContender(10_000_000), scaleContender(10_000), "residentMiB"),
   },
   {
     measure: "9 vs 3 members on the same CPUs: put throughput",
     sense: "at least",
     required: 0.3,
     unit: "x",
-    values: metricRatio(membersId, [membersContender(9), "perSecond"], [membersContender(3), "perSecond"]),
+    values: versus(membersId, membersContender(9), membersContender(3)),
   },
   {
     measure: "2 voters and a witness vs 3 voters: put throughput",
     sense: "at least",
     required: 1,
     unit: "x",
-    values: metricRatio(witnessId, [layouts.witness, "perSecond"], [layouts.voters, "perSecond"]),
+    values: versus(witnessId, layouts.witness, layouts.voters),
   },
   {
     measure: "catch-up time of a member that missed 1,000 writes among 100,000 keys",
     sense: "at most",
     required: 10_000,
     unit: "ms",
-    values: (results) => metricSeries(results, repairId, "quorate", "wholeMs"),
+    values: metric(repairId, "quorate", "wholeMs"),
   },
   {
     measure: "rejoining member: foreground p99 with vs without catch-up",
     sense: "at most",
     required: 1.5,
     unit: "x",
-    values: metricRatio(repairId, ["quorate", "duringP99Ms"], ["quorate", "withoutP99Ms"]),
+    values: ratio(metric(repairId, "quorate", "duringP99Ms"), metric(repairId, "quorate", "withoutP99Ms")),
   },
   {
     measure: "change from 3 to 4 members with 1,000,000 keys: keys copied",
     sense: "at least",
     required: 50_000,
     unit: "/s",
-    values: (results) => metricSeries(results, changeId(1_000_000), "quorate", "copyPerSecond"),
+    values: metric(changeId(1_000_000), "quorate", "copyPerSecond"),
   },
   {
     measure: "change from 3 to 4 members: foreground p99 during vs before the change",
     sense: "at most",
     required: 2,
     unit: "x",
-    values: metricRatio(changeId(1_000_000), ["quorate", "duringP99Ms"], ["quorate", "beforeP99Ms"]),
+    values: ratio(
+      metric(changeId(1_000_000), "quorate", "duringP99Ms"),
+      metric(changeId(1_000_000), "quorate", "beforeP99Ms"),
+    ),
   },
 ];

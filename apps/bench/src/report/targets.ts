@@ -1,6 +1,6 @@
 import { contenders } from "../workloads/contenders.ts";
-import type { Results } from "./results.ts";
-import { maxOfSeries, median, zipSeries, ratios, series } from "../samples/statistics.ts";
+import { type Results, fastest, metric, type Query, ratio, versus } from "./results.ts";
+import { maxOfSeries, median, zipSeries } from "../samples/statistics.ts";
 
 /** A performance target: a bound on a value that is computed from the samples of one run. */
 export interface Target {
@@ -10,8 +10,7 @@ export interface Target {
   /** A stretch goal beyond `required`. */
   readonly aim?: number;
   readonly unit: "x" | "/s" | "ms" | "failed";
-  /** The value for each repetition; empty if the cells were not measured. */
-  values(results: Results): ReadonlyMap<number, number>;
+  readonly values: Query;
 }
 
 /** The result of evaluating a target. */
@@ -41,33 +40,19 @@ function verdictOf({ sense, required, aim }: Target, value: number | undefined):
 
 const { etcdH2load, etcdH2loadAlone, etcdUnary, quorateH2load, quorateSession, quorateUnary } = contenders;
 
-const metricSeries = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>
-  series(results.get(cell) ?? [], contender, metric);
-
-const ratesOf = (results: Results, cell: string, contender: string): ReadonlyMap<number, number> =>
-  metricSeries(results, cell, contender, "perSecond");
-
-const ETCD = [etcdH2load, etcdH2loadAlone, etcdUnary];
-
-/** etcd under whichever generator drives it faster in that repetition. */
-const bestEtcdRates = (results: Results, cell: string): ReadonlyMap<number, number> =>
-  maxOfSeries(ETCD.map((contender) => ratesOf(results, cell, contender)));
+const etcdContenders = [etcdH2load, etcdH2loadAlone, etcdUnary];
 
 /**
  * Estimates etcd's read-modify-write rate under h2load as a get followed by a put, because h2load cannot send a request
  * that depends on a response. Uses the grpc-js rate if that is higher.
  */
-const bestEtcdModifyRates = (results: Results): ReadonlyMap<number, number> =>
-  maxOfSeries([
-    ratesOf(results, "modify/256/128B", etcdUnary),
-    ...[etcdH2load, etcdH2loadAlone].map((contender) =>
-      zipSeries(
-        ratesOf(results, "get/256/128B", contender),
-        ratesOf(results, "put/256/128B", contender),
-        (get, put) => 1 / (1 / get + 1 / put),
-      ),
-    ),
-  ]);
+const bestEtcdModifyRates: Query = (results) => {
+  const rates = (operation: string, contender: string) => metric(`${operation}/256/128B`, contender)(results);
+  const estimates = [etcdH2load, etcdH2loadAlone].map((contender) =>
+    zipSeries(rates("get", contender), rates("put", contender), (get, put) => 1 / (1 / get + 1 / put)),
+  );
+  return maxOfSeries([rates("modify", etcdUnary), ...estimates]);
+};
 
 /** The targets of throughput and latency. */
 export const throughputTargets: readonly Target[] = [
@@ -77,8 +62,7 @@ export const throughputTargets: readonly Target[] = [
     required: 0.7,
     aim: 1,
     unit: "x",
-    values: (results) =>
-      ratios(ratesOf(results, "put/256/128B", quorateH2load), ratesOf(results, "put/256/128B", etcdH2load)),
+    values: versus("put/256/128B", quorateH2load, etcdH2load),
   },
   ...[256, 1024].map(
     (inFlight): Target => ({
@@ -87,11 +71,7 @@ export const throughputTargets: readonly Target[] = [
       required: 2.5,
       aim: 4,
       unit: "x",
-      values: (results) =>
-        ratios(
-          ratesOf(results, `put/${inFlight}/128B`, quorateSession),
-          bestEtcdRates(results, `put/${inFlight}/128B`),
-        ),
+      values: ratio(metric(`put/${inFlight}/128B`, quorateSession), fastest(`put/${inFlight}/128B`, etcdContenders)),
     }),
   ),
   ...[
@@ -105,11 +85,7 @@ export const throughputTargets: readonly Target[] = [
       required: 1,
       aim: 0.8,
       unit: "x",
-      values: (results) =>
-        ratios(
-          metricSeries(results, "put/1/128B", ours, "meanMs"),
-          metricSeries(results, "put/1/128B", theirs, "meanMs"),
-        ),
+      values: versus("put/1/128B", ours, theirs, "meanMs"),
     }),
   ),
   {
@@ -117,46 +93,42 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 1.2,
     unit: "x",
-    values: (results) =>
-      ratios(ratesOf(results, "get/256/128B", quorateH2load), ratesOf(results, "get/256/128B", etcdH2load)),
+    values: versus("get/256/128B", quorateH2load, etcdH2load),
   },
   {
     measure: "linearizable get, 256 in flight: session vs etcd's fastest generator",
     sense: "at least",
     required: 4,
     unit: "x",
-    values: (results) =>
-      ratios(ratesOf(results, "get/256/128B", quorateSession), bestEtcdRates(results, "get/256/128B")),
+    values: ratio(metric("get/256/128B", quorateSession), fastest("get/256/128B", etcdContenders)),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and txn, both through grpc-js",
     sense: "at least",
     required: 2,
     unit: "x",
-    values: (results) =>
-      ratios(ratesOf(results, "modify/256/128B", quorateUnary), ratesOf(results, "modify/256/128B", etcdUnary)),
+    values: versus("modify/256/128B", quorateUnary, etcdUnary),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and put, both through h2load",
     sense: "at least",
     required: 2,
     unit: "x",
-    values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateH2load), bestEtcdModifyRates(results)),
+    values: ratio(metric("modify/256/128B", quorateH2load), bestEtcdModifyRates),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and txn through grpc-js",
     sense: "at least",
     required: 6,
     unit: "x",
-    values: (results) =>
-      ratios(ratesOf(results, "modify/256/128B", quorateSession), ratesOf(results, "modify/256/128B", etcdUnary)),
+    values: versus("modify/256/128B", quorateSession, etcdUnary),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and put through h2load, if faster",
     sense: "at least",
     required: 6,
     unit: "x",
-    values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateSession), bestEtcdModifyRates(results)),
+    values: ratio(metric("modify/256/128B", quorateSession), bestEtcdModifyRates),
   },
   ...[
     ["grpc-js", quorateUnary],
@@ -167,11 +139,7 @@ export const throughputTargets: readonly Target[] = [
       sense: "at most",
       required: 1,
       unit: "x",
-      values: (results) =>
-        ratios(
-          metricSeries(results, "list/1/128B", ours, "meanMs"),
-          metricSeries(results, "list/1/128B", etcdUnary, "meanMs"),
-        ),
+      values: versus("list/1/128B", ours, etcdUnary, "meanMs"),
     }),
   ),
   {
@@ -179,13 +147,13 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 50_000,
     unit: "/s",
-    values: (results) => ratesOf(results, "hot/1024/128B", quorateSession),
+    values: metric("hot/1024/128B", quorateSession),
   },
   {
     measure: "one hot key, 1024 in flight: failed operations",
     sense: "at most",
     required: 0,
     unit: "failed",
-    values: (results) => metricSeries(results, "hot/1024/128B", quorateSession, "failed"),
+    values: metric("hot/1024/128B", quorateSession, "failed"),
   },
 ];

@@ -2,9 +2,9 @@ import { limits } from "../limits/cell.ts";
 import { idleId } from "../scenarios/messages.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { formatDuration, formatPercent, formatRate, formatRatio } from "./numbers.ts";
-import type { Results } from "./results.ts";
+import { type Results, fastest } from "./results.ts";
 import type { Sample } from "../samples/sample.ts";
-import { sumErrors, maxOfSeries, median, medianOf, ratios, series } from "../samples/statistics.ts";
+import { sumErrors, median, medianOf, ratios, series } from "../samples/statistics.ts";
 import { formatTable } from "./table.ts";
 import type { Target, Verdict } from "./targets.ts";
 
@@ -105,11 +105,8 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
     const found = value(metric);
     return found === undefined ? NONE : write(found);
   };
-  const etcd = maxOfSeries(
-    [contenders.etcdH2load, contenders.etcdH2loadAlone, contenders.etcdUnary, contenders.etcd3Clients].map((name) =>
-      series(samples, name, "perSecond"),
-    ),
-  );
+  const { etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients } = contenders;
+  const etcd = fastest(cell, [etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients])(results);
   const ratio = median([...ratios(series(samples, contender, "perSecond"), etcd).values()]);
   return [
     cell,

@@ -7,8 +7,11 @@ export function median(numbers: readonly number[]): number | undefined {
   return low === undefined || high === undefined ? undefined : (low + high) / 2;
 }
 
+/** A value for each repetition. */
+export type Series = ReadonlyMap<number, number>;
+
 /** The values of one metric of one contender, by repetition. */
-export function series(samples: readonly Sample[], contender: string, metric: string): ReadonlyMap<number, number> {
+export function series(samples: readonly Sample[], contender: string, metric: string): Series {
   const values = new Map<number, number>();
   for (const { contender: name, repetition, metrics } of samples) {
     const value = metrics[metric];
@@ -23,11 +26,7 @@ export function medianOf(samples: readonly Sample[], contender: string, metric: 
 }
 
 /** Combines two series repetition by repetition; repetitions that one of them lacks are left out. */
-export function zipSeries(
-  one: ReadonlyMap<number, number>,
-  other: ReadonlyMap<number, number>,
-  combine: (one: number, other: number) => number,
-): ReadonlyMap<number, number> {
+export function zipSeries(one: Series, other: Series, combine: (one: number, other: number) => number): Series {
   const combined = new Map<number, number>();
   for (const [repetition, value] of one) {
     const against = other.get(repetition);
@@ -37,15 +36,12 @@ export function zipSeries(
 }
 
 /** Divides one series by another, repetition by repetition. */
-export function ratios(
-  measured: ReadonlyMap<number, number>,
-  against: ReadonlyMap<number, number>,
-): ReadonlyMap<number, number> {
+export function ratios(measured: Series, against: Series): Series {
   return zipSeries(measured, against, (one, other) => one / other);
 }
 
 /** The maximum of several series in each repetition. */
-export function maxOfSeries(all: readonly ReadonlyMap<number, number>[]): ReadonlyMap<number, number> {
+export function maxOfSeries(all: readonly Series[]): Series {
   const best = new Map<number, number>();
   for (const one of all) {
     for (const [repetition, value] of one) best.set(repetition, Math.max(value, best.get(repetition) ?? value));
@@ -60,4 +56,9 @@ export function sumErrors(samples: readonly Pick<Sample, "errors">[]): Readonly<
     for (const [label, count] of Object.entries(errors)) sums[label] = (sums[label] ?? 0) + count;
   }
   return sums;
+}
+
+/** The total number of failed operations. */
+export function countErrors(errors: Sample["errors"]): number {
+  return Object.values(errors).reduce((sum, count) => sum + count, 0);
 }

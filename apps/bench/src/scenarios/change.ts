@@ -9,7 +9,8 @@ import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors } from "../samples/statistics.ts";
 import { endpointsOf } from "../workloads/testbed.ts";
-import type { Cell } from "../workloads/cell.ts";
+import { type Cell, VALUE_BYTES, type Context } from "../workloads/cell.ts";
+import { preload } from "./puts.ts";
 
 /** The key counts to measure. */
 export const changedKeys: readonly number[] = [10_000, 1_000_000];
@@ -19,12 +20,7 @@ export function changeId(keys: number): string {
 }
 
 const MEMBERS = 3;
-const VALUE_BYTES = 128;
 const PER_SECOND = 2_000;
-const FILL_IN_FLIGHT = 1_024;
-/** The preload times out below this rate. */
-const FILLED_PER_SECOND_MIN = 500;
-const FILL_START_MS = 60_000;
 const WARM_UP_MS = 3_000;
 /** How long the load is measured before and after the change. */
 const BASELINE_MS = 15_000;
@@ -35,64 +31,47 @@ export function changeCell(count: number): Cell {
   return {
     id: changeId(count),
     title: `add a fourth member with ${count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
-    async run({ repetitions, note, log }) {
-      const samples: Sample[] = [];
+    async run({ repetitions, record, log }) {
       for (let repetition = 1; repetition <= repetitions; repetition++) {
-        const sample = await measureSample(count, repetition, log);
-        note(sample);
-        samples.push(sample);
+        record(await measureSample(count, repetition, log));
       }
-      return samples;
     },
   };
 }
 
-async function measureSample(count: number, repetition: number, log: (line: string) => void): Promise<Sample> {
-  const cluster = await startQuorate({ members: MEMBERS });
-  const generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
-  try {
-    const keys = { prefix: "change", count };
-    log(`writing ${count} keys`);
-    const withinMs = FILL_START_MS + (count * 1_000) / FILLED_PER_SECOND_MIN;
-    await generator.preload({
-      what: "put",
-      keys,
-      valueBytes: VALUE_BYTES,
-      inFlight: FILL_IN_FLIGHT,
-      withinMs,
-    });
-    const load: Load = {
-      operation: "put",
-      pace: { kind: "paced", perSecond: PER_SECOND },
-      keys,
-      valueBytes: VALUE_BYTES,
-      seed: repetition,
-      warmUpMs: WARM_UP_MS,
-      measureMs: CHANGE_MS + 2 * BASELINE_MS,
-    };
-    const newNode = await cluster.startStandby(`n${MEMBERS + 1}`);
-    const [reports, { copyMs, totalMs }] = await Promise.all([
-      generator.run(load),
-      addMemberUnderLoad(generator, cluster, newNode, log),
-    ]);
-    const copied = { copyPerSecond: (count * 1_000) / copyMs, copyMs, changeMs: totalMs };
-    return {
-      contender: "quorate",
-      repetition,
-      metrics: { ...copied, ...metricsByPhase(reports) },
-      errors: sumErrors(reports),
-    };
-  } finally {
-    await generator.close();
-    await cluster.close();
-  }
+async function measureSample(count: number, repetition: number, log: Context["log"]): Promise<Sample> {
+  await using cluster = await startQuorate({ members: MEMBERS });
+  await using generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
+  const keys = { prefix: "change", count };
+  await preload(generator, keys, log);
+  const load: Load = {
+    operation: "put",
+    pace: { kind: "paced", perSecond: PER_SECOND },
+    keys,
+    valueBytes: VALUE_BYTES,
+    seed: repetition,
+    warmUpMs: WARM_UP_MS,
+    measureMs: CHANGE_MS + 2 * BASELINE_MS,
+  };
+  const newNode = await cluster.startStandby(`n${MEMBERS + 1}`);
+  const [reports, { copyMs, totalMs }] = await Promise.all([
+    generator.run(load),
+    addMemberUnderLoad(generator, cluster, newNode, log),
+  ]);
+  const copied = { copyPerSecond: (count * 1_000) / copyMs, copyMs, changeMs: totalMs };
+  return {
+    contender: "quorate",
+    repetition,
+    metrics: { ...copied, ...metricsByPhase(reports) },
+    errors: sumErrors(reports),
+  };
 }
 
 async function addMemberUnderLoad(
   generator: Generator,
   cluster: QuorateCluster,
   newNode: StoreNode,
-  log: (line: string) => void,
+  log: Context["log"],
 ): Promise<{ readonly copyMs: number; readonly totalMs: number }> {
   await sleep(WARM_UP_MS + BASELINE_MS);
   generator.startInterval();
@@ -107,7 +86,7 @@ async function addMemberUnderLoad(
 async function addMember(
   cluster: QuorateCluster,
   { name, endpoint }: StoreNode,
-  log: (line: string) => void,
+  log: Context["log"],
 ): Promise<{ readonly copyMs: number; readonly totalMs: number }> {
   const client = connect({ endpoints: endpointsOf(cluster) });
   const startedAt = performance.now();

@@ -7,7 +7,8 @@ import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
-import type { Cell } from "../workloads/cell.ts";
+import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
+import { countErrors } from "../samples/statistics.ts";
 
 /** The faults injected into one node while clients use the others. `calm` is the fault-free baseline. */
 export const faults = ["calm", "pause", "isolate", "kill"] as const;
@@ -20,7 +21,6 @@ const MEMBERS = 3;
 /** Sequential clients at each live node. */
 const CLIENTS = 4;
 const KEYS = 1_000;
-const VALUE_BYTES = 128;
 /** Warms up the new cluster, so that the baseline is not penalized for running first. */
 const FIRST_LOAD_MS = 4_000;
 const WARM_UP_MS = 1_000;
@@ -34,47 +34,35 @@ export function faultsCell(): Cell {
   return {
     id: faultsId,
     title: "one of three nodes paused, isolated or killed: longest client pauses at the other nodes",
-    async run({ repetitions, tools, note }) {
+    async run({ repetitions, tools, record }) {
       const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
-      const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         for (const system of systems) {
-          const sample = await measureSample(system, repetition);
-          note(sample);
-          samples.push(sample);
+          record(await measureSample(system, repetition));
         }
       }
-      return samples;
     },
   };
 }
 
 async function measureSample(system: System, repetition: number): Promise<Sample> {
-  const proxies = createPeerProxies();
-  const options = { members: MEMBERS, relays: proxies };
-  const cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
+  using proxies = createPeerProxies();
+  const options = { members: MEMBERS, proxies };
+  await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
   const metrics: Record<string, number> = {};
   const errors: Record<string, number> = {};
-  try {
-    await runLoadWithFault(cluster, await pickVictim(cluster, repetition), repetition, FIRST_LOAD_MS);
-    for (const fault of faults) {
-      const victim = await pickVictim(cluster, repetition);
-      const report = await runLoadWithFault(cluster, victim, repetition, MEASURE_MS, () =>
-        injectFault(fault, victim, proxies),
-      );
-      metrics[`${fault}GapMs`] = report.longestGapMs;
-      metrics[`${fault}SilenceMs`] = report.longestSilenceMs;
-      metrics[`${fault}PerSecond`] = report.operations / report.seconds;
-      metrics[`${fault}Failed`] = Object.values(report.errors).reduce((sum, count) => sum + count, 0);
-      for (const [label, count] of Object.entries(report.errors)) {
-        const name = `${fault}: ${label}`;
-        errors[name] = (errors[name] ?? 0) + count;
-      }
-      await heal(fault, victim, proxies);
-    }
-  } finally {
-    await cluster.close();
-    proxies.close();
+  await runLoadWithFault(cluster, await pickVictim(cluster, repetition), repetition, FIRST_LOAD_MS);
+  for (const fault of faults) {
+    const victim = await pickVictim(cluster, repetition);
+    const report = await runLoadWithFault(cluster, victim, repetition, MEASURE_MS, () =>
+      injectFault(fault, victim, proxies),
+    );
+    metrics[`${fault}GapMs`] = report.longestGapMs;
+    metrics[`${fault}SilenceMs`] = report.longestSilenceMs;
+    metrics[`${fault}PerSecond`] = report.operations / report.seconds;
+    metrics[`${fault}Failed`] = countErrors(report.errors);
+    for (const [label, count] of Object.entries(report.errors)) errors[`${fault}: ${label}`] = count;
+    await heal(fault, victim, proxies);
   }
   return { contender: system, repetition, metrics, errors };
 }
@@ -98,23 +86,18 @@ async function runLoadWithFault(
     const others = cluster.nodes.map((node) => node.endpoint).filter((other) => other !== endpoint);
     return { kind, endpoints: [endpoint, ...others] } as const;
   });
-  const generator = await startGenerator(drivers);
-  try {
-    const load: Load = {
-      operation: "put",
-      pace: { kind: "closed", inFlight: CLIENTS * live.length },
-      keys: { prefix: "faults", count: KEYS },
-      valueBytes: VALUE_BYTES,
-      seed,
-      warmUpMs: WARM_UP_MS,
-      measureMs,
-    };
-    const [[report]] = await Promise.all([generator.run(load), sleep(WARM_UP_MS + BEFORE_MS).then(act)]);
-    if (report === undefined) throw new Error("the load generator returned no result");
-    return report;
-  } finally {
-    await generator.close();
-  }
+  await using generator = await startGenerator(drivers);
+  const load: Load = {
+    operation: "put",
+    pace: { kind: "closed", inFlight: CLIENTS * live.length },
+    keys: { prefix: "faults", count: KEYS },
+    valueBytes: VALUE_BYTES,
+    seed,
+    warmUpMs: WARM_UP_MS,
+    measureMs,
+  };
+  const [[report]] = await Promise.all([generator.run(load), sleep(WARM_UP_MS + BEFORE_MS).then(act)]);
+  return report;
 }
 
 async function injectFault(fault: Fault, victim: StoreNode, proxies: PeerProxies): Promise<void> {

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, QuorateError, connect } from "@quorate/client";
+import { type Client, QuorateError } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { totalCpuSeconds } from "../clusters/process.ts";
-import { startQuorate } from "../clusters/quorate.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
+import { inParallel, withCluster } from "./clients.ts";
 
 /** The queue lengths that are compared. */
 const waiterCounts: readonly number[] = [50, 1_000];
@@ -30,20 +30,16 @@ export function handoverCell(): Cell {
   return {
     id: handoverId,
     title: `CPU per lock handover with ${waiterCounts.join(" and ")} waiters at three nodes`,
-    run: ({ repetitions, note }) =>
-      withCluster(async (cluster, clients) => {
-        const samples: Sample[] = [];
+    run: ({ repetitions, record }) =>
+      withCluster({ members: 3 }, async (cluster, clients) => {
         // Warms up the JIT, so that the first queue length is not at a disadvantage.
         await measureHandovers(cluster, clients, "warm-up", 70);
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           for (const waiters of waiterCounts) {
             const measured = await measureHandovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
-            const sample = { contender: handoverContender(waiters), repetition, ...measured };
-            note(sample);
-            samples.push(sample);
+            record({ contender: handoverContender(waiters), repetition, ...measured });
           }
         }
-        return samples;
       }),
   };
 }
@@ -53,8 +49,8 @@ export function reclaimCell(names: number): Cell {
   return {
     id: "locks/reclaim",
     title: `registers left after ${names} distinct locks`,
-    run: ({ note, log }) =>
-      withCluster(async (cluster, clients) => {
+    run: ({ record, log }) =>
+      withCluster({ members: 3 }, async (cluster, clients) => {
         const baseline = await countRegisters(cluster, clients);
         const startedAt = performance.now();
         let next = 0;
@@ -74,9 +70,7 @@ export function reclaimCell(names: number): Cell {
           registersLeft: registers - baseline,
           reclaimedMs: performance.now() - releasedAt,
         };
-        const sample = { contender: "quorate", repetition: 1, metrics, errors: {} };
-        note(sample);
-        return [sample];
+        record({ contender: "quorate", repetition: 1, metrics, errors: {} });
       }),
   };
 }
@@ -132,27 +126,4 @@ async function waitForWaiters({ nodes }: StoreCluster, name: string, waiters: nu
 async function countRegisters({ nodes }: StoreCluster, [client]: readonly Client[]): Promise<number> {
   const all = await Promise.all(nodes.map(async ({ endpoint }) => (await client?.status(endpoint))?.registers ?? 0));
   return Math.max(...all);
-}
-
-/** Runs `count` copies of a task, spread evenly over the clients. */
-async function inParallel(
-  count: number,
-  clients: readonly Client[],
-  task: (client: Client) => Promise<void>,
-): Promise<void> {
-  await Promise.all(Array.from({ length: count }, (_, index) => task(clients[index % clients.length] as Client)));
-}
-
-/** Runs a measurement on a new cluster of three, with one client per node. */
-async function withCluster<Result>(
-  measure: (cluster: StoreCluster, clients: readonly Client[]) => Promise<Result>,
-): Promise<Result> {
-  const cluster = await startQuorate({ members: 3 });
-  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint] }));
-  try {
-    return await measure(cluster, clients);
-  } finally {
-    for (const client of clients) client.close();
-    await cluster.close();
-  }
 }

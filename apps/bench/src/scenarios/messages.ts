@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, QuorateError, connect } from "@quorate/client";
+import { type Client, QuorateError } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { scrapeMetricTotal, scrapeReplicationWork } from "../clusters/counters.ts";
-import { totalCpuSeconds } from "../clusters/process.ts";
-import { startQuorate } from "../clusters/quorate.ts";
+import { scrapeMetricTotal, measureUsage } from "../clusters/counters.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
+import { inParallel, withCluster } from "./clients.ts";
+import { countErrors } from "../samples/statistics.ts";
 
 /** A workload in which each request makes one instance send a message to another. */
 export interface MessageWorkload {
@@ -52,22 +52,18 @@ export function messageCell({ id, title, senders, receivers, wantsReply }: Messa
   return {
     id,
     title: `messages and two-key transactions with ${title}, ${IN_FLIGHT} in flight`,
-    run: ({ repetitions, measureMs, warmUpMs, jitWarmUpMs, note }) =>
-      withCluster(async (cluster, clients) => {
+    run: ({ repetitions, measureMs, warmUpMs, jitWarmUpMs, record }) =>
+      withCluster({ members: 3, machine: "mailbox" }, async (cluster, clients) => {
         const loads = [
           { contender: messageContenders.messages, operation: send, each: wantsReply ? 2 : 1 },
           { contender: messageContenders.transactions, operation: transact, each: 1 },
         ];
         for (const { operation } of loads) await measure(cluster, clients, operation, 1, warmUpMs + jitWarmUpMs);
-        const samples: Sample[] = [];
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           for (const { contender, operation, each } of loads) {
-            const sample = { contender, repetition, ...(await measure(cluster, clients, operation, each, measureMs)) };
-            note(sample);
-            samples.push(sample);
+            record({ contender, repetition, ...(await measure(cluster, clients, operation, each, measureMs)) });
           }
         }
-        return samples;
       }),
   };
 }
@@ -77,23 +73,20 @@ export function idleCell(instances: number): Cell {
   return {
     id: idleId,
     title: `work of an idle cluster with ${instances} instances`,
-    run: ({ note, log }) =>
-      withCluster(async (cluster, clients) => {
+    run: ({ record, log }) =>
+      withCluster({ members: 3, machine: "mailbox" }, async (cluster, clients) => {
         const empty = await measureIdleUsage(cluster);
         log(`creating ${instances} instances`);
         let next = 0;
-        await inParallel(clients, async (client) => {
+        await inParallel(IN_FLIGHT, clients, async (client) => {
           while (next < instances) {
             const [from, to] = [`i${next++}`, `i${next++}`];
             await client.machine("mailbox", from).execute("send", { to, wantsReply: true });
           }
         });
-        const samples = [
-          { contender: "quorate, empty", repetition: 1, metrics: empty, errors: {} },
-          { contender: "quorate", repetition: 1, metrics: await measureIdleUsage(cluster), errors: {} },
-        ];
-        for (const sample of samples) note(sample);
-        return samples;
+        const metrics = await measureIdleUsage(cluster);
+        record({ contender: "quorate, empty", repetition: 1, metrics: empty, errors: {} });
+        record({ contender: "quorate", repetition: 1, metrics, errors: {} });
       }),
   };
 }
@@ -122,7 +115,7 @@ async function measure(
   let [count, drainMs] = [0, 0];
   const { rounds, syncs, cpuSeconds, seconds } = await measureUsage(cluster, async () => {
     const endsAt = performance.now() + ms;
-    await inParallel(clients, async (client) => {
+    await inParallel(IN_FLIGHT, clients, async (client) => {
       while (performance.now() < endsAt) {
         try {
           await operation(client);
@@ -141,7 +134,7 @@ async function measure(
     nodeMicros: (1_000_000 * cpuSeconds) / count,
     rounds: rounds / count,
     syncs: syncs / count,
-    failed: Object.values(errors).reduce((sum, one) => sum + one, 0),
+    failed: countErrors(errors),
   };
   return { metrics, errors };
 }
@@ -156,38 +149,4 @@ async function waitUntilDrained(cluster: StoreCluster, gauges: readonly string[]
     }
   }
   return performance.now() - startedAt;
-}
-
-async function measureUsage(
-  cluster: StoreCluster,
-  task: () => Promise<void>,
-): Promise<Readonly<Record<"rounds" | "syncs" | "cpuSeconds" | "seconds", number>>> {
-  const pids = cluster.nodes.map(({ pid }) => pid);
-  const [before, cpuBefore, startedAt] = [
-    await scrapeReplicationWork(cluster),
-    await totalCpuSeconds(pids),
-    performance.now(),
-  ];
-  await task();
-  const seconds = (performance.now() - startedAt) / 1_000;
-  const [after, cpuSeconds] = [await scrapeReplicationWork(cluster), (await totalCpuSeconds(pids)) - cpuBefore];
-  return { rounds: after.rounds - before.rounds, syncs: after.syncs - before.syncs, cpuSeconds, seconds };
-}
-
-async function inParallel(clients: readonly Client[], task: (client: Client) => Promise<void>): Promise<void> {
-  await Promise.all(Array.from({ length: IN_FLIGHT }, (_, index) => task(clients[index % clients.length] as Client)));
-}
-
-/** Runs a measurement on a new cluster of three, with one client per node. */
-async function withCluster<Result>(
-  run: (cluster: StoreCluster, clients: readonly Client[]) => Promise<Result>,
-): Promise<Result> {
-  const cluster = await startQuorate({ members: 3, machine: "mailbox" });
-  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint] }));
-  try {
-    return await run(cluster, clients);
-  } finally {
-    for (const client of clients) client.close();
-    await cluster.close();
-  }
 }

@@ -21,21 +21,17 @@ export function replicationCell(): Cell {
   return {
     id: "replication",
     title: `a state machine on a register vs on a log, after ${EVENTS} transitions`,
-    async run({ repetitions, note }) {
+    async run({ repetitions, record }) {
       const cluster = await startQuorate({ members: 3 });
       const client = connect({ endpoints: endpointsOf(cluster), timeoutMs: 60_000 });
-      const samples: Sample[] = [];
-      const addSample = (contender: string, repetition: number, metrics: Readonly<Record<string, number>>): void => {
-        const sample = { contender, repetition, metrics, errors: {} };
-        note(sample);
-        samples.push(sample);
+      const addSample = (contender: string, repetition: number, metrics: Sample["metrics"]): void => {
+        record({ contender, repetition, metrics, errors: {} });
       };
       try {
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           addSample("register", repetition, await measureRegisterMachine(client, `register-${repetition}`));
           addSample("log", repetition, await measureLogMachine(client, `log-${repetition}`));
         }
-        return samples;
       } finally {
         client.close();
         await cluster.close();
@@ -44,7 +40,7 @@ export function replicationCell(): Cell {
   };
 }
 
-async function measureRegisterMachine(client: Client, id: string): Promise<Readonly<Record<string, number>>> {
+async function measureRegisterMachine(client: Client, id: string): Promise<Sample["metrics"]> {
   const machine = client.machine(tally, id);
   const latencies = await measureLatencies(machine);
   const perSecond = await measureThroughput(machine);
@@ -58,7 +54,7 @@ async function measureRegisterMachine(client: Client, id: string): Promise<Reado
   };
 }
 
-async function measureLogMachine(client: Client, id: string): Promise<Readonly<Record<string, number>>> {
+async function measureLogMachine(client: Client, id: string): Promise<Sample["metrics"]> {
   // Snapshots are taken explicitly, so that they can be timed.
   const open = (name: string): Tally => logMachine(client, tally, name, { snapshotEvery: Number.POSITIVE_INFINITY });
   const latencies = await measureLatencies(open(`${id}-latency`));
@@ -87,7 +83,7 @@ async function measureLogMachine(client: Client, id: string): Promise<Readonly<R
 }
 
 /** The median latencies of a sequential client. */
-async function measureLatencies(machine: Machine): Promise<Readonly<Record<string, number>>> {
+async function measureLatencies(machine: Machine): Promise<Sample["metrics"]> {
   const [executes, gets]: [number[], number[]] = [[], []];
   for (let count = 0; count < LATENCIES; count++) {
     executes.push(await measureMs(() => machine.execute("add", { by: 1 })));
@@ -111,7 +107,7 @@ async function measureThroughput(machine: Machine): Promise<number> {
 }
 
 /** The size of a log on one node: keys and values, without per-register overhead. */
-async function measureLogSize(client: Client, id: string): Promise<Readonly<Record<string, number>>> {
+async function measureLogSize(client: Client, id: string): Promise<Sample["metrics"]> {
   let [registers, storedBytes] = [0, 0];
   for await (const { key, value } of client.list({ prefix: `log/${tally.name}%2F${id}/` })) {
     registers++;

@@ -6,8 +6,8 @@ import { startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Sample } from "../samples/sample.ts";
 import { endpointsOf } from "../workloads/testbed.ts";
-import type { Cell, Context } from "../workloads/cell.ts";
-import { loadMetrics } from "../workloads/contenders.ts";
+import { type Cell, type Context, VALUE_BYTES } from "../workloads/cell.ts";
+import { preload, measurePuts } from "./puts.ts";
 
 /** The key counts to compare with {@link BASE}. */
 export const keyCounts: readonly number[] = [100_000, 1_000_000, 10_000_000];
@@ -25,12 +25,6 @@ export function scaleContender(keys: number): string {
 }
 
 const MEMBERS = 3;
-const VALUE_BYTES = 128;
-const IN_FLIGHT = 256;
-const FILL_IN_FLIGHT = 1_024;
-/** The preload times out below this rate. */
-const FILLED_PER_SECOND_MIN = 500;
-const FILL_START_MS = 60_000;
 /** The most disk space per key: value, envelope and key, doubled during a LevelDB compaction. */
 const DISK_BYTES_PER_KEY = 2 * (VALUE_BYTES + 256);
 
@@ -49,17 +43,13 @@ export function scaleCell(count: number): Cell {
     async run(context) {
       requireSpace(count, context.log);
       const prepared: Prepared[] = [];
-      const samples: Sample[] = [];
       try {
         for (const each of [BASE, count]) prepared.push(await startPreloadedCluster(each, context.log));
         for (let repetition = 1; repetition <= context.repetitions; repetition++) {
           for (const one of prepared) {
-            const sample = await measureSample(one, repetition, context);
-            context.note(sample);
-            samples.push(sample);
+            context.record(await measureSample(one, repetition, context));
           }
         }
-        return samples;
       } finally {
         await Promise.all(prepared.flatMap(({ cluster, generator }) => [generator.close(), cluster.close()]));
       }
@@ -72,14 +62,7 @@ async function startPreloadedCluster(count: number, log: (line: string) => void)
   let generator: Generator | undefined;
   try {
     generator = await startGenerator([{ kind: "session", endpoints: endpointsOf(cluster) }]);
-    log(`writing ${count} keys`);
-    const { operations, seconds } = await generator.preload({
-      what: "put",
-      keys: { prefix: "scale", count },
-      valueBytes: VALUE_BYTES,
-      inFlight: FILL_IN_FLIGHT,
-      withinMs: FILL_START_MS + (count * 1_000) / FILLED_PER_SECOND_MIN,
-    });
+    const { operations, seconds } = await preload(generator, { prefix: "scale", count }, log);
     return { count, cluster, generator, fillPerSecond: operations / seconds };
   } catch (error) {
     await generator?.close();
@@ -93,13 +76,11 @@ async function measureSample(
   repetition: number,
   { warmUpMs, measureMs }: Context,
 ): Promise<Sample> {
-  const pace = { kind: "closed", inFlight: IN_FLIGHT } as const;
-  const load = { operation: "put", pace, keys: { prefix: "scale", count }, valueBytes: VALUE_BYTES } as const;
-  const [report] = await generator.run({ ...load, seed: repetition, warmUpMs, measureMs });
-  if (report === undefined) throw new Error("the load generator returned no result");
+  const keys = { prefix: "scale", count };
+  const { metrics, errors } = await measurePuts(generator, { keys, seed: repetition, warmUpMs, measureMs });
   const memory = await Promise.all(cluster.nodes.map(({ pid }) => readMemoryUsage(pid)));
-  const metrics = { ...loadMetrics(report), fillPerSecond, ...peakMemory(memory) };
-  return { contender: scaleContender(count), repetition, metrics, errors: report.errors };
+  const all = { ...metrics, fillPerSecond, ...peakMemory(memory) };
+  return { contender: scaleContender(count), repetition, metrics: all, errors };
 }
 
 /** The largest resident memory of any node, with and without file mappings. */

@@ -7,7 +7,7 @@ import type { Load } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import { createPeerProxies, type PeerProxies } from "../relays/peer-proxies.ts";
 import type { Sample } from "../samples/sample.ts";
-import type { Cell } from "../workloads/cell.ts";
+import { type Cell, VALUE_BYTES } from "../workloads/cell.ts";
 
 /** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. Each has one node, in this order. */
 export const regions = ["W2", "WC", "SEA"] as const;
@@ -31,47 +31,37 @@ export function nearestRoundTripMs(region: Region): number {
 const SETTLE_MS = 5_000;
 const WARM_UP_MS = 5_000;
 const MEASURE_MS = 20_000;
-const VALUE_BYTES = 128;
 
 /** One node and one client in each of three distant regions. Each client repeatedly modifies its own key. */
 export function wideAreaCell(): Cell {
   return {
     id: wideAreaId,
     title: "read-modify-write from each of three regions, with round-trip times of 21.8, 169 and 189.2 ms",
-    async run({ repetitions, tools, note, log }) {
+    async run({ repetitions, tools, record, log }) {
       const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
-      const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         for (const system of systems) {
-          const sample = await measureSample(system, repetition, log);
-          note(sample);
-          samples.push(sample);
+          record(await measureSample(system, repetition, log));
         }
       }
-      return samples;
     },
   };
 }
 
 async function measureSample(system: System, repetition: number, log: (line: string) => void): Promise<Sample> {
-  const proxies = createPeerProxies();
-  const options = { members: regions.length, relays: proxies };
-  const cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
-  try {
-    applyRegionDelays(cluster, proxies);
-    await sleep(SETTLE_MS);
-    if (system === "etcd") log(`etcd's leader is in ${await leadingRegion(cluster)}`);
-    const results = await Promise.all(regions.map((region, index) => measureRegion(region, cluster, index)));
-    return {
-      contender: system,
-      repetition,
-      metrics: Object.assign({}, ...results.map(({ metrics }) => metrics)) as Record<string, number>,
-      errors: Object.assign({}, ...results.map(({ errors }) => errors)) as Record<string, number>,
-    };
-  } finally {
-    await cluster.close();
-    proxies.close();
-  }
+  using proxies = createPeerProxies();
+  const options = { members: regions.length, proxies };
+  await using cluster = await (system === "quorate" ? startQuorate(options) : startEtcd(options));
+  applyRegionDelays(cluster, proxies);
+  await sleep(SETTLE_MS);
+  if (system === "etcd") log(`etcd's leader is in ${await leadingRegion(cluster)}`);
+  const results = await Promise.all(regions.map((region, index) => measureRegion(region, cluster, index)));
+  return {
+    contender: system,
+    repetition,
+    metrics: Object.assign({}, ...results.map(({ metrics }) => metrics)) as Record<string, number>,
+    errors: Object.assign({}, ...results.map(({ errors }) => errors)) as Record<string, number>,
+  };
 }
 
 function applyRegionDelays({ nodes }: StoreCluster, proxies: PeerProxies): void {
@@ -91,28 +81,25 @@ async function measureRegion(
 ): Promise<Pick<Sample, "metrics" | "errors">> {
   const endpoint = nodes[index]?.endpoint;
   if (endpoint === undefined) throw new Error(`region ${region} has no node`);
-  const generator = await startGenerator([{ kind: system === "quorate" ? "session" : "etcd", endpoints: [endpoint] }]);
-  try {
-    const load: Load = {
-      operation: "modify",
-      pace: { kind: "closed", inFlight: 1 },
-      keys: { prefix: `in-${region}`, count: 1 },
-      valueBytes: VALUE_BYTES,
-      seed: index,
-      warmUpMs: WARM_UP_MS,
-      measureMs: MEASURE_MS,
-    };
-    const [report] = await generator.run(load);
-    if (report === undefined) throw new Error("the load generator returned no result");
-    const { p50Ms, p99Ms } = latenciesOf(report);
-    const metrics = {
-      [`${region}P50Ms`]: p50Ms,
-      [`${region}P99Ms`]: p99Ms,
-      [`${region}Operations`]: report.operations,
-    };
-    const errors = Object.entries(report.errors).map(([label, count]) => [`${region}: ${label}`, count] as const);
-    return { metrics, errors: Object.fromEntries(errors) };
-  } finally {
-    await generator.close();
-  }
+  await using generator = await startGenerator([
+    { kind: system === "quorate" ? "session" : "etcd", endpoints: [endpoint] },
+  ]);
+  const load: Load = {
+    operation: "modify",
+    pace: { kind: "closed", inFlight: 1 },
+    keys: { prefix: `in-${region}`, count: 1 },
+    valueBytes: VALUE_BYTES,
+    seed: index,
+    warmUpMs: WARM_UP_MS,
+    measureMs: MEASURE_MS,
+  };
+  const [report] = await generator.run(load);
+  const { p50Ms, p99Ms } = latenciesOf(report);
+  const metrics = {
+    [`${region}P50Ms`]: p50Ms,
+    [`${region}P99Ms`]: p99Ms,
+    [`${region}Operations`]: report.operations,
+  };
+  const errors = Object.entries(report.errors).map(([label, count]) => [`${region}: ${label}`, count] as const);
+  return { metrics, errors: Object.fromEntries(errors) };
 }

@@ -1,6 +1,6 @@
-import type { Cell } from "./cell.ts";
-import { contenders, keyOwnerByContender, type Task } from "./contenders.ts";
-import { measureInterleaved } from "./throughput.ts";
+import { type Cell, VALUE_BYTES } from "./cell.ts";
+import { contenders, type Task } from "./contenders.ts";
+import { measureInterleaved, keysOfCell } from "./throughput.ts";
 
 /** A workload that applications are built from, run by one client per node against both systems. */
 export interface Application extends Pick<Task, "operation" | "inFlight" | "background"> {
@@ -56,7 +56,6 @@ export const applications: readonly Application[] = [
 /** The cell that shows whether any client starves. */
 export const starvationId = "app/starvation";
 
-const VALUE_BYTES = 128;
 const STARVATION_MS = 60_000;
 
 /** Measures one application workload. */
@@ -70,10 +69,7 @@ export function applicationCell({ id, title, keys, ...task }: Omit<Application, 
       measureInterleaved(
         context,
         { ...task, valueBytes: VALUE_BYTES },
-        (contender) => {
-          const user = keyOwnerByContender[contender];
-          return context.testbed.preloadNamedKeys({ prefix: `${user}/${id}`, count: keys }, VALUE_BYTES, user);
-        },
+        keysOfCell(context, id, keys),
         context.tools.etcd === undefined ? ours : [...ours, etcd3Clients],
       ),
   };

@@ -1,13 +1,17 @@
 import type { Sample } from "../samples/sample.ts";
 import type { Testbed } from "./testbed.ts";
 
+/** The value size of every cell that does not vary it. */
+export const VALUE_BYTES = 128;
+
 /** One workload with fixed parameters, measured for all of its contenders in each repetition. */
 export interface Cell {
   /** Such as `put/256/128B`; names it on the command line and in the results. */
   readonly id: string;
   /** A human-readable description. */
   readonly title: string;
-  run(context: Context): Promise<readonly Sample[]>;
+  /** Passes each sample to `context.record`. */
+  run(context: Context): Promise<void>;
 }
 
 /** The versions of the optional external programs. */
@@ -26,8 +30,8 @@ export interface Context {
   readonly tools: Tools;
   /** The clusters that last for the whole run. */
   readonly testbed: Testbed;
-  /** Reports a sample as soon as it is measured. */
-  readonly note: (sample: Sample) => void;
+  /** Adds a sample to the results of the cell, and prints it. */
+  readonly record: (sample: Sample) => void;
   /** Prints a progress message. */
   readonly log: (line: string) => void;
 }

@@ -1,11 +1,4 @@
-import type { StoreCluster } from "../clusters/cluster.ts";
-import {
-  type RequestCounts,
-  scrapeRequestCounts,
-  type ReplicationWork,
-  scrapeReplicationWork,
-} from "../clusters/counters.ts";
-import { totalCpuSeconds } from "../clusters/process.ts";
+import { type RequestCounts, scrapeRequestCounts, measureUsage, type Usage } from "../clusters/counters.ts";
 import type { DriverKind } from "../generators/driver.ts";
 import { runH2load } from "../generators/h2load.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
@@ -13,6 +6,7 @@ import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
 import { etcdCalls, isSingleRequest, H2LOAD_PROCESSES, quorateCalls } from "./h2load-calls.ts";
+import { countErrors } from "../samples/statistics.ts";
 
 /** The participants of a cell. Each is one system under one load generator. */
 export const contenders = {
@@ -81,45 +75,31 @@ export async function measure(context: Context, contender: Contender, task: Task
     case "etcd h2load":
     case "etcd h2load alone":
       return await measureWithH2load(context, contender, task);
-    case "quorate grpc-js":
-      return await measureDriver(context, "unary", await context.testbed.quorate(), task);
-    case "quorate session":
-      return await measureDriver(context, "session", await context.testbed.quorate(), task);
-    case "quorate sessions":
-      return await measureDriver(context, "sessions", await context.testbed.quorate(), task);
-    case "quorate clients":
-      return await measureDriver(context, "clients", await context.testbed.quorate(), task);
-    case "quorate direct":
-      return await measureDriver(context, "direct", await context.testbed.quorate(), task);
-    case "etcd3 clients":
-      return await measureDriver(context, "etcd3", await context.testbed.etcd(), task);
-    case "etcd grpc-js":
-      return await measureDriver(context, "etcd", await context.testbed.etcd(), task);
+    default:
+      return await measureDriver(context, keyOwnerByContender[contender], task);
   }
 }
 
 async function measureDriver(
   { testbed, warmUpMs, measureMs }: Context,
   kind: DriverKind,
-  cluster: StoreCluster,
   { inFlight, repetition, ...what }: Task,
 ): Promise<Measured> {
+  const cluster = await testbed.cluster(kind);
   const generator = await testbed.generator(kind);
   const pace = { kind: "closed", inFlight } as const;
   const load: Load = { ...what, pace, seed: repetition, warmUpMs, measureMs };
-  const { result, usage } = await measureUsage(cluster, () => generator.run(load));
+  const { result, ...usage } = await measureUsage(cluster, () => generator.run(load));
   const [report] = result;
-  if (report === undefined) throw new Error("the load generator returned no result");
   const metrics = loadMetrics(report);
   return { metrics: { ...metrics, ...perOperation(usage, metrics.perSecond) }, errors: report.errors };
 }
 
 /** Converts a report to the metrics of a sample. */
 export function loadMetrics(report: LoadReport): Readonly<Record<string, number>> & { readonly perSecond: number } {
-  const failed = Object.values(report.errors).reduce((sum, count) => sum + count, 0);
   return {
     perSecond: report.operations / report.seconds,
-    failed,
+    failed: countErrors(report.errors),
     retries: report.retries,
     longestGapMs: report.longestGapMs,
     generatorCores: report.cpuSeconds / report.seconds,
@@ -134,19 +114,19 @@ async function measureWithH2load(
 ): Promise<Measured> {
   const isEtcd = contender !== "quorate h2load";
   const processes = contender === "etcd h2load alone" ? 1 : Math.min(inFlight, H2LOAD_PROCESSES);
-  const cluster = await (isEtcd ? testbed.etcd() : testbed.quorate());
+  const cluster = await testbed.cluster(keyOwnerByContender[contender]);
   const value = Buffer.alloc(valueBytes, "v");
   const calls = isEtcd
     ? etcdCalls(operation, await cluster.leader(), keys, value)
     : quorateCalls(operation, cluster.nodes, keys, value);
   if (calls === undefined) throw new Error(`h2load does not support ${operation}`);
   const before = await scrapeRequestCounts(cluster);
-  const { result, usage } = await measureUsage(cluster, () =>
+  const { result, ...usage } = await measureUsage(cluster, () =>
     runH2load({ calls: calls.slice(0, processes), inFlight, warmUpMs, measureMs }),
   );
   const errors = countH2loadErrors(result, before, await scrapeRequestCounts(cluster), inFlight);
   const { perSecond, meanMs, maxMs } = result;
-  const failed = Object.values(errors).reduce((sum, count) => sum + count, 0);
+  const failed = countErrors(errors);
   return { metrics: { perSecond, failed, meanMs, maxMs, processes, ...perOperation(usage, perSecond) }, errors };
 }
 
@@ -168,28 +148,11 @@ export function countH2loadErrors(
   return Object.fromEntries(Object.entries(errors).filter(([, count]) => count > 0));
 }
 
-/** The resources that a cluster used per second: CPU cores in total, and the work of an average node. */
-interface Usage extends ReplicationWork {
-  readonly cores: number;
-}
-
-/** Runs `act` and measures the cluster's resource usage meanwhile. */
-async function measureUsage<Result>(
-  cluster: StoreCluster,
-  act: () => Promise<Result>,
-): Promise<{ readonly result: Result; readonly usage: Usage }> {
-  const pids = cluster.nodes.map(({ pid }) => pid);
-  const before = await scrapeReplicationWork(cluster);
-  const [usedBefore, startedAt] = [await totalCpuSeconds(pids), performance.now()];
-  const result = await act();
-  const seconds = (performance.now() - startedAt) / 1_000;
-  const cores = ((await totalCpuSeconds(pids)) - usedBefore) / seconds;
-  const after = await scrapeReplicationWork(cluster);
-  const [rounds, syncs] = [(after.rounds - before.rounds) / seconds, (after.syncs - before.syncs) / seconds];
-  return { result, usage: { cores, rounds, syncs } };
-}
-
-function perOperation({ cores, rounds, syncs }: Usage, perSecond: number): Readonly<Record<string, number>> {
-  const each = (rate: number): number => (perSecond === 0 ? 0 : rate / perSecond);
-  return { nodeCores: cores, nodeMicros: each(cores) * 1_000_000, rounds: each(rounds), syncs: each(syncs) };
+function perOperation(
+  { cpuSeconds, seconds, rounds, syncs }: Usage,
+  perSecond: number,
+): Readonly<Record<string, number>> {
+  const each = (total: number): number => (perSecond === 0 ? 0 : total / seconds / perSecond);
+  const nodeCores = cpuSeconds / seconds;
+  return { nodeCores, nodeMicros: each(cpuSeconds) * 1_000_000, rounds: each(rounds), syncs: each(syncs) };
 }

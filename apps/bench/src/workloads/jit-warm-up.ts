@@ -17,16 +17,12 @@ export async function warmUpJit(
 ): Promise<void> {
   const { testbed, jitWarmUpMs, log } = context;
   if (jitWarmUpMs === 0) return;
+  const timing = { ...context, warmUpMs: 0, measureMs: jitWarmUpMs };
   const inFlight = Math.max(IN_FLIGHT_MIN, task.inFlight);
   for (const contender of contenders) {
     if (!testbed.isFirstUse(`${contender}: ${task.operation}`)) continue;
     log(`  warming up ${contender}`);
     const keys = await keysFor(contender);
-    await measure({ ...context, warmUpMs: 0, measureMs: jitWarmUpMs }, contender, {
-      ...task,
-      inFlight,
-      keys,
-      repetition: 0,
-    });
+    await measure(timing, contender, { ...task, inFlight, keys, repetition: 0 });
   }
 }

@@ -1,4 +1,4 @@
-import type { Cell } from "./cell.ts";
+import { type Cell, VALUE_BYTES } from "./cell.ts";
 import { keyOwnerByContender } from "./contenders.ts";
 import { measureInterleaved } from "./throughput.ts";
 
@@ -9,7 +9,6 @@ export function listId(count: number): string {
   return `list/${count}`;
 }
 
-const VALUE_BYTES = 128;
 /** The timeout of the last list, which may outlast the measurement window. */
 const LAST_MS = 60_000;
 

@@ -1,4 +1,4 @@
-import type { Cell } from "./cell.ts";
+import { type Cell, VALUE_BYTES } from "./cell.ts";
 import { contenders, keyOwnerByContender } from "./contenders.ts";
 import { measureInterleaved } from "./throughput.ts";
 
@@ -8,8 +8,6 @@ export const sharedInFlight: readonly number[] = [64, 256];
 export function sharedId(inFlight: number): string {
   return `shared/${inFlight}`;
 }
-
-const VALUE_BYTES = 128;
 
 /**
  * Puts random keys through all nodes at once, like services that each use their nearest node. The baseline is the same

@@ -7,8 +7,10 @@ import type { Preload, Keys } from "../generators/load.ts";
 
 /** The three-node clusters of quorate and etcd that the cells share. Clusters and keys are created on demand. */
 export interface Testbed {
-  readonly quorate: () => Promise<StoreCluster>;
-  readonly etcd: () => Promise<StoreCluster>;
+  /** The cluster that this kind of client connects to. */
+  readonly cluster: (kind: DriverKind) => Promise<StoreCluster>;
+  /** The endpoints that this kind of client should use now. */
+  readonly endpoints: (kind: DriverKind) => Promise<readonly string[]>;
   /** The generator process for this kind of client, connected to its current endpoints. */
   readonly generator: (kind: DriverKind) => Promise<Generator>;
   /**
@@ -38,12 +40,18 @@ export function createTestbed(keysMax: number, log: (line: string) => void): Tes
   const filled = new Map<string, Promise<Keys>>();
   const usedLabels = new Set<string>();
 
-  const quorate = () => getOrCreate(clusters, "quorate", () => startQuorate({ members: MEMBERS }));
-  const etcd = () => getOrCreate(clusters, "etcd", () => startEtcd({ members: MEMBERS }));
+  const clusterFor = (kind: DriverKind): Promise<StoreCluster> =>
+    kind === "etcd" || kind === "etcd3"
+      ? getOrCreate(clusters, "etcd", () => startEtcd({ members: MEMBERS }))
+      : getOrCreate(clusters, "quorate", () => startQuorate({ members: MEMBERS }));
+
+  const endpointsFor = async (kind: DriverKind): Promise<readonly string[]> => {
+    const cluster = await clusterFor(kind);
+    return kind === "etcd" ? [(await cluster.leader()).endpoint] : endpointsOf(cluster);
+  };
 
   const generator = async (kind: DriverKind): Promise<Generator> => {
-    const cluster = await (kind === "etcd" || kind === "etcd3" ? etcd() : quorate());
-    const endpoints = kind === "etcd" ? [(await cluster.leader()).endpoint] : endpointsOf(cluster);
+    const endpoints = await endpointsFor(kind);
     const goal = endpoints.join();
     const known = generators.get(kind);
     if (known?.goal === goal) return known.generator;
@@ -76,8 +84,8 @@ export function createTestbed(keysMax: number, log: (line: string) => void): Tes
   };
 
   return {
-    quorate,
-    etcd,
+    cluster: clusterFor,
+    endpoints: endpointsFor,
     generator,
     keys: (valueBytes, user) =>
       getOrCreate(filled, `${user} ${valueBytes}`, () => preloadForAllWorkloads(valueBytes, user)),

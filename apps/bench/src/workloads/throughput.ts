@@ -1,6 +1,5 @@
 import type { Keys } from "../generators/load.ts";
-import type { Sample } from "../samples/sample.ts";
-import type { Cell, Context } from "./cell.ts";
+import { type Cell, type Context, VALUE_BYTES } from "./cell.ts";
 import { type Contender, contendersFor, keyOwnerByContender, measure, type Task } from "./contenders.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 
@@ -9,7 +8,7 @@ export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "
 /** Measures one operation at one concurrency and value size, for every contender. */
 export function throughputCell(operation: ThroughputOperation, inFlight: number, valueBytes: number): Cell {
   return {
-    id: throughputId(operation, inFlight, valueBytes),
+    id: `${operation}/${inFlight}/${formatSize(valueBytes).replace(" ", "")}`,
     title: `${operationTitles[operation]}, ${inFlight} in flight, ${formatSize(valueBytes)}`,
     run: (context) =>
       measureInterleaved(context, { operation, inFlight, valueBytes }, (contender) =>
@@ -24,22 +23,14 @@ export async function measureInterleaved(
   task: Omit<Task, "keys" | "repetition">,
   keysFor: (contender: Contender) => Promise<Keys>,
   contenders: readonly Contender[] = contendersFor(task, context),
-): Promise<readonly Sample[]> {
+): Promise<void> {
   await warmUpJit(context, task, keysFor, contenders);
-  const samples: Sample[] = [];
   for (let repetition = 1; repetition <= context.repetitions; repetition++) {
     for (const contender of contenders) {
       const keys = await keysFor(contender);
-      const sample = { contender, repetition, ...(await measure(context, contender, { ...task, keys, repetition })) };
-      context.note(sample);
-      samples.push(sample);
+      context.record({ contender, repetition, ...(await measure(context, contender, { ...task, keys, repetition })) });
     }
   }
-  return samples;
-}
-
-function throughputId(operation: ThroughputOperation, inFlight: number, valueBytes: number): string {
-  return `${operation}/${inFlight}/${formatSize(valueBytes).replace(" ", "")}`;
 }
 
 /** Formats a size, such as 128 B or 4 KiB. */
@@ -55,3 +46,11 @@ const operationTitles: Readonly<Record<ThroughputOperation, string>> = {
   hot: "read-modify-write of one key",
   list: "list of 1,000 keys",
 };
+
+/** Returns a function that preloads the keys of a cell. Each kind of client has its own, as in the put workloads. */
+export function keysOfCell({ testbed }: Context, id: string, count: number): (contender: Contender) => Promise<Keys> {
+  return (contender) => {
+    const user = keyOwnerByContender[contender];
+    return testbed.preloadNamedKeys({ prefix: `${user}/${id}`, count }, VALUE_BYTES, user);
+  };
+}

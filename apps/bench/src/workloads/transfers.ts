@@ -1,6 +1,5 @@
-import type { Cell } from "./cell.ts";
-import { keyOwnerByContender } from "./contenders.ts";
-import { measureInterleaved } from "./throughput.ts";
+import { type Cell, VALUE_BYTES } from "./cell.ts";
+import { measureInterleaved, keysOfCell } from "./throughput.ts";
 
 /** A workload of transfers, each in one transaction. */
 export interface Transfers {
@@ -18,7 +17,6 @@ export const transfers: readonly Transfers[] = [
   { id: "txn/hot", accounts: 2, accountsTotal: 10 },
 ];
 
-const VALUE_BYTES = 128;
 const IN_FLIGHT = 64;
 
 /** Clients read accounts and move money between them; etcd compares the revisions that were read. */
@@ -30,11 +28,7 @@ export function transferCell({ id, accounts, accountsTotal }: Transfers): Cell {
       measureInterleaved(
         context,
         { operation: "transfer", inFlight: IN_FLIGHT, valueBytes: VALUE_BYTES, accounts },
-        // Each kind of client has its own keys, as in the put workloads.
-        (contender) => {
-          const user = keyOwnerByContender[contender];
-          return context.testbed.preloadNamedKeys({ prefix: `${user}/${id}`, count: accountsTotal }, VALUE_BYTES, user);
-        },
+        keysOfCell(context, id, accountsTotal),
       ),
   };
 }

@@ -3,8 +3,7 @@ import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors } from "../samples/statistics.ts";
-import { endpointsOf } from "./testbed.ts";
-import type { Cell, Context } from "./cell.ts";
+import { type Cell, type Context, VALUE_BYTES } from "./cell.ts";
 import { type Contender, contenders, keyOwnerByContender, loadMetrics } from "./contenders.ts";
 
 /** The watcher counts to measure. */
@@ -16,7 +15,6 @@ export function watchId(watchers: number): string {
 
 const KEYS = { prefix: "watched", count: 1_000, digits: 3 };
 const PER_SECOND = 1_000;
-const VALUE_BYTES = 128;
 /** The concurrency of puts to unwatched keys, which measure the remaining capacity. */
 const OTHERS_IN_FLIGHT = 64;
 const WATCH_MS = 60_000;
@@ -30,17 +28,13 @@ export function watchCell(watchers: number): Cell {
     id: watchId(watchers),
     title: `${watchers} watchers of ${KEYS.count} keys at ${PER_SECOND} puts/s`,
     async run(context) {
-      const { repetitions, tools, note } = context;
+      const { repetitions, tools, record } = context;
       const systems = [contenders.quorateSession, ...(tools.etcd === undefined ? [] : [contenders.etcdUnary])];
-      const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
         for (const contender of systems) {
-          const sample = await measureSample(context, contender, watchers, repetition);
-          note(sample);
-          samples.push(sample);
+          record(await measureSample(context, contender, watchers, repetition));
         }
       }
-      return samples;
     },
   };
 }
@@ -53,37 +47,32 @@ async function measureSample(
 ): Promise<Sample> {
   const { testbed, warmUpMs, measureMs } = context;
   const kind = keyOwnerByContender[contender];
-  const endpoints =
-    kind === "etcd" ? [(await (await testbed.etcd()).leader()).endpoint] : endpointsOf(await testbed.quorate());
+  const endpoints = await testbed.endpoints(kind);
   const others = await testbed.generator(kind);
   const keys = await testbed.keys(VALUE_BYTES, kind);
   const base = { valueBytes: VALUE_BYTES, seed: repetition, warmUpMs, measureMs };
   const steady: Load = { ...base, operation: "dated", keys: KEYS, pace: { kind: "paced", perSecond: PER_SECOND } };
   const most: Load = { ...base, operation: "put", keys, pace: { kind: "closed", inFlight: OTHERS_IN_FLIGHT } };
-  const watching = await startGenerator([{ kind, endpoints }]);
+  await using watching = await startGenerator([{ kind, endpoints }]);
   const runBothLoads = async (): Promise<readonly LoadReport[]> =>
     (await Promise.all([others.run(most), watching.run(steady)])).flat();
-  try {
-    const unwatched = await runBothLoads();
-    const startedAt = performance.now();
-    await watching.watch({ keys: KEYS, watchers, withinMs: WATCH_MS });
-    const beginMs = performance.now() - startedAt;
-    const alone = await watching.run(steady);
-    const watched = await runBothLoads();
-    return {
-      contender,
-      repetition,
-      metrics: {
-        ...watchMetrics(alone),
-        beginMs,
-        putsPerSecond: throughputOf(watched),
-        unwatchedPerSecond: throughputOf(unwatched),
-      },
-      errors: sumErrors([...unwatched, ...alone, ...watched]),
-    };
-  } finally {
-    await watching.close();
-  }
+  const unwatched = await runBothLoads();
+  const startedAt = performance.now();
+  await watching.watch({ keys: KEYS, watchers, withinMs: WATCH_MS });
+  const beginMs = performance.now() - startedAt;
+  const alone = await watching.run(steady);
+  const watched = await runBothLoads();
+  return {
+    contender,
+    repetition,
+    metrics: {
+      ...watchMetrics(alone),
+      beginMs,
+      putsPerSecond: throughputOf(watched),
+      unwatchedPerSecond: throughputOf(unwatched),
+    },
+    errors: sumErrors([...unwatched, ...alone, ...watched]),
+  };
 }
 
 /** The metrics of the watch events, and the latency of the puts that caused them. */
