@@ -2,7 +2,7 @@ import type { StageOptions } from "@quorate/simulator/stage";
 import { stageLimits } from "@quorate/simulator/stage";
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Button, Panel } from "../ui/controls.tsx";
+import { Button, Panel, Select } from "../ui/controls.tsx";
 import { ClientPanel } from "./panels/ClientPanel.tsx";
 import { type Controller, defaultOptions } from "./controller.ts";
 import { DiagramPanel } from "./panels/DiagramPanel.tsx";
@@ -13,7 +13,7 @@ import { MembersPanel } from "./panels/MembersPanel.tsx";
 import { MessagesPanel } from "./panels/MessagesPanel.tsx";
 import { NodePanel } from "./panels/NodePanel.tsx";
 import { FrameLegend, RingLegend, Stage } from "./panels/Stage.tsx";
-import { type PageState, type Tab, newPageState, tabs } from "./state.ts";
+import { type PageState, newPageState, tabs } from "./state.ts";
 import { TimePanel } from "./panels/TimePanel.tsx";
 import { PartitionsPanel } from "./panels/PartitionsPanel.tsx";
 import { labels } from "./labels.ts";
@@ -157,17 +157,6 @@ function startAnimationLoop({ controller }: PageState): (() => void) | undefined
   };
 }
 
-const tabLabels: Readonly<Record<Tab, string>> = {
-  node: labels.node,
-  ask: labels.ask,
-  messages: labels.messages,
-  members: labels.members,
-  walls: labels.walls,
-  events: labels.events,
-  diagram: labels.diagram,
-  fresh: labels.fresh,
-};
-
 /** Selects the panel on narrow screens, where the panels do not fit side by side. */
 function TabBar({ state: { viewState } }: { readonly state: PageState }): JSX.Element {
   return (
@@ -176,7 +165,7 @@ function TabBar({ state: { viewState } }: { readonly state: PageState }): JSX.El
         <Button
           key={tab}
           kind="quiet"
-          label={tabLabels[tab]}
+          label={labels[tab]}
           isPressed={viewState.tab.value === tab}
           onPress={() => (viewState.tab.value = tab)}
         />
@@ -185,57 +174,42 @@ function TabBar({ state: { viewState } }: { readonly state: PageState }): JSX.El
   );
 }
 
-/** The controls that create a new cluster and show the keyboard shortcuts. */
-function NewClusterPanel({
-  state: { controller },
-  onKeys,
-}: {
+interface NewClusterPanelProps {
   readonly state: PageState;
   readonly onKeys: () => void;
-}): JSX.Element {
+}
+
+/** The controls that create a new cluster and show the keyboard shortcuts. */
+function NewClusterPanel({ state: { controller }, onKeys }: NewClusterPanelProps): JSX.Element {
   const [options, setOptions] = useState<StageOptions>(defaultOptions);
   const onSubmit = (event: Event) => {
     event.preventDefault();
     void controller.begin(options);
   };
+  const numberField = (name: "nodes" | "seed", min: number, max: number) => (
+    <label class="field">
+      {labels[name]}
+      <input
+        type="number"
+        min={min}
+        max={max}
+        value={options[name]}
+        onInput={({ currentTarget }) => setOptions({ ...options, [name]: currentTarget.valueAsNumber })}
+      />
+    </label>
+  );
   return (
     <Panel label={labels.fresh} tab="fresh" head={<Button kind="quiet" label={labels.keys} onPress={onKeys} />}>
       <form class="panel-body ask" onSubmit={onSubmit}>
-        <label class="field">
-          {labels.nodes}
-          <input
-            type="number"
-            min={1}
-            max={stageLimits.members}
-            value={options.nodes}
-            onInput={({ currentTarget }) => setOptions({ ...options, nodes: currentTarget.valueAsNumber })}
-          />
-        </label>
-        <label class="field">
-          {labels.seed}
-          <input
-            type="number"
-            min={0}
-            max={999_999}
-            value={options.seed}
-            onInput={({ currentTarget }) => setOptions({ ...options, seed: currentTarget.valueAsNumber })}
-          />
-        </label>
-        <label class="field">
-          {labels.birth}
-          <select
-            value={options.birth}
-            onChange={({ currentTarget }) =>
-              setOptions({ ...options, birth: currentTarget.value as StageOptions["birth"] })
-            }
-          >
-            {(Object.keys(labels.births) as StageOptions["birth"][]).map((birth) => (
-              <option key={birth} value={birth}>
-                {labels.births[birth]}
-              </option>
-            ))}
-          </select>
-        </label>
+        {numberField("nodes", 1, stageLimits.members)}
+        {numberField("seed", 0, 999_999)}
+        <Select
+          label={labels.birth}
+          value={options.birth}
+          values={Object.keys(labels.births) as StageOptions["birth"][]}
+          textOf={(birth) => labels.births[birth]}
+          onValue={(birth) => setOptions({ ...options, birth })}
+        />
         <button type="submit" class="button button-primary">
           {labels.begin}
         </button>

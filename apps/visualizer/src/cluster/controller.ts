@@ -8,6 +8,7 @@ import {
   type StageOptions,
   type StageView,
 } from "@quorate/simulator/stage";
+import { messageOf } from "@quorate/primitives";
 import { type SharedRun, encodeLink, decodeLink } from "./link.ts";
 import { labels } from "./labels.ts";
 
@@ -61,14 +62,13 @@ export class Controller {
   /** Opens the run encoded in a link, or a new run if `text` is empty. */
   open(text: string): Promise<void> {
     return this.#track(async () => {
-      let shared: SharedRun = { run: { options: defaultOptions, commands: [] }, at: 0 };
+      const fresh: SharedRun = { run: { options: defaultOptions, commands: [] }, at: 0 };
       let problem = "";
       try {
-        if (text !== "") shared = await decodeLink(text);
-        await this.#take(shared);
+        await this.#take(text === "" ? fresh : await decodeLink(text));
       } catch (error) {
-        problem = labels.badLink(error instanceof Error ? error.message : String(error));
-        await this.#take({ run: { options: defaultOptions, commands: [] }, at: 0 });
+        problem = labels.badLink(messageOf(error));
+        await this.#take(fresh);
       }
       this.message.value = problem;
     });

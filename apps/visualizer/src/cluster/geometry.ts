@@ -1,5 +1,5 @@
 import type { FrameView, Wall } from "@quorate/simulator/stage";
-import { type Point, pointsOnCircle } from "../ui/rings.ts";
+import { type Point, pointsOnCircle, interpolate } from "../ui/rings.ts";
 
 /** The size of the drawing, in view box units. */
 export const stageSize = { width: 600, height: 500 } as const;
@@ -56,7 +56,7 @@ export function positionFrames(
       : now.isHeld
         ? Math.max(0.08, 0.62 - queueGap * before)
         : progressOf(frame, now.ms);
-    const position = interpolate(line, fraction);
+    const position = interpolate(line.from, line.to, fraction);
     const angle = (Math.atan2(line.to.y - line.from.y, line.to.x - line.from.x) * 180) / Math.PI;
     return [{ frame, position, angle, line }];
   });
@@ -91,11 +91,11 @@ export function partitionLines(
 ): readonly Line[] {
   const sides = [...positions].flatMap(([name, position]) => {
     const side = wall.from.includes(name) ? "from" : wall.to.includes(name) ? "to" : undefined;
-    return side === undefined ? [] : [{ side, place: position }];
+    return side === undefined ? [] : [{ side, position }];
   });
-  const gaps = sides.flatMap(({ side, place: position }, index) => {
+  const gaps = sides.flatMap(({ side, position }, index) => {
     const next = sides[(index + 1) % sides.length];
-    return next === undefined || next.side === side ? [] : [midpoint(position, next.place)];
+    return next === undefined || next.side === side ? [] : [midpoint(position, next.position)];
   });
   const [first, second] = gaps;
   if (gaps.length === 2 && first !== undefined && second !== undefined && sides.length > 2) {
@@ -106,8 +106,8 @@ export function partitionLines(
 
 /** Converts a pointer position to drawing coordinates. */
 export function pointerPosition(
-  pointer: { readonly clientX: number; readonly clientY: number },
-  box: { readonly left: number; readonly top: number; readonly width: number; readonly height: number },
+  pointer: Pick<PointerEvent, "clientX" | "clientY">,
+  box: Pick<DOMRect, "left" | "top" | "width" | "height">,
 ): Point {
   // The drawing keeps its aspect ratio and is centred in its box.
   const scale = Math.min(box.width / stageSize.width, box.height / stageSize.height);
@@ -124,10 +124,6 @@ function laneOf(a: Point, b: Point): Line {
     y: a.y + y * along + x * laneOffset,
   });
   return { from: pointAt(marginOfNode), to: pointAt(length - marginOfNode) };
-}
-
-function interpolate({ from, to }: Line, fraction: number): Point {
-  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
 function midpoint(a: Point, b: Point): Point {

@@ -1,35 +1,7 @@
-/** A keyboard command of the cluster page. */
-export type ClusterKey =
-  | "run"
-  | "step"
-  | "back"
-  | "arrival"
-  | "quiet"
-  | "toStart"
-  | "toEnd"
-  | "hold"
-  | "nextFrame"
-  | "previousFrame"
-  | "deliver"
-  | "lose"
-  | "duplicate"
-  | "kill"
-  | "pauseNode"
-  | "wall"
-  | "node"
-  | "help";
+import type { KeyPress } from "../ui/keys.ts";
 
-/** A keyboard shortcut, used by both the key handler and the help dialog. */
-export interface ClusterKeyBinding {
-  readonly command: ClusterKey;
-  readonly keys: readonly string[];
-  /** The key label in the help dialog. */
-  readonly label: string;
-  readonly description: string;
-}
-
-/** Every shortcut of the cluster page. */
-export const clusterKeys: readonly ClusterKeyBinding[] = [
+/** Every shortcut of the cluster page, for both the key handler and the help dialog. */
+export const clusterKeys = [
   { command: "run", keys: [" "], label: "Space", description: "Run or pause" },
   { command: "step", keys: ["ArrowRight", "."], label: "→ or .", description: "Step" },
   { command: "back", keys: ["ArrowLeft", ","], label: "← or ,", description: "Step back" },
@@ -53,16 +25,14 @@ export const clusterKeys: readonly ClusterKeyBinding[] = [
   { command: "pauseNode", keys: ["p"], label: "P", description: "Pause or resume the selected node" },
   { command: "wall", keys: ["w"], label: "W", description: "Draw a partition" },
   { command: "help", keys: ["?"], label: "?", description: "Show this help" },
-];
+] as const;
+
+/** A keyboard command of the cluster page. */
+export type ClusterKey = (typeof clusterKeys)[number]["command"];
 
 /** The command bound to a key; undefined for unbound keys and browser shortcuts. */
-export function clusterKeyOf(press: {
-  readonly key: string;
-  readonly altKey: boolean;
-  readonly ctrlKey: boolean;
-  readonly metaKey: boolean;
-}): ClusterKey | undefined {
+export function clusterKeyOf(press: Omit<KeyPress, "shiftKey">): ClusterKey | undefined {
   if (press.ctrlKey || press.metaKey || press.altKey) return undefined;
   const key = press.key.length === 1 ? press.key.toLowerCase() : press.key;
-  return clusterKeys.find(({ keys }) => keys.includes(key))?.command;
+  return clusterKeys.find(({ keys }) => keys.some((each) => each === key))?.command;
 }

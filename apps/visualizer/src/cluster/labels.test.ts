@@ -2,16 +2,8 @@ import { describe, expect, it } from "vitest";
 import { clusterKeyOf, clusterKeys } from "./keys.ts";
 import { rules } from "./rules.ts";
 import { runCommands, put } from "./view.test-support.ts";
-import {
-  configurationText,
-  feedText,
-  frameText,
-  frameStyleOf,
-  nodeText,
-  outcomeText,
-  phaseText,
-  validateText,
-} from "./labels.ts";
+import { configurationText, feedText, frameText, frameStyleOf, nodeText, outcomeText, validateText } from "./labels.ts";
+import { changePhases } from "../ui/labels.ts";
 
 describe("cluster page labels", () => {
   it("describe a complete membership change without exposing internal step names", async () => {
@@ -45,7 +37,7 @@ describe("cluster page labels", () => {
       if (playback.view.progress !== undefined) phases.add(playback.view.progress.phase);
     }
     expect(phases.size).toBeGreaterThan(2);
-    for (const phase of phases) expect(phaseText(phase)).toMatch(/^[A-Z][a-z-]+: /);
+    for (const phase of phases) expect(changePhases[phase]).toMatch(/^[A-Z][a-z-]+: /);
     const named = new Set(playback.chronicle.entries.flatMap((entry) => feedText(entry).match(/\bR\d+\b/g) ?? []));
     expect(named.size).toBeGreaterThan(5);
     for (const rule of named) expect(rules).toHaveProperty(rule);

@@ -7,6 +7,7 @@ import type {
   NodeView,
   OperationView,
 } from "@quorate/simulator/stage";
+import { pluralize } from "../ui/labels.ts";
 
 /** The UI strings of the cluster page. */
 export const labels = {
@@ -25,15 +26,12 @@ export const labels = {
   nextArrival: "Next arrival",
   untilQuiet: "Until idle",
   toStart: "To the start",
-  toEnd: "To the end",
   timeline: "Timeline",
   speed: "Speed",
-  speeds: { slow: "slow", normal: "normal", fast: "fast" },
+
   place: (step: number, last: number, ms: number): string => `step ${step} of ${last} · ${ms} ms`,
   hold: "Hold frames",
   holdHint: "Frames wait until you deliver them",
-  held: "held",
-  flowing: "flowing",
   node: "Node",
   noNode: "Select a node in the diagram or from this list.",
   selectNode: "Show node",
@@ -49,7 +47,7 @@ export const labels = {
   nothing: "none",
   pending: "Pending",
   pendingText: (batches: number, operations: number): string =>
-    `${pluralize(batches, "batch", "batches")} waiting for disk sync, ${pluralize(operations, "operation", "operations")}`,
+    `${pluralize(batches, "batch", "batches")} waiting for disk sync, ${pluralize(operations, "operation")}`,
   registers: "Registers on disk",
   noRegisters: "No registers on disk.",
   key: "Key",
@@ -62,7 +60,7 @@ export const labels = {
   ask: "Request",
   through: "Via node",
   operation: "Operation",
-  operations: { put: "put", get: "get", increment: "increment", delete: "delete" },
+
   askNow: "Send",
   asked: "Client results",
   nothingAsked: "No requests yet.",
@@ -88,7 +86,7 @@ export const labels = {
   noWalls: "No partitions.",
   heal: "Heal",
   healAll: "Heal all",
-  partsNobody: "The line must have nodes on both sides.",
+  oneSidedPartition: "The line must have nodes on both sides.",
   events: "Events",
   noEvents: "No events yet.",
   rules: "R1, R2, …: protocol rules",
@@ -126,29 +124,12 @@ export const labels = {
   },
 } as const;
 
-function pluralize(amount: number, one: string, many: string): string {
-  return `${amount} ${amount === 1 ? one : many}`;
-}
-
 /** The validation message for a key or value; undefined if it is valid. */
 export function validateText(field: string, text: string): string | undefined {
   const invalidCharacter = /[^ -~]/u.exec(text)?.[0];
   if (invalidCharacter === undefined) return undefined;
   return `${field}: only printable ASCII characters are allowed, got “${invalidCharacter}”.`;
 }
-
-/** The heading for a phase of a membership change. */
-export function phaseText(phase: string): string {
-  return phases[phase] ?? phase;
-}
-
-const phases: Readonly<Record<string, string>> = {
-  PROBING: "Probing: checking that new members are reachable and eligible",
-  JOINT: "Joint: writes need a majority of both sets",
-  CATCH_UP: "Catch-up: copying all keys to the new set",
-  COMMITTING: "Committing: switching to the new set",
-  ADOPTING: "Adopting: notifying all members",
-};
 
 /** Abbreviates a ballot as `epoch.counter node`. */
 export function ballotText({ epoch, counter, by }: BallotView): string {

@@ -1,5 +1,5 @@
 import { type Run, readRun } from "@quorate/simulator/stage";
-import { pack as packedText, unpack as unpackedText } from "../ui/packing.ts";
+import { pack, unpack } from "../ui/packing.ts";
 
 /** A run and the cursor position at which to open it. */
 export interface SharedRun {
@@ -9,12 +9,12 @@ export interface SharedRun {
 
 /** Encodes a run as a URL-safe string. */
 export function encodeLink({ run, at }: SharedRun): Promise<string> {
-  return packedText(JSON.stringify({ ...run, at }));
+  return pack(JSON.stringify({ ...run, at }));
 }
 
 /** Decodes a run from a link. Rejects with a descriptive Error if the link is invalid. */
 export async function decodeLink(text: string): Promise<SharedRun> {
-  const { at, ...rest } = parseObject(await unpackedText(text));
+  const { at, ...rest } = parseObject(await unpack(text));
   const run = readRun(rest);
   if (!Number.isSafeInteger(at) || (at as number) < 0)
     throw new TypeError(`"at" must be a step number, got ${String(at)}`);

@@ -29,23 +29,18 @@ export function selectRequestNode({ nodes }: StageView, preferred: string): stri
 
 /** The command that adds a member: a running non-member if there is one, otherwise a new node. */
 export function proposeAdd(view: StageView, coordinator: string | undefined): ProposedCommand {
-  const members = membersOf(view);
-  const free = view.nodes.find((node) => isFree(node) && !members.includes(node.name))?.name ?? nextNodeName(view);
+  const free = selectNewMember(view);
   if (free === undefined) return unavailable(`The simulation supports at most ${stageLimits.nodes} nodes.`);
-  return proposeChange(view, coordinator, [...members, free], []);
+  return proposeChange(view, coordinator, [...membersOf(view), free]);
 }
 
 /** The command that removes a member. */
 export function proposeRemove(view: StageView, coordinator: string | undefined, name: string): ProposedCommand {
   const members = membersOf(view);
   if (!members.includes(name)) return unavailable(`${name} is not a member.`);
-  if (members.length === 1) return unavailable(`${name} is the last member.`);
-  return proposeChange(
-    view,
-    coordinator,
-    members.filter((member) => member !== name),
-    [],
-  );
+  const others = members.filter((member) => member !== name);
+  if (others.length === 0) return unavailable(`${name} is the last member.`);
+  return proposeChange(view, coordinator, others);
 }
 
 /** The command that replaces a member with another node or, if the member lost its disk, with its new store. */
@@ -54,14 +49,9 @@ export function proposeReplace(view: StageView, coordinator: string | undefined,
   if (!members.includes(name)) return unavailable(`${name} is not a member.`);
   const node = view.nodes.find((each) => each.name === name);
   if (node?.isStranger === true && node.stage === "blank") return proposeChange(view, coordinator, members, [name]);
-  const other = view.nodes.find((each) => isFree(each) && !members.includes(each.name))?.name ?? nextNodeName(view);
+  const other = selectNewMember(view);
   if (other === undefined) return unavailable(`The simulation supports at most ${stageLimits.nodes} nodes.`);
-  return proposeChange(
-    view,
-    coordinator,
-    members.map((member) => (member === name ? other : member)),
-    [],
-  );
+  return proposeChange(view, coordinator, members.with(members.indexOf(name), other));
 }
 
 /** The command that aborts the change in progress. */
@@ -80,7 +70,7 @@ function proposeChange(
   view: StageView,
   coordinator: string | undefined,
   target: readonly string[],
-  replace: readonly string[],
+  replace: readonly string[] = [],
 ): ProposedCommand {
   if (coordinator === undefined) return unavailable("No member is up.");
   if (isChanging(view)) return unavailable("A membership change is already in progress.");
@@ -97,6 +87,9 @@ function isFree({ stage, isPaused }: NodeView): boolean {
   return (stage === "blank" || stage === "retired") && !isPaused;
 }
 
-function nextNodeName({ nodes }: StageView): string | undefined {
-  return nodes.length < stageLimits.nodes ? `n${nodes.length + 1}` : undefined;
+/** A running non-member if there is one, otherwise the name of a new node; undefined at the node limit. */
+function selectNewMember(view: StageView): string | undefined {
+  const { nodes } = view;
+  const free = nodes.find((node) => isFree(node) && !membersOf(view).includes(node.name));
+  return free?.name ?? (nodes.length < stageLimits.nodes ? `n${nodes.length + 1}` : undefined);
 }

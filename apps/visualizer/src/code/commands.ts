@@ -10,9 +10,9 @@ export class Commands {
   readonly #session: Session;
   readonly #player: Player;
   /** Reports each command as a lesson instruction. */
-  readonly #onPress: (recordGeneralPress: Instruction) => void;
+  readonly #onPress: (pressed: Instruction) => void;
 
-  constructor(session: Session, player: Player, onPress: (recordGeneralPress: Instruction) => void) {
+  constructor(session: Session, player: Player, onPress: (pressed: Instruction) => void) {
     this.#session = session;
     this.#player = player;
     this.#onPress = onPress;
@@ -30,20 +30,12 @@ export class Commands {
 
   stepOver(general: number): void {
     this.#recordGeneralPress(general, labels.stepOver);
-    this.#player.stop();
-    const { compiled, world } = this.#session;
-    const actions = stepOver(compiled.peek(), world.peek(), general);
-    if (actions.length === 0) this.#session.perform({ kind: "step", general });
-    else this.#session.performAll(actions);
+    this.#performSteps(general, stepOver);
   }
 
   toNextMessage(general: number): void {
     this.#recordGeneralPress(general, labels.toNextMessage);
-    this.#player.stop();
-    const { compiled, world } = this.#session;
-    const actions = actionsUntilNextMessage(compiled.peek(), world.peek(), general);
-    if (actions.length === 0) this.#session.perform({ kind: "step", general });
-    else this.#session.performAll(actions);
+    this.#performSteps(general, actionsUntilNextMessage);
   }
 
   /**
@@ -88,14 +80,14 @@ export class Commands {
   }
 
   /** Delivers, drops or duplicates a message. The selection keeps its list position. */
-  applyToMessage(kind: "deliver" | "lose" | "duplicate", applyToMessage: number): void {
+  applyToMessage(kind: "deliver" | "lose" | "duplicate", message: number): void {
     const { world, messageId } = this.#session;
-    const place = world.peek().network.findIndex(({ id }) => id === applyToMessage);
-    const chosen = world.peek().network[place];
+    const position = world.peek().network.findIndex(({ id }) => id === message);
+    const chosen = world.peek().network[position];
     if (chosen !== undefined) this.#onPress({ kind: "message", title: messageTitle(chosen), press: labels[kind] });
-    this.#perform({ kind, message: applyToMessage });
+    this.#perform({ kind, message });
     const { network } = world.peek();
-    if (kind !== "duplicate") messageId.value = (network[place] ?? network.at(-1))?.id;
+    if (kind !== "duplicate") messageId.value = (network[position] ?? network.at(-1))?.id;
   }
 
   /** Delivers or drops every message that is currently in flight, in list order. */
@@ -106,27 +98,27 @@ export class Commands {
   }
 
   /** Moves a message to a zero-based list position. */
-  moveTo(applyToMessage: number, position: number): void {
+  moveTo(message: number, position: number): void {
     const { network } = this.#session.world.peek();
-    const from = network.findIndex(({ id }) => id === applyToMessage);
+    const from = network.findIndex(({ id }) => id === message);
     if (from < 0 || from === position || position < 0 || position >= network.length) return;
-    const rest = network.filter(({ id }) => id !== applyToMessage);
-    this.#session.messageId.value = applyToMessage;
-    this.#perform({ kind: "move", message: applyToMessage, before: rest[position]?.id });
+    const rest = network.filter(({ id }) => id !== message);
+    this.#session.messageId.value = message;
+    this.#perform({ kind: "move", message, before: rest[position]?.id });
   }
 
   /** Moves a message by `offset` positions in the list. */
-  moveBy(applyToMessage: number, offset: number): void {
+  moveBy(message: number, offset: number): void {
     const { network } = this.#session.world.peek();
-    this.moveTo(applyToMessage, network.findIndex(({ id }) => id === applyToMessage) + offset);
+    this.moveTo(message, network.findIndex(({ id }) => id === message) + offset);
   }
 
   /** Moves the selection by `offset` positions in the list. */
   selectMessage(offset: number): void {
-    const { world, message: applyToMessage, messageId } = this.#session;
+    const { world, message, messageId } = this.#session;
     const { network } = world.peek();
-    const place = network.findIndex(({ id }) => id === applyToMessage.peek()?.id);
-    messageId.value = network[Math.min(network.length - 1, Math.max(0, place + offset))]?.id;
+    const position = network.findIndex(({ id }) => id === message.peek()?.id);
+    messageId.value = network[Math.min(network.length - 1, Math.max(0, position + offset))]?.id;
   }
 
   /** Moves the cursor by `offset` steps along the current branch of the run. */
@@ -153,6 +145,13 @@ export class Commands {
   #recordAcceptorPress(index: number, press: string): void {
     const acceptor = this.#session.world.peek().acceptors[index]?.name ?? "";
     this.#onPress({ kind: "acceptor", acceptor, press });
+  }
+
+  /** Performs the planned steps. If there are none, it attempts one, so that the session reports why it cannot. */
+  #performSteps(general: number, plan: typeof stepOver): void {
+    this.#player.stop();
+    const actions = plan(this.#session.compiled.peek(), this.#session.world.peek(), general);
+    this.#session.performAll(actions.length === 0 ? [{ kind: "step", general }] : actions);
   }
 
   #perform(action: Action): void {

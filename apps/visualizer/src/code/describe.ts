@@ -4,7 +4,6 @@ import {
   type WorldEvent,
   type Message,
   type Operation,
-  type PendingRequest,
   type CompiledScenario,
   type World,
   agreementVerb,
@@ -44,20 +43,23 @@ export function proposerOwners(generals: number, restarts: readonly number[]): r
 }
 
 /** The number of further positive responses needed for a quorum; undefined if no quorum is possible. */
-function missingResponseCount(
-  compiled: CompiledScenario,
-  general: General,
-  question: PendingRequest,
-): number | undefined {
-  const agreed = question.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
-  const unanswered = question.recipients.filter((name) => !question.answers.some(({ from }) => from === name));
+function missingResponses(compiled: CompiledScenario, general: General): number | undefined {
+  const request = general.pendingRequest;
+  if (request === undefined) return undefined;
+  const agreed = request.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
+  const unanswered = request.recipients.filter((name) => !request.answers.some(({ from }) => from === name));
   for (let more = 1; more <= unanswered.length; more++) {
     const names = [...agreed, ...unanswered.slice(0, more)];
     const globals = { self: general.memory, acceptors: compiled.acceptors };
-    const ended = callFunction(compiled.program, question.isQuorum as FunctionValue, [names], globals);
+    const ended = callFunction(compiled.program, request.isQuorum as FunctionValue, [names], globals);
     if (ended.kind === "returned" && Boolean(ended.value)) return more;
   }
   return undefined;
+}
+
+/** The latest call or quorum decision of a general. */
+export function lastCallOrDecision(history: readonly WorldEvent[], general: number): WorldEvent | undefined {
+  return history.findLast((each) => (each.kind === "decided" || each.kind === "called") && each.general === general);
 }
 
 /** Describes the status of a general (a client with its own proposer). `last` is its latest call or quorum decision. */
@@ -71,12 +73,12 @@ export function describePhase(
     case "idle":
       return labels.phases.idle;
     case "ready":
-      return last?.kind === "decided" ? describeDecision(general, last) : labels.phases.ready;
+      return last?.kind === "decided" ? describeDecision(general.name, last) : labels.phases.ready;
     case "waiting": {
-      if (general.pendingRequest === undefined) return labels.phases.waiting;
-      const missing = missingResponseCount(compiled, general, general.pendingRequest);
-      const waits =
-        missing === undefined ? labels.phases.waiting : describeWait(missing, general.pendingRequest.handler);
+      const request = general.pendingRequest;
+      if (request === undefined) return labels.phases.waiting;
+      const missing = missingResponses(compiled, general);
+      const waits = missing === undefined ? labels.phases.waiting : describeWait(missing, request.handler);
       const canProgress = nextActionOf(world, world.generals.indexOf(general)) !== undefined;
       return canProgress ? waits : `${waits}. ${labels.phases.stuck}`;
     }
@@ -98,7 +100,7 @@ export function describePhaseBriefly(
 ): string {
   if (general.phase === "crashed") return labels.isDown;
   if (general.phase === "ready" && last?.kind === "decided") return labels.brief[last.as];
-  const missing = general.pendingRequest && missingResponseCount(compiled, general, general.pendingRequest);
+  const missing = missingResponses(compiled, general);
   return missing === undefined ? describePhase(compiled, world, general, last) : labels.brief.waiting(missing);
 }
 
@@ -108,10 +110,7 @@ function describeWait(count: number, handler: string): string {
 }
 
 /** Describes the outcome of a request (quorum, rejection or timeout) from the proposer's point of view. */
-function describeDecision(
-  { name }: General,
-  { handler, names, as }: WorldEvent & { readonly kind: "decided" },
-): string {
+function describeDecision(name: string, { handler, names, as }: WorldEvent & { readonly kind: "decided" }): string {
   const who = labels.list(names);
   const { meanings } = labels;
   if (as === "gave-up") return meanings.gaveUp(name);

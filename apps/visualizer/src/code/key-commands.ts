@@ -21,23 +21,16 @@ function executeCommand(page: Page, command: KeyCommand): void {
     case "selectThird":
       return page.select(2);
     case "start":
-      return commands.start(general);
     case "step":
-      return commands.step(general);
     case "stepOver":
-      return commands.stepOver(general);
     case "toNextMessage":
-      return commands.toNextMessage(general);
     case "finishCall":
-      return commands.finishCall(general);
+    case "giveUp":
+    case "crash":
+    case "restart":
+      return commands[command](general);
     case "runGeneral":
       return commands.run(general);
-    case "giveUp":
-      return commands.giveUp(general);
-    case "crash":
-      return commands.crash(general);
-    case "restart":
-      return commands.restart(general);
     case "nextMessage":
       return commands.selectMessage(1);
     case "previousMessage":

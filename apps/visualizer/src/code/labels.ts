@@ -1,5 +1,4 @@
-const pluralize = (count: number, singular: string, plural: string): string =>
-  `${count} ${count === 1 ? singular : plural}`;
+import { pluralize } from "../ui/labels.ts";
 
 /** The text of the Code view and the lesson view. Lesson instructions refer to buttons by these labels. */
 export const labels = {
@@ -62,10 +61,10 @@ export const labels = {
     ready: "running",
     waiting: "waiting for messages",
     waitingFor: {
-      promise: (count: number): string => `waiting for ${pluralize(count, "more promise", "more promises")}`,
+      promise: (count: number): string => `waiting for ${pluralize(count, "more promise")}`,
       accept: (count: number): string => `waiting for ${count} more to accept`,
-      other: (count: number, question: string): string =>
-        `waiting for ${pluralize(count, "more response", "more responses")} to ${question}`,
+      other: (count: number, request: string): string =>
+        `waiting for ${pluralize(count, "more response")} to ${request}`,
     },
     stuck: "No message in flight can complete the quorum: restart a crashed acceptor, or press Time out",
     ended: (result: string): string => `finished: ${result}`,
@@ -73,7 +72,7 @@ export const labels = {
     crashed: "crashed, memory lost",
   },
   brief: {
-    waiting: (count: number): string => `needs ${pluralize(count, "more response", "more responses")}`,
+    waiting: (count: number): string => `needs ${pluralize(count, "more response")}`,
     quorum: "has a quorum",
     refused: "was refused",
     "gave-up": "timed out",
@@ -145,8 +144,8 @@ export const labels = {
   changed: "changed",
 
   stageLabel: (generals: number, acceptors: number, messages: number): string =>
-    `${pluralize(generals, "general", "generals")}, ${acceptors} acceptors, ` +
-    `${pluralize(messages, "message", "messages")} in flight. The Network and Acceptors panels list them as text.`,
+    `${pluralize(generals, "general")}, ${acceptors} acceptors, ` +
+    `${pluralize(messages, "message")} in flight. The Network and Acceptors panels list them as text.`,
   /** The letters that abbreviate the two Paxos phases, prepare and accept, in the diagram. */
   phasesOfPaper: [
     { handler: "promise", phase: "P" },
@@ -172,7 +171,7 @@ export const labels = {
     linearizable: "linearizable so far",
     violation: "VIOLATION",
     undecided: "undecided",
-    tooFew: "no completed operations yet",
+    "too-few": "no completed operations yet",
   },
 
   back: "Back",
@@ -182,7 +181,7 @@ export const labels = {
   moment: "Event",
   momentOf: (index: number, last: number): string => `${index} of ${last}`,
   branch: "Branch",
-  branchName: (number: number, length: number): string => `${number}: ${pluralize(length, "event", "events")}`,
+  branchName: (number: number, length: number): string => `${number}: ${pluralize(length, "event")}`,
   play: "Play",
   pause: "Pause",
   runForMe: "Auto-run",
@@ -210,7 +209,7 @@ export const labels = {
   differsHere: "a correct engine diverges here",
   found: (moments: number, states: number, isPlayed: boolean): string =>
     `A violation was found after ${states.toLocaleString("en")} states. ` +
-    `The counterexample has ${pluralize(moments, "event", "events")}. ${isPlayed ? "Playback started automatically." : "Press Play to watch it."}`,
+    `The counterexample has ${pluralize(moments, "event")}. ${isPlayed ? "Playback started automatically." : "Press Play to watch it."}`,
   nothingFound: (ended: string, scope: string, states: number, depth: number): string =>
     `No violation in ${states.toLocaleString("en")} states, up to depth ${depth}` +
     `${ended === "fixpoint" ? ": the search was exhaustive" : `; the search stopped at its limit (${ended})`}. Scope: ${scope}`,
@@ -243,8 +242,8 @@ export const labels = {
   showCode: "Show code",
   showControls: "All controls",
   diagramLabel: (generals: number, acceptors: number, messages: number): string =>
-    `${pluralize(generals, "proposer", "proposers")}, ${acceptors} acceptors, ` +
-    `${pluralize(messages, "message", "messages")} in flight. Press All controls to list them as text.`,
+    `${pluralize(generals, "proposer")}, ${acceptors} acceptors, ` +
+    `${pluralize(messages, "message")} in flight. Press All controls to list them as text.`,
   onDisk: "On disk",
   noValue: "no value",
   epoch: (epoch: number): string => `epoch ${epoch}`,
@@ -285,10 +284,10 @@ export const labels = {
     returned: (operation: string, result: string): string => `${operation} returns ${result}`,
     decided: {
       quorum: (name: string, agreed: string, names: string): string => `${name} has a quorum: ${names} ${agreed}`,
-      refused: (name: string, question: string, names: string): string =>
-        `${name} cannot reach a quorum for ${question}: ${names} refused`,
-      "gave-up": (name: string, question: string, names: string): string =>
-        `${name} times out waiting for ${question}${names === "" ? "" : `, after responses from ${names}`}`,
+      refused: (name: string, request: string, names: string): string =>
+        `${name} cannot reach a quorum for ${request}: ${names} refused`,
+      "gave-up": (name: string, request: string, names: string): string =>
+        `${name} times out waiting for ${request}${names === "" ? "" : `, after responses from ${names}`}`,
     },
     wrote: (name: string, key: string, slot: string): string => `${name} writes ${key}: ${slot}`,
     crashed: (name: string): string => `${name} crashes`,

@@ -71,7 +71,8 @@ export class Page {
     // Keyboard shortcuts act on the selected general, so the selection follows the lesson.
     effect(() => {
       const hint = this.lessonProgress.hint.value;
-      if (hint?.kind === "general") this.select(session.world.peek().generals.findIndex(hasName(hint.general)));
+      if (hint?.kind !== "general") return;
+      this.select(session.world.peek().generals.findIndex(({ name }) => name === hint.general));
     });
   }
 
@@ -222,10 +223,6 @@ export class Page {
   select(general: number): void {
     if (general in this.session.world.peek().generals) this.session.selected.value = general;
   }
-}
-
-function hasName(wanted: string): (general: { readonly name: string }) => boolean {
-  return ({ name }) => name === wanted;
 }
 
 /** The initial scenario of a preset. */

@@ -72,15 +72,8 @@ export function performInstruction(
 }
 
 function pressGeneralButton(commands: Commands, general: number, press: string): boolean {
-  const buttons: Readonly<Record<string, () => void>> = {
-    [labels.start]: () => commands.start(general),
-    [labels.step]: () => commands.step(general),
-    [labels.toNextMessage]: () => commands.toNextMessage(general),
-    [labels.finishCall]: () => commands.finishCall(general),
-    [labels.giveUp]: () => commands.giveUp(general),
-    [labels.crash]: () => commands.crash(general),
-    [labels.restart]: () => commands.restart(general),
-  };
-  buttons[press]?.();
-  return press in buttons;
+  const names = ["start", "step", "toNextMessage", "finishCall", "giveUp", "crash", "restart"] as const;
+  const command = names.find((name) => labels[name] === press);
+  if (command !== undefined) commands[command](general);
+  return command !== undefined;
 }

@@ -93,10 +93,9 @@ export class Session {
 
   /** Throws a RangeError if the source has errors: the initial scenario must compile. */
   constructor(scenario: Scenario) {
-    const compileResult = compileScenario(scenario);
-    if (compileResult.kind === "problems")
-      throw new RangeError(compileResult.problems.map(({ message }) => message).join("; "));
-    const { compiled } = compileResult;
+    const result = compileScenario(scenario);
+    if (result.kind === "problems") throw new RangeError(result.problems.map(({ message }) => message).join("; "));
+    const { compiled } = result;
     this.loaded = signal({ run: newRun(scenario), compiled, replayCache: new ReplayCache(compiled) });
     this.drafts = signal(scenario.texts);
   }
@@ -183,9 +182,9 @@ export class Session {
    * unchanged. Returns the errors in the source.
    */
   open(run: Run): readonly Problem[] {
-    const compileResult = compileScenario(run.scenario);
-    if (compileResult.kind === "problems") return compileResult.problems;
-    const { compiled } = compileResult;
+    const result = compileScenario(run.scenario);
+    if (result.kind === "problems") return result.problems;
+    const { compiled } = result;
     const replayCache = new ReplayCache(compiled);
     const possible = truncateToValid(run, replayCache);
     const isSameSource = areSourcesEqual(run.scenario.texts, this.run.peek().scenario.texts);

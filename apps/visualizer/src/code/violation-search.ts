@@ -99,13 +99,12 @@ export class ViolationSearch {
     const { scenario } = this.#session.run.peek();
     const run = appendActions(newRun(scenario), found.actions);
     const length = found.actions.length;
-    const findDivergence = this.#findDivergence(scenario, found.actions);
+    const wrongAt = this.#findDivergence(scenario, found.actions);
     const isPlayed = found.kind === "violation" && isAnimationAllowed();
     this.#player.stop();
     batch(() => {
       this.#session.replace(withCursorAt(run, 0));
-      if (found.kind === "violation")
-        this.#end(labels.found(length, states, isPlayed), true, found.words, findDivergence);
+      if (found.kind === "violation") this.#end(labels.found(length, states, isPlayed), true, found.words, wrongAt);
       else this.#end(labels.foundFailure(found.message), false);
     });
     if (isPlayed) this.#player.toggle({ kind: "branch" });
@@ -118,8 +117,8 @@ export class ViolationSearch {
     return place === undefined ? undefined : place + 1;
   }
 
-  #end(text: string, isViolation: boolean, detail?: string, findDivergence?: number): void {
-    this.state.value = { kind: "ended", words: text, detail, isViolation, wrongAt: findDivergence };
+  #end(text: string, isViolation: boolean, detail?: string, wrongAt?: number): void {
+    this.state.value = { kind: "ended", words: text, detail, isViolation, wrongAt };
     announce(text);
   }
 }

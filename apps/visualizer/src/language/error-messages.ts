@@ -5,7 +5,7 @@ export const errorMessages = {
     `\`${name}\` is already declared in ${where}. Rename one of the declarations.`,
   unknown: (name: string, near: string | undefined): string =>
     `\`${name}\` is not defined${near === undefined ? "." : `; did you mean \`${near}\`?`}`,
-  notPart: (what: string, instead: string): string => `${what} not supported; ${instead}.`,
+  unsupported: (what: string, instead: string): string => `${what} not supported; ${instead}.`,
   assignedConstant: (name: string): string =>
     `Cannot assign to \`${name}\`: it is a constant. Declare it with \`let\`.`,
   assignedGlobal: (name: string): string =>
@@ -58,7 +58,7 @@ export const errorMessages = {
   unset: (name: string): string => `\`${name}\` is used before it is initialized.`,
   asyncCallback: (caller: string): string =>
     `The callback of \`${caller}\` must not be \`async\`. Use a \`for\` loop with \`await\` instead.`,
-  hostInOneGo: (host: string): string => `\`${host}\` is asynchronous and cannot be called from synchronous code.`,
+  hostInSyncCode: (host: string): string => `\`${host}\` is asynchronous and cannot be called from synchronous code.`,
   notAwaitedCall: (name: string): string => `${name} is \`async\`: write \`await\` before the call.`,
   needsFunction: (caller: string, value: string): string => `\`${caller}\` requires a function, got ${value}.`,
   needsComparison: "`sort` requires a comparison function, as in `list.sort((a, b) => a - b)`.",

@@ -13,7 +13,7 @@ export const limits = {
   /** The maximum number of values that one thread retains. */
   threadSize: 50_000,
   /** The number of values allocated between two measurements of a thread's size. */
-  madeUntilMeasured: 50_000,
+  allocationsPerSizeCheck: 50_000,
   /** The maximum nesting depth of a value that is copied, compared or converted to text. */
   valueDepth: 200,
 } as const;

@@ -5,7 +5,7 @@ import { errorMessages } from "./error-messages.ts";
 
 /** Measures a thread if it has allocated enough since the last check. Throws LimitReached if it retains too much. */
 export function checkSize(thread: Thread): void {
-  if (thread.allocated <= limits.madeUntilMeasured) return;
+  if (thread.allocated <= limits.allocationsPerSizeCheck) return;
   thread.allocated = 0;
   if (sizeOf(thread) > limits.threadSize) throw new LimitReached(errorMessages.threadTooLarge(limits.threadSize));
 }

@@ -1,10 +1,10 @@
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { Panel } from "../ui/controls.tsx";
 import { formatElapsed, timeOfDay } from "./format.ts";
 import { type AutopilotStatus, fetchAutopilot } from "./node-api.ts";
-import { browserHost, startPolling } from "./polling.ts";
 import { labels } from "./labels.ts";
+import { usePolling } from "./use-polled.ts";
 
 const intervalMs = 2_000;
 const timeoutMs = 10_000;
@@ -18,17 +18,13 @@ const text = labels.autopilot;
 export function AutopilotPanel({ base }: { readonly base: string }): JSX.Element | null {
   // A string is the reason why the status is unavailable.
   const [status, setStatus] = useState<AutopilotStatus | string | undefined>(undefined);
-  useEffect(() => {
-    const polling = startPolling({
-      host: browserHost,
-      intervalMs,
-      timeoutMs,
-      request: (signal) => fetchAutopilot(base, signal),
-      onResponse: (response) => setStatus(response.kind === "ok" ? response.value : response.detail),
-      onFailure: () => setStatus(text.noResponse),
-    });
-    return () => polling.stop();
-  }, [base]);
+  usePolling([base], {
+    intervalMs,
+    timeoutMs,
+    request: (signal) => fetchAutopilot(base, signal),
+    onResponse: (response) => setStatus(response.kind === "ok" ? response.value : response.detail),
+    onFailure: () => setStatus(text.noResponse),
+  });
   if (status === undefined) return null;
   return (
     <Panel label={text.title} class="live-panel">
@@ -37,11 +33,11 @@ export function AutopilotPanel({ base }: { readonly base: string }): JSX.Element
   );
 }
 
-function Details({
-  status: { state, explanation, settings, history },
-}: {
+interface DetailsProps {
   readonly status: AutopilotStatus;
-}): JSX.Element {
+}
+
+function Details({ status: { state, explanation, settings, history } }: DetailsProps): JSX.Element {
   return (
     <>
       <p class={state === "blocked" ? "live-bad" : state === "paused" ? "live-warn" : ""}>

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { Button, Panel } from "../ui/controls.tsx";
+import { Button, Panel, Select } from "../ui/controls.tsx";
 import { relativeTime } from "./format.ts";
-import { Choice, Pager, Problem, TableHead } from "./list-controls.tsx";
+import { Pager, Problem, Table, filterText } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { usePolled } from "./use-polled.ts";
@@ -14,24 +14,20 @@ const kinds = ["", "alarm", "message", "effect"];
 const limit = 10;
 const actionTimeoutMs = 10_000;
 
-/** A paginated list of failed alarms, messages and effects, each of which can be retried or discarded. */
-export function FailuresPanel({
-  base,
-  machines,
-}: {
+interface FailuresPanelProps {
   readonly base: string;
   readonly machines: readonly string[];
-}): JSX.Element {
+}
+
+/** A paginated list of failed alarms, messages and effects, each of which can be retried or discarded. */
+export function FailuresPanel({ base, machines }: FailuresPanelProps): JSX.Element {
   const [filter, setFilter] = useState({ machine: "", kind: "" });
   const [cursors, setCursors] = useState<readonly string[]>([]);
   const [outcome, setOutcome] = useState<{ readonly isDone: boolean; readonly message: string }>();
   const outcomeLine = useRef<HTMLParagraphElement>(null);
   const query = { ...filter, limit, after: cursors.at(-1) };
-  const {
-    value: page,
-    problem,
-    refresh,
-  } = usePolled(JSON.stringify([base, query]), (signal) => fetchFailures(base, query, signal));
+  const queryKey = JSON.stringify([base, query]);
+  const { value: page, problem, refresh } = usePolled(queryKey, (signal) => fetchFailures(base, query, signal));
   const updateFilter = (changes: Partial<typeof filter>): void => {
     setFilter({ ...filter, ...changes });
     setCursors([]);
@@ -53,13 +49,20 @@ export function FailuresPanel({
   return (
     <Panel label={text.title} class="live-panel live-wide">
       <form class="live-query" onSubmit={(event) => event.preventDefault()}>
-        <Choice
+        <Select
           label={labels.instances.machine}
           value={machine}
           values={[...new Set(["", ...machines, machine])]}
+          textOf={filterText}
           onValue={(value) => updateFilter({ machine: value })}
         />
-        <Choice label={text.kind} value={kind} values={kinds} onValue={(value) => updateFilter({ kind: value })} />
+        <Select
+          label={text.kind}
+          value={kind}
+          values={kinds}
+          textOf={filterText}
+          onValue={(value) => updateFilter({ kind: value })}
+        />
       </form>
       <p ref={outcomeLine} role="status" tabIndex={-1} class={outcome?.isDone === false ? "live-warn" : "live-note"}>
         {outcome?.message ?? text.subtitle}
@@ -70,18 +73,15 @@ export function FailuresPanel({
         <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none}</p>
       )}
       {page !== undefined && page.items.length > 0 && (
-        <table role="table" class="live-table live-failures" aria-label={text.title}>
-          <TableHead names={[text.instance, text.work, text.cause, text.failed, text.actions]} />
-          <tbody role="rowgroup">
-            {page.items.map((failure) => (
-              <FailureRow
-                key={failure.failureId}
-                failure={failure}
-                onAction={(action) => applyAction(failure, action)}
-              />
-            ))}
-          </tbody>
-        </table>
+        <Table
+          label={text.title}
+          class="live-failures"
+          columns={[text.instance, text.work, text.cause, text.failed, text.actions]}
+        >
+          {page.items.map((failure) => (
+            <FailureRow key={failure.failureId} failure={failure} onAction={(action) => applyAction(failure, action)} />
+          ))}
+        </Table>
       )}
       {(cursors.length > 0 || page?.next !== undefined) && (
         <Pager cursors={cursors} next={page?.next} onCursors={setCursors} />
@@ -90,13 +90,12 @@ export function FailuresPanel({
   );
 }
 
-function FailureRow({
-  failure,
-  onAction,
-}: {
+interface FailureRowProps {
   readonly failure: WorkFailure;
   readonly onAction: (action: FailureAction) => Promise<void>;
-}): JSX.Element {
+}
+
+function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
   const [step, setStep] = useState<"idle" | "confirming" | "busy">("idle");
   const { machine, id, kind, reason, message, failedAtMs, count } = failure;
   const run = (action: FailureAction): void => {

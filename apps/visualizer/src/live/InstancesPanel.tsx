@@ -1,25 +1,24 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Panel } from "../ui/controls.tsx";
+import { Panel, Select } from "../ui/controls.tsx";
 import { jsonText } from "./format.ts";
 import { InstanceDetails } from "./InstanceDetails.tsx";
-import { Choice, Pager, PrefixField, Problem, TableHead } from "./list-controls.tsx";
+import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
 import { usePolled } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 
 const text = labels.instances;
-const limits = ["10", "25", "100"];
+const limits = [10, 25, 100];
 const summaryLengthMax = 160;
 
-/** A paginated list of the instances of one machine. It polls one page, and the pending work of one open instance. */
-export function InstancesPanel({
-  base,
-  machines,
-}: {
+interface InstancesPanelProps {
   readonly base: string;
   readonly machines: readonly string[];
-}): JSX.Element {
+}
+
+/** A paginated list of the instances of one machine. It polls one page, and the pending work of one open instance. */
+export function InstancesPanel({ base, machines }: InstancesPanelProps): JSX.Element {
   const [filter, setFilter] = useState({ machine: machines[0] ?? "", prefix: "", limit: 10 });
   const [cursors, setCursors] = useState<readonly string[]>([]);
   const [openId, setOpenId] = useState<string>();
@@ -37,18 +36,18 @@ export function InstancesPanel({
     <Panel label={text.title} class="live-panel live-wide">
       <form class="live-query" onSubmit={(event) => event.preventDefault()}>
         {/* The selected machine stays in the list if a reload removes it. */}
-        <Choice
+        <Select
           label={text.machine}
           value={machine}
           values={[...new Set([...machines, machine])]}
           onValue={(value) => updateFilter({ machine: value })}
         />
         <PrefixField label={text.prefix} value={prefix} onValue={(value) => updateFilter({ prefix: value })} />
-        <Choice
+        <Select
           label={labels.pages.limit}
-          value={String(limit)}
+          value={limit}
           values={limits}
-          onValue={(value) => updateFilter({ limit: Number(value) })}
+          onValue={(value) => updateFilter({ limit: value })}
         />
       </form>
       <Problem problem={problem} />
@@ -57,39 +56,38 @@ export function InstancesPanel({
         <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none(machine, prefix)}</p>
       )}
       {page !== undefined && page.items.length > 0 && (
-        <table role="table" class="live-table live-instances" aria-label={text.title}>
-          <TableHead names={[text.id, text.state, text.pending, text.version]} />
-          <tbody role="rowgroup">
-            {page.items.map((instance) => (
-              <InstanceRows
-                key={instance.id}
-                instance={instance}
-                onToggle={() => setOpenId(instance.id === openId ? undefined : instance.id)}
-                details={
-                  instance.id === openId ? (
-                    <InstanceDetails base={base} machine={machine} instance={instance} />
-                  ) : undefined
-                }
-              />
-            ))}
-          </tbody>
-        </table>
+        <Table label={text.title} class="live-instances" columns={[text.id, text.state, text.pending, text.version]}>
+          {page.items.map((instance) => (
+            <InstanceRows
+              key={instance.id}
+              instance={instance}
+              onToggle={() => setOpenId(instance.id === openId ? undefined : instance.id)}
+              details={
+                instance.id === openId ? (
+                  <InstanceDetails base={base} machine={machine} instance={instance} />
+                ) : undefined
+              }
+            />
+          ))}
+        </Table>
       )}
       <Pager cursors={cursors} next={page?.next} onCursors={setCursors} />
     </Panel>
   );
 }
 
-function InstanceRows({
-  instance: { id, state, version, pending },
-  details,
-  onToggle,
-}: {
+interface InstanceRowsProps {
   readonly instance: Instance;
   /** Undefined while the instance is collapsed. */
   readonly details: JSX.Element | undefined;
   readonly onToggle: () => void;
-}): JSX.Element {
+}
+
+function InstanceRows({
+  instance: { id, state, version, pending },
+  details,
+  onToggle,
+}: InstanceRowsProps): JSX.Element {
   return (
     <>
       <tr role="row">

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useReducer } from "preact/hooks";
+import { useReducer } from "preact/hooks";
 import { AutopilotPanel } from "./AutopilotPanel.tsx";
 import { ChangePanel } from "./ChangePanel.tsx";
 import { StatusPanel } from "./StatusPanel.tsx";
@@ -8,12 +8,13 @@ import { InstancesPanel } from "./InstancesPanel.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
 import { pollNode } from "./node-api.ts";
 import { PlotsPanel } from "./PlotsPanel.tsx";
-import { browserHost, startPolling } from "./polling.ts";
+import { browserHost } from "./polling.ts";
 import { RegistersPanel } from "./RegistersPanel.tsx";
 import { type LiveState, reduceLiveState, initialState } from "./state.ts";
 import { laggingMembersWarning, lostMajorityWarnings, suspendedVoterWarning } from "./views.ts";
 import { labels } from "./labels.ts";
 import "./live.css";
+import { usePolling } from "./use-polled.ts";
 
 const intervalMs = 1_000;
 const timeoutMs = 3_000;
@@ -21,17 +22,13 @@ const timeoutMs = 3_000;
 /** A view of the cluster from one node. `base` is the URL prefix of the node's REST API. */
 export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Element {
   const [state, dispatch] = useReducer(reduceLiveState, initialState);
-  useEffect(() => {
-    const polling = startPolling({
-      host: browserHost,
-      intervalMs,
-      timeoutMs,
-      request: (signal) => pollNode(base, signal),
-      onResponse: (look, atMs) => dispatch({ kind: "looked", look, atMs }),
-      onFailure: (error, atMs) => dispatch({ kind: "failed", error, atMs }),
-    });
-    return () => polling.stop();
-  }, [base]);
+  usePolling([base], {
+    intervalMs,
+    timeoutMs,
+    request: (signal) => pollNode(base, signal),
+    onResponse: (look, atMs) => dispatch({ kind: "looked", look, atMs }),
+    onFailure: (error, atMs) => dispatch({ kind: "failed", error, atMs }),
+  });
   const { status, failure, membership } = state;
   const isKnown = status !== undefined || membership !== undefined;
   // A node that proxies requests does not know whether autopilot is enabled, so the page queries a voter through it.

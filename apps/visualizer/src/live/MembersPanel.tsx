@@ -5,6 +5,7 @@ import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
 import { describeConfiguration, memberRows, roleText, standbyRows } from "./views.ts";
 import { labels } from "./labels.ts";
+import { Table } from "./list-controls.tsx";
 
 /** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
@@ -13,6 +14,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
   const all = [...rows, ...standbyRows(state)];
   const hasZones = all.some(({ zone }) => zone !== undefined);
   const { members: text } = labels;
+  const columns = [text.node, text.part, ...(hasZones ? [text.zone] : []), text.reach, text.data, text.url, text.store];
   return (
     <Panel label={text.title} class="live-panel">
       {membership === undefined ? (
@@ -21,55 +23,35 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
         <>
           <p>{describeConfiguration(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
-          {/* Explicit roles keep this a table for screen readers when a narrow screen shows it as cards. */}
-          <table role="table" class="live-table" aria-label={text.title}>
-            <thead role="rowgroup">
-              <tr role="row">
-                {[
-                  text.node,
-                  text.part,
-                  ...(hasZones ? [text.zone] : []),
-                  text.reach,
-                  text.data,
-                  text.url,
-                  text.store,
-                ].map((name) => (
-                  <th key={name} scope="col" role="columnheader">
-                    {name}
-                  </th>
-                ))}
+          <Table label={text.title} columns={columns}>
+            {all.map(({ reach, data, ...member }) => (
+              <tr role="row" key={member.storeId}>
+                <th scope="row" role="rowheader">
+                  {member.name}
+                </th>
+                <td role="cell" data-name={text.part}>
+                  {roleText(member)}
+                </td>
+                {hasZones && (
+                  <td role="cell" data-name={text.zone}>
+                    {member.zone ?? text.noZone}
+                  </td>
+                )}
+                <td role="cell" data-name={text.reach} class={`live-reach-${reach}`}>
+                  {text.reaches[reach]}
+                </td>
+                <td role="cell" data-name={text.data}>
+                  {data}
+                </td>
+                <td role="cell" data-name={text.url} class="live-long">
+                  {member.peerUrl}
+                </td>
+                <td role="cell" data-name={text.store} title={member.storeId}>
+                  <span class="mono">{shortId(member.storeId)}</span>
+                </td>
               </tr>
-            </thead>
-            <tbody role="rowgroup">
-              {all.map(({ reach, data, ...member }) => (
-                <tr role="row" key={member.storeId}>
-                  <th scope="row" role="rowheader">
-                    {member.name}
-                  </th>
-                  <td role="cell" data-name={text.part}>
-                    {roleText(member)}
-                  </td>
-                  {hasZones && (
-                    <td role="cell" data-name={text.zone}>
-                      {member.zone ?? text.noZone}
-                    </td>
-                  )}
-                  <td role="cell" data-name={text.reach} class={`live-reach-${reach}`}>
-                    {text.reaches[reach]}
-                  </td>
-                  <td role="cell" data-name={text.data}>
-                    {data}
-                  </td>
-                  <td role="cell" data-name={text.url} class="live-long">
-                    {member.peerUrl}
-                  </td>
-                  <td role="cell" data-name={text.store} title={member.storeId}>
-                    <span class="mono">{shortId(member.storeId)}</span>
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
+            ))}
+          </Table>
         </>
       )}
     </Panel>

@@ -9,14 +9,13 @@ import { labels } from "./labels.ts";
 
 const height = 150;
 
-/** One plot with its legend, which shows the latest values, or those under the pointer. */
-export function Plot({
-  spec,
-  dataPoints,
-}: {
+interface PlotProps {
   readonly spec: PlotSpec;
   readonly dataPoints: readonly DataPoint[];
-}): JSX.Element {
+}
+
+/** One plot with its legend, which shows the latest values, or those under the pointer. */
+export function Plot({ spec, dataPoints }: PlotProps): JSX.Element {
   const container = useRef<HTMLDivElement>(null);
   const drawing = useRef<uPlot | null>(null);
   const [pointed, setPointed] = useState<number>();

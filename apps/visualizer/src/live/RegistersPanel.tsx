@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
-import { Button, Panel } from "../ui/controls.tsx";
-import { PrefixField, TableHead } from "./list-controls.tsx";
+import { useState } from "preact/hooks";
+import { Button, Panel, Select } from "../ui/controls.tsx";
+import { PrefixField, Table } from "./list-controls.tsx";
 import {
   type ApiResponse,
   type NodeStatus,
@@ -9,9 +9,9 @@ import {
   type RegistersQuery,
   fetchRegisters,
 } from "./node-api.ts";
-import { browserHost, startPolling } from "./polling.ts";
 import { type RegisterRow, registerRow } from "./views.ts";
 import { labels } from "./labels.ts";
+import { usePolling } from "./use-polled.ts";
 
 const intervalMs = 2_000;
 const timeoutMs = 5_000;
@@ -21,18 +21,14 @@ const limits = [25, 50, 100, 250];
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
   const [query, setQuery] = useState<RegistersQuery>({ prefix: "", after: undefined, limit: 25 });
   const [answer, setAnswer] = useState<ApiResponse<RegisterPage>>();
-  useEffect(() => {
-    const polling = startPolling({
-      host: browserHost,
-      intervalMs,
-      timeoutMs,
-      request: (signal) => fetchRegisters(base, query, signal),
-      onResponse: setAnswer,
-      // The notice at the top of the page already reports that the node is unreachable.
-      onFailure: () => {},
-    });
-    return () => polling.stop();
-  }, [base, query]);
+  usePolling([base, query], {
+    intervalMs,
+    timeoutMs,
+    request: (signal) => fetchRegisters(base, query, signal),
+    onResponse: setAnswer,
+    // The notice at the top of the page already reports that the node is unreachable.
+    onFailure: () => {},
+  });
   const { registers: text } = labels;
   const page = answer?.kind === "ok" ? answer.value : undefined;
   const next = page?.next ?? undefined;
@@ -68,13 +64,12 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
   );
 }
 
-function QueryForm({
-  query,
-  onQuery,
-}: {
+interface QueryFormProps {
   readonly query: RegistersQuery;
   readonly onQuery: (query: RegistersQuery) => void;
-}): JSX.Element {
+}
+
+function QueryForm({ query, onQuery }: QueryFormProps): JSX.Element {
   const { registers: text } = labels;
   return (
     <form class="live-query" onSubmit={(event) => event.preventDefault()}>
@@ -84,19 +79,12 @@ function QueryForm({
         hint={text.prefixHint}
         onValue={(prefix) => onQuery({ ...query, prefix, after: undefined })}
       />
-      <label class="field">
-        {labels.pages.limit}
-        <select
-          value={query.limit}
-          onChange={({ currentTarget: { value } }) => onQuery({ ...query, limit: Number(value) })}
-        >
-          {limits.map((limit) => (
-            <option key={limit} value={limit}>
-              {limit}
-            </option>
-          ))}
-        </select>
-      </label>
+      <Select
+        label={labels.pages.limit}
+        value={query.limit}
+        values={limits}
+        onValue={(limit) => onQuery({ ...query, limit })}
+      />
     </form>
   );
 }
@@ -104,33 +92,30 @@ function QueryForm({
 function RegisterTable({ rows }: { readonly rows: readonly RegisterRow[] }): JSX.Element {
   const { registers: text } = labels;
   return (
-    <table role="table" class="live-table" aria-label={text.title}>
-      <TableHead names={[text.key, text.kind, text.version, text.promised, text.accepted, text.size]} />
-      <tbody role="rowgroup">
-        {rows.map(({ key, kind, note, version, promised, accepted, size }) => (
-          <tr role="row" key={key}>
-            <th scope="row" role="rowheader" class="mono">
-              {key}
-            </th>
-            <td role="cell" data-name={text.kind}>
-              {kind}
-              {note !== undefined && <small>{note}</small>}
-            </td>
-            <td role="cell" data-name={text.version}>
-              {version}
-            </td>
-            <td role="cell" data-name={text.promised} class="mono" title={promised.title}>
-              {promised.text}
-            </td>
-            <td role="cell" data-name={text.accepted} class="mono" title={accepted.title}>
-              {accepted.text}
-            </td>
-            <td role="cell" data-name={text.size}>
-              {size}
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <Table label={text.title} columns={[text.key, text.kind, text.version, text.promised, text.accepted, text.size]}>
+      {rows.map(({ key, kind, note, version, promised, accepted, size }) => (
+        <tr role="row" key={key}>
+          <th scope="row" role="rowheader" class="mono">
+            {key}
+          </th>
+          <td role="cell" data-name={text.kind}>
+            {kind}
+            {note !== undefined && <small>{note}</small>}
+          </td>
+          <td role="cell" data-name={text.version}>
+            {version}
+          </td>
+          <td role="cell" data-name={text.promised} class="mono" title={promised.title}>
+            {promised.text}
+          </td>
+          <td role="cell" data-name={text.accepted} class="mono" title={accepted.title}>
+            {accepted.text}
+          </td>
+          <td role="cell" data-name={text.size}>
+            {size}
+          </td>
+        </tr>
+      ))}
+    </Table>
   );
 }

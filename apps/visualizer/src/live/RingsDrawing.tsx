@@ -12,14 +12,13 @@ const dotRadius = 15;
 /** Different distances keep rings around the same members apart. */
 const distances = [24, 36];
 
-/** Draws the members on a circle, with a ring around each quorum set. A joint configuration has two. */
-export function RingsDrawing({
-  membership,
-  rows,
-}: {
+interface RingsDrawingProps {
   readonly membership: Membership;
   readonly rows: readonly MemberRow[];
-}): JSX.Element {
+}
+
+/** Draws the members on a circle, with a ring around each quorum set. A joint configuration has two. */
+export function RingsDrawing({ membership, rows }: RingsDrawingProps): JSX.Element {
   const places = rows.length === 1 ? [centre] : pointsOnCircle(rows.length, centre, radius);
   const rings = quorumSetsOf(membership);
   return (

@@ -4,14 +4,13 @@ import { formatQuantity, shortId, timeOfDay } from "./format.ts";
 import type { NodeStatus } from "./node-api.ts";
 import { labels } from "./labels.ts";
 
-/** Shows the status that the node reports. */
-export function StatusPanel({
-  status,
-  answeredAtMs,
-}: {
+interface StatusPanelProps {
   readonly status: NodeStatus;
   readonly answeredAtMs: number | undefined;
-}): JSX.Element {
+}
+
+/** Shows the status that the node reports. */
+export function StatusPanel({ status, answeredAtMs }: StatusPanelProps): JSX.Element {
   const { clusterId, storeId, stage, epoch, joint, version, machines, collection } = status;
   const facts: readonly (readonly [name: string, value: string, whole?: string])[] = [
     [labels.facts.node, status.name],

@@ -123,13 +123,6 @@ export const labels = {
     target: (names: string): string => `Target members: ${names}`,
     keys: (done: number, all: number): string => `${done} of about ${all} keys copied`,
     keysLabel: "Keys copied",
-    phases: {
-      PROBING: "Probing: checking that new members are reachable and eligible",
-      JOINT: "Joint: writes need a majority of both sets",
-      CATCH_UP: "Catch-up: copying all keys to the new set",
-      COMMITTING: "Committing: switching to the new set",
-      ADOPTING: "Adopting: notifying all members",
-    } as Readonly<Record<string, string>>,
     done: "done",
     now: "now",
     seen: "Configurations seen since the page loaded",

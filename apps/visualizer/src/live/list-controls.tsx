@@ -1,19 +1,17 @@
-import type { JSX } from "preact";
+import type { JSX, ComponentChildren } from "preact";
 import { Button } from "../ui/controls.tsx";
 import { labels } from "./labels.ts";
 
 const text = labels.pages;
 
-/** Moves through a list. `cursors` holds the cursor of each page after the first, up to the current one. */
-export function Pager({
-  cursors,
-  next,
-  onCursors,
-}: {
+interface PagerProps {
   readonly cursors: readonly string[];
   readonly next: string | undefined;
   readonly onCursors: (cursors: readonly string[]) => void;
-}): JSX.Element {
+}
+
+/** Moves through a list. `cursors` holds the cursor of each page after the first, up to the current one. */
+export function Pager({ cursors, next, onCursors }: PagerProps): JSX.Element {
   const isFirst = cursors.length === 0 ? text.isFirst : undefined;
   return (
     <div class="live-pages">
@@ -29,44 +27,15 @@ export function Pager({
   );
 }
 
-/** A labelled drop-down list. The empty string stands for all values. */
-export function Choice({
-  label,
-  value,
-  values,
-  onValue,
-}: {
-  readonly label: string;
-  readonly value: string;
-  readonly values: readonly string[];
-  readonly onValue: (value: string) => void;
-}): JSX.Element {
-  return (
-    <label class="field">
-      {label}
-      <select value={value} onChange={({ currentTarget }) => onValue(currentTarget.value)}>
-        {values.map((each) => (
-          <option key={each} value={each}>
-            {each === "" ? text.all : each}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
-}
-
-/** A labelled search field for the prefix of a key or ID. */
-export function PrefixField({
-  label,
-  value,
-  hint,
-  onValue,
-}: {
+interface PrefixFieldProps {
   readonly label: string;
   readonly value: string;
   readonly hint?: string;
   readonly onValue: (value: string) => void;
-}): JSX.Element {
+}
+
+/** A labelled search field for the prefix of a key or ID. */
+export function PrefixField({ label, value, hint, onValue }: PrefixFieldProps): JSX.Element {
   return (
     <label class="field">
       {label}
@@ -83,19 +52,36 @@ export function PrefixField({
   );
 }
 
-/** The header row of a table. The roles are explicit, because the phone layout changes how rows are displayed. */
-export function TableHead({ names }: { readonly names: readonly string[] }): JSX.Element {
+interface TableProps {
+  readonly label: string;
+  /** A class in addition to `live-table`. */
+  readonly class?: string;
+  readonly columns: readonly string[];
+  /** The rows. */
+  readonly children: ComponentChildren;
+}
+
+/** A table. Explicit roles keep it a table for screen readers when a narrow screen shows its rows as cards. */
+export function Table({ label, class: name, columns, children }: TableProps): JSX.Element {
   return (
-    <thead role="rowgroup">
-      <tr role="row">
-        {names.map((name) => (
-          <th key={name} scope="col" role="columnheader">
-            {name}
-          </th>
-        ))}
-      </tr>
-    </thead>
+    <table role="table" class={name === undefined ? "live-table" : `live-table ${name}`} aria-label={label}>
+      <thead role="rowgroup">
+        <tr role="row">
+          {columns.map((column) => (
+            <th key={column} scope="col" role="columnheader">
+              {column}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody role="rowgroup">{children}</tbody>
+    </table>
   );
+}
+
+/** The text of a filter value. The empty string stands for all values. */
+export function filterText(value: string): string {
+  return value === "" ? text.all : value;
 }
 
 /** Reports why a list is missing or out of date. */

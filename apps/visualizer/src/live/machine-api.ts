@@ -1,5 +1,5 @@
-import { type Fields, fieldsOf } from "./decode.ts";
-import { type ApiResponse, sendRequest, readJson, optionalText } from "./node-api.ts";
+import type { Fields } from "./decode.ts";
+import { type ApiResponse, sendRequest, optionalText, fetchJson } from "./node-api.ts";
 
 /** A page of a list, and the cursor of the next page. */
 export interface ListPage<Item> {
@@ -87,9 +87,7 @@ export function fetchInstances(
   signal: AbortSignal,
 ): Promise<ApiResponse<ListPage<Instance>>> {
   const url = `${base}v1/machines/${encodeURIComponent(machine)}?${toSearchParams({ ...query, pending: "true" })}`;
-  return sendRequest(url, signal, async (response) =>
-    decodePage(fieldsOf(await readJson(response)), "machines", decodeInstance),
-  );
+  return fetchJson(url, signal, (fields) => decodePage(fields, "machines", decodeInstance));
 }
 
 export function fetchPendingWork(
@@ -99,7 +97,7 @@ export function fetchPendingWork(
   signal: AbortSignal,
 ): Promise<ApiResponse<PendingWork>> {
   const url = `${base}v1/machines/${encodeURIComponent(machine)}/${encodeURIComponent(id)}/pending`;
-  return sendRequest(url, signal, async (response) => decodePendingWork(fieldsOf(await readJson(response))));
+  return fetchJson(url, signal, decodePendingWork);
 }
 
 export function fetchFailures(
@@ -108,9 +106,7 @@ export function fetchFailures(
   signal: AbortSignal,
 ): Promise<ApiResponse<ListPage<WorkFailure>>> {
   const url = `${base}v1/failures?${toSearchParams({ ...query })}`;
-  return sendRequest(url, signal, async (response) =>
-    decodePage(fieldsOf(await readJson(response)), "failures", decodeFailure),
-  );
+  return fetchJson(url, signal, (fields) => decodePage(fields, "failures", decodeFailure));
 }
 
 /** Retries or discards a failure. If it rejects, the outcome is unknown. */

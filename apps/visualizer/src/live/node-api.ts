@@ -129,8 +129,8 @@ export interface PollResult {
  */
 export async function pollNode(base: string, signal: AbortSignal): Promise<PollResult> {
   const [status, membership, metrics] = await Promise.all([
-    sendRequest(`${base}v1/status`, signal, async (response) => decodeStatus(fieldsOf(await readJson(response)))),
-    sendRequest(`${base}v1/members`, signal, async (response) => decodeMembership(fieldsOf(await readJson(response)))),
+    fetchJson(`${base}v1/status`, signal, decodeStatus),
+    fetchJson(`${base}v1/members`, signal, decodeMembership),
     sendRequest(`${base}metrics`, signal, (response) => response.text()),
   ]);
   return { status, membership, metrics };
@@ -144,16 +144,21 @@ export function fetchRegisters(
 ): Promise<ApiResponse<RegisterPage>> {
   const { prefix, after = "", limit } = query;
   const parameters = new URLSearchParams({ prefix, after, limit: String(limit) });
-  return sendRequest(`${base}v1/registers?${parameters}`, signal, async (response) =>
-    decodeRegisterPage(fieldsOf(await readJson(response))),
-  );
+  return fetchJson(`${base}v1/registers?${parameters}`, signal, decodeRegisterPage);
 }
 
 /** Fetches the status of autopilot. Rejects as {@link pollNode} does. */
 export function fetchAutopilot(base: string, signal: AbortSignal): Promise<ApiResponse<AutopilotStatus>> {
-  return sendRequest(`${base}v1/autopilot`, signal, async (response) =>
-    decodeAutopilot(fieldsOf(await readJson(response))),
-  );
+  return fetchJson(`${base}v1/autopilot`, signal, decodeAutopilot);
+}
+
+/** Fetches a JSON object and decodes it. Rejects as {@link pollNode} does. */
+export function fetchJson<Value>(
+  url: string,
+  signal: AbortSignal,
+  decode: (fields: Fields) => Value,
+): Promise<ApiResponse<Value>> {
+  return sendRequest(url, signal, async (response) => decode(fieldsOf(await readJson(response))));
 }
 
 /** Sends one request, and decodes its response with `read`. Rejects as {@link pollNode} does. */
@@ -173,7 +178,7 @@ export async function sendRequest<Value>(
 }
 
 /** Parses the body. Throws {@link StrangeAnswer} if it is not JSON. */
-export async function readJson(response: Response): Promise<unknown> {
+async function readJson(response: Response): Promise<unknown> {
   try {
     return await response.json();
   } catch (error) {

@@ -1,3 +1,4 @@
+import { messageOf } from "@quorate/primitives";
 import { StrangeAnswer } from "./decode.ts";
 import { parseMetrics } from "./metrics.ts";
 import type { PollResult, Member, Membership, NodeStatus } from "./node-api.ts";
@@ -57,7 +58,7 @@ export function reduceLiveState(state: LiveState, event: LiveEvent): LiveState {
   const { error, atMs } = event;
   const kind = error instanceof StrangeAnswer ? "stranger" : "silent";
   const sinceMs = state.failure?.kind === kind ? state.failure.sinceMs : (state.answeredAtMs ?? atMs);
-  return { ...state, failure: { kind, sinceMs, detail: error instanceof Error ? error.message : String(error) } };
+  return { ...state, failure: { kind, sinceMs, detail: messageOf(error) } };
 }
 
 function applyPollResult(state: LiveState, { status, membership, metrics }: PollResult, atMs: number): LiveState {

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ApiResponse } from "./node-api.ts";
-import { type Polling, browserHost, startPolling } from "./polling.ts";
+import { type Polling, browserHost, startPolling, type PollingOptions } from "./polling.ts";
 import { labels } from "./labels.ts";
 
 const intervalMs = 2_000;
@@ -8,6 +8,20 @@ const intervalMs = 2_000;
 const timeoutMs = 10_000;
 /** After a slow response the page pauses for this multiple of its latency, which bounds its load on a busy node. */
 const pauseFactor = 4;
+
+/** Polls while the component is mounted, and starts over if an input changes. Returns a function that polls now. */
+export function usePolling<Result>(
+  inputs: readonly unknown[],
+  options: Omit<PollingOptions<Result>, "host">,
+): () => void {
+  const polling = useRef<Polling | undefined>(undefined);
+  useEffect(() => {
+    const started = startPolling({ ...options, host: browserHost });
+    polling.current = started;
+    return () => started.stop();
+  }, inputs);
+  return () => polling.current?.pollNow();
+}
 
 export interface Polled<Value> {
   /** The last successful response for the current key. */
@@ -28,23 +42,17 @@ export function usePolled<Value>(
     readonly value?: Value | undefined;
     readonly problem?: string;
   }>();
-  const polling = useRef<Polling | undefined>(undefined);
-  useEffect(() => {
-    const fail = (problem: string): void =>
-      setLast((before) => ({ key, value: before?.key === key ? before.value : undefined, problem }));
-    const started = startPolling({
-      host: browserHost,
-      intervalMs,
-      timeoutMs,
-      pauseFactor,
-      request,
-      onResponse: (response) =>
-        response.kind === "ok" ? setLast({ key, value: response.value }) : fail(labels.refused(response.detail)),
-      onFailure: () => fail(labels.noResponse),
-    });
-    polling.current = started;
-    return () => started.stop();
-  }, [key]);
+  const fail = (problem: string): void =>
+    setLast((before) => ({ key, value: before?.key === key ? before.value : undefined, problem }));
+  const refresh = usePolling([key], {
+    intervalMs,
+    timeoutMs,
+    pauseFactor,
+    request,
+    onResponse: (response) =>
+      response.kind === "ok" ? setLast({ key, value: response.value }) : fail(labels.refused(response.detail)),
+    onFailure: () => fail(labels.noResponse),
+  });
   const current = last?.key === key ? last : undefined;
-  return { value: current?.value, problem: current?.problem, refresh: () => polling.current?.pollNow() };
+  return { value: current?.value, problem: current?.problem, refresh };
 }

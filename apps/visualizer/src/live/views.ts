@@ -2,6 +2,7 @@ import { shortBallot, formatBytes } from "./format.ts";
 import type { ChangeProgress, Member, Membership, NodeStatus, Register, ReplicationStatus } from "./node-api.ts";
 import { type LiveState, type MemberInSets, type SeenConfiguration, allMembersOf } from "./state.ts";
 import { labels } from "./labels.ts";
+import { changePhases } from "../ui/labels.ts";
 
 /** A row of the table of members, and a dot of the drawing. */
 export interface MemberRow extends MemberInSets {
@@ -142,11 +143,11 @@ export interface PhaseRow {
 
 /** The phases of a change. None is marked if the page does not recognize the current phase. */
 export function phaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
-  const phases = Object.keys(labels.change.phases);
+  const phases = Object.keys(changePhases);
   const current = phases.indexOf(phase);
   return phases.map((each, index) => ({
     phase: each,
-    text: labels.change.phases[each] ?? each,
+    text: changePhases[each] ?? each,
     state: index < current ? "done" : index === current ? "now" : "to-come",
   }));
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@quorate/primitives";
 import { type WorldEvent, type CompiledScenario, type World, apply, initialWorld } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
 import type { Moment, Run } from "./types.ts";
@@ -15,7 +16,7 @@ export class ReplayCache {
   readonly #compiled: CompiledScenario;
   readonly #start: World;
   readonly #checkpoints = new WeakMap<Moment, World>();
-  readonly #recent = new Map<Moment, World>();
+  readonly #recent = new BoundedMap<Moment, World>(recentMax);
   readonly #events = new WeakMap<Moment, readonly WorldEvent[]>();
 
   /** Creates a cache for the runs of one compiled scenario. */
@@ -62,7 +63,6 @@ export class ReplayCache {
     const recent = this.#recent.get(moment);
     if (recent === undefined) return undefined;
     // Reinsert the entry, so that the least recently used one is evicted first.
-    this.#recent.delete(moment);
     this.#recent.set(moment, recent);
     return recent;
   }
@@ -74,15 +74,8 @@ export class ReplayCache {
     const { world, events } = applied;
     this.#events.set(moment, events);
     if (world.moment % checkpointInterval === 0) this.#checkpoints.set(moment, world);
-    else this.#cacheRecent(moment, world);
+    else this.#recent.set(moment, world);
     return world;
-  }
-
-  #cacheRecent(moment: Moment, world: World): void {
-    this.#recent.set(moment, world);
-    if (this.#recent.size <= recentMax) return;
-    const [oldest] = this.#recent.keys();
-    if (oldest !== undefined) this.#recent.delete(oldest);
   }
 }
 

@@ -1,16 +1,10 @@
 import { type Preset, presetOf } from "../texts/presets.ts";
-import {
-  type Action,
-  type WorldEvent,
-  type Scenario,
-  type CompiledScenario,
-  apply,
-  possibleActions,
-  compileScenario,
-} from "../world/index.ts";
+import { type Action, type WorldEvent, type Scenario, type CompiledScenario, possibleActions } from "../world/index.ts";
 import { ReplayCache } from "./replay-cache.ts";
 import { appendAction, newRun } from "./tree.ts";
 import type { Run } from "./types.ts";
+import { seededRandom } from "../search/random-walk.ts";
+import { compileOrThrow } from "../world/stage.test-support.ts";
 
 /** The scenario of a preset. */
 export function scenarioFor(id: string, overrides: Partial<Scenario> = {}): Scenario {
@@ -22,9 +16,7 @@ export function scenarioFor(id: string, overrides: Partial<Scenario> = {}): Scen
 
 /** Compiles the scenario of a preset. */
 export function compilePreset(id: string, overrides: Partial<Scenario> = {}): CompiledScenario {
-  const compileResult = compileScenario(scenarioFor(id, overrides));
-  if (compileResult.kind === "problems") throw new Error(JSON.stringify(compileResult.problems));
-  return compileResult.compiled;
+  return compileOrThrow(scenarioFor(id, overrides));
 }
 
 /** A seeded random run, biased towards actions that let the proposers make progress. */
@@ -40,41 +32,27 @@ export function randomRun(
   for (let left = count; left > 0; left--) {
     const possible = possibleActions(replayCache.worldAt(run, run.cursor));
     const usual = possible.filter(({ kind }) => !/crash|duplicate|give-up|lose/.test(kind));
-    const among = usual.length > 0 && random() < 0.9 ? usual : possible;
-    const action = among[Math.floor(random() * among.length)];
+    const among = usual.length > 0 && random(10) < 9 ? usual : possible;
+    const action = among[random(among.length)];
     if (action !== undefined) run = appendAction(run, action);
   }
   return { run };
-}
-
-/** A seeded generator of numbers from 0 to 1. */
-function seededRandom(seed: number): () => number {
-  let state = seed >>> 0;
-  return () => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
-  };
 }
 
 /** Applies actions as a user would, selecting messages by their content rather than by id. */
 export class RunBuilder {
   run: Run;
   readonly #replayCache: ReplayCache;
-  readonly #compiled: CompiledScenario;
 
   constructor(compiled: CompiledScenario) {
-    this.#compiled = compiled;
     this.#replayCache = new ReplayCache(compiled);
     this.run = newRun(compiled.scenario);
   }
 
   perform(action: Action): readonly WorldEvent[] {
-    const applied = apply(this.#compiled, this.#replayCache.worldAt(this.run, this.run.cursor), action);
-    if (applied.kind === "impossible") throw new Error(applied.why);
     this.run = appendAction(this.run, action);
-    return applied.events;
+    // Throws if the action is not possible.
+    return this.#replayCache.eventsAt(this.run, this.run.cursor);
   }
 
   /** Steps a general until it waits or ends. */

@@ -98,24 +98,13 @@ class Drawing {
         return;
       }
       case "wrote":
-        this.#marks.push({
-          process: event.process,
-          at,
-          kind: "wrote",
-          label: labels.wrote(event.key, event.slot),
-        });
-        return;
+        return this.#markProcess(event, at, labels.wrote(event.key, event.slot));
       case "crashed":
-        this.#marks.push({ process: event.process, at, kind: "crashed", label: labels.crashed });
-        return;
-      case "restarted": {
-        const label = labels.restarted[event.disk ?? "process"];
-        this.#marks.push({ process: event.process, at, kind: "restarted", label });
-        return;
-      }
+        return this.#markProcess(event, at, labels.crashed);
+      case "restarted":
+        return this.#markProcess(event, at, labels.restarted[event.disk ?? "process"]);
       case "failed":
-        this.#marks.push({ process: event.process, at, kind: "failed", label: labels.failed(event.message) });
-        return;
+        return this.#markProcess(event, at, labels.failed(event.message));
       case "started":
       case "ended":
         return this.#markGeneral(event, at, labels[event.kind]);
@@ -124,11 +113,11 @@ class Drawing {
     }
   }
 
-  #markGeneral(
-    { kind, general }: { readonly kind: string; readonly general: number },
-    at: number,
-    label: string,
-  ): void {
+  #markProcess({ kind, process }: Pick<Mark, "kind" | "process">, at: number, label: string): void {
+    this.#marks.push({ process, at, kind, label });
+  }
+
+  #markGeneral({ kind, general }: WorldEvent & { readonly general: number }, at: number, label: string): void {
     this.#marks.push({ process: this.#names[general] ?? "", at, kind, label });
   }
 

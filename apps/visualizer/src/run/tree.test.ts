@@ -5,7 +5,6 @@ import { RunTooLongError } from "./errors.ts";
 import {
   currentBranch,
   listBranches,
-  childrenOf,
   appendAction,
   appendActions,
   momentsMax,
@@ -113,3 +112,8 @@ describe("run tree", () => {
     );
   });
 });
+
+/** The ids of a node's children. */
+function childrenOf({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
+  return moments.filter(({ parent }) => parent === id).map((moment) => moment.id);
+}

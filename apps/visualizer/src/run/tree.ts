@@ -73,11 +73,6 @@ export function currentBranch(run: Run): readonly number[] {
   return path;
 }
 
-/** The ids of a node's children. A fork has more than one. */
-export function childrenOf({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
-  return moments.filter(({ parent }) => parent === id).map((moment) => moment.id);
-}
-
 /** All branches of a run, ordered by their leaf, oldest first. */
 export function listBranches(run: Run): readonly Branch[] {
   const { moments } = run;

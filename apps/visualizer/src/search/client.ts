@@ -1,3 +1,4 @@
+import { messageOf } from "@quorate/primitives";
 import type { Scenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
 import type { SearchRequest, SearchReport } from "./protocol.ts";
@@ -36,7 +37,7 @@ export function startSearch(
     worker = makeWorker();
   } catch (error) {
     // The page is not allowed to start workers.
-    reject(new SearchError(labels.search.died(error instanceof Error ? error.message : String(error))));
+    reject(new SearchError(labels.search.died(messageOf(error))));
     return { result: promise, cancel: () => undefined };
   }
   const failSearch = (message: string): void => {

@@ -25,15 +25,14 @@ export function firstDifference(
   let mine = initialWorld(compiled);
   let theirs = initialWorld(other);
   for (const [index, action] of actions.entries()) {
-    const applied = apply(compiled, mine, action);
-    if (applied.kind === "impossible") return undefined;
-    const effects = observableEffectsOf(applied.events, applied.world);
+    const outcome = observe(compiled, mine, action);
+    if (outcome === undefined) return undefined;
     const same =
       action.kind === "step"
-        ? stepUntilEffect(other, theirs, action.general, effects)
-        : applyEquivalentAction(other, theirs, action, mine);
-    if (same === undefined || same.effects !== effects) return index;
-    mine = applied.world;
+        ? stepUntilEffect(other, theirs, action, outcome.effects)
+        : observeEquivalent(other, theirs, action, mine);
+    if (same?.effects !== outcome.effects) return index;
+    mine = outcome.world;
     theirs = same.world;
   }
   return undefined;
@@ -44,43 +43,35 @@ interface Outcome {
   readonly effects: string;
 }
 
-/** Steps the same general in the other engine until it also has an observable effect. */
-function stepUntilEffect(
-  compiled: CompiledScenario,
-  world: World,
-  general: number,
-  wanted: string,
-): Outcome | undefined {
+/** Applies an action; undefined if it is not possible. */
+function observe(compiled: CompiledScenario, world: World, action: Action): Outcome | undefined {
+  const applied = apply(compiled, world, action);
+  if (applied.kind === "impossible") return undefined;
+  return { world: applied.world, effects: observableEffectsOf(applied.events, applied.world) };
+}
+
+/** Repeats a step in the other engine until it also has an observable effect. */
+function stepUntilEffect(other: CompiledScenario, world: World, step: Action, wanted: string): Outcome | undefined {
   if (wanted === "") return { world, effects: "" };
   let now = world;
   for (let count = 0; count < statementsMax; count++) {
-    const applied = apply(compiled, now, { kind: "step", general });
-    if (applied.kind === "impossible") return undefined;
-    now = applied.world;
-    const effects = observableEffectsOf(applied.events, now);
-    if (effects !== "") return { world: now, effects };
+    const outcome = observe(other, now, step);
+    if (outcome?.effects !== "") return outcome;
+    now = outcome.world;
   }
   return undefined;
 }
 
-function applyEquivalentAction(
-  compiled: CompiledScenario,
-  world: World,
-  action: Action,
-  { network }: World,
-): Outcome | undefined {
+function observeEquivalent(other: CompiledScenario, world: World, action: Action, mine: World): Outcome | undefined {
   let translated = action;
   if ("message" in action) {
-    const wanted = network.find(({ id }) => id === action.message);
+    const wanted = mine.network.find(({ id }) => id === action.message);
     const message = wanted && world.network.find((each) => messageSignature(each) === messageSignature(wanted))?.id;
     if (message === undefined) return undefined;
     // The order of the message list is irrelevant.
     translated = action.kind === "move" ? { kind: "move", message, before: undefined } : { ...action, message };
   }
-  const applied = apply(compiled, world, translated);
-  return applied.kind === "impossible"
-    ? undefined
-    : { world: applied.world, effects: observableEffectsOf(applied.events, applied.world) };
+  return observe(other, world, translated);
 }
 
 /** Serializes the externally observable effects of events for comparison. */

@@ -1,6 +1,7 @@
 import { type Value, describeValue } from "../language/index.ts";
 import type { Scenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
+import { pluralize } from "../ui/labels.ts";
 
 const valueLength = 80;
 
@@ -44,10 +45,6 @@ export const labels = {
     },
   },
 } as const;
-
-function pluralize(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
-}
 
 function formatTimes(number: number): string {
   return number === 1 ? "once" : `${number} times`;

@@ -13,6 +13,7 @@ import { resolveOptions } from "./options.ts";
 import { actionsOf } from "./replay.ts";
 import type { Choice } from "./system/choice.ts";
 import { SearchSystem } from "./system/system.ts";
+import { TestRun } from "../world/stage.test-support.ts";
 
 /** The generals' memory and results, if all of them are waiting or have ended. */
 function observationOf(generals: readonly General[]): string | undefined {
@@ -30,10 +31,7 @@ export function observeWithReductions(compiled: CompiledScenario, given: Partial
   const seen = new Set<string>();
   const system = new SearchSystem(compiled, resolveOptions(given));
   const recordObservation = (path: readonly Choice[]): void => {
-    const world = actionsOf(compiled, path).reduce(
-      (before, action) => applyOrThrow(compiled, before, action),
-      initialWorld(compiled),
-    );
+    const { world } = new TestRun(compiled).perform(...actionsOf(compiled, path));
     const found = observationOf(world.generals);
     if (found !== undefined) seen.add(found);
   };

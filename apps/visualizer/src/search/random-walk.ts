@@ -38,7 +38,7 @@ export function searchByRandomWalks(system: SearchSystem, isOver: () => boolean)
 }
 
 /** A seeded generator of integers below a bound. */
-function seededRandom(seed: number): (bound: number) => number {
+export function seededRandom(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {
     state = (state + 0x6d2b79f5) | 0;

@@ -1,3 +1,4 @@
+import { messageOf } from "@quorate/primitives";
 import { compileScenario } from "../world/index.ts";
 import { searchForViolation } from "./explore.ts";
 import type { SearchRequest, SearchReport } from "./protocol.ts";
@@ -11,20 +12,17 @@ export function handleSearchRequest(
   report: (report: SearchReport) => void,
 ): void {
   try {
-    const compileResult = compileScenario(request.scenario);
-    if (compileResult.kind === "problems") {
-      const [first] = compileResult.problems;
+    const result = compileScenario(request.scenario);
+    if (result.kind === "problems") {
+      const [first] = result.problems;
       const location =
         first === undefined ? "" : `: ${first.position.source}, line ${first.position.line}: ${first.message}`;
       report({ kind: "problem", message: `${labels.search.problems}${location}` });
       return;
     }
     const onProgress = (progress: Progress): void => report({ kind: "progress", progress });
-    report({
-      kind: "result",
-      result: searchForViolation(compileResult.compiled, request.options, { nowMs, onProgress }),
-    });
+    report({ kind: "result", result: searchForViolation(result.compiled, request.options, { nowMs, onProgress }) });
   } catch (error) {
-    report({ kind: "problem", message: labels.search.died(error instanceof Error ? error.message : String(error)) });
+    report({ kind: "problem", message: labels.search.died(messageOf(error)) });
   }
 }

@@ -31,6 +31,8 @@ export function replaceOnce(text: string, from: string, to: string): string {
 }
 
 const launch = { rightEngine: engine, machine: generals, generals: 2, acceptors: 3 };
+const ordering = { ...launch, machine: orders };
+const membership = { engine: members, rightEngine: members, machine: operator, generals: 3, acceptors: 4 };
 const simple = { engine: plain, rightEngine: plain, generals: 2, acceptors: 3 };
 
 /** Every preset; the first one is what the page opens with. */
@@ -64,45 +66,32 @@ export const presets: readonly Preset[] = [
     engine: replaceOnce(engine, "2 * names.length > acceptors.length", "names.length >= 1"),
   },
   {
+    ...ordering,
     id: "orders",
     title: "The orders",
     words: "The generals append to a list of orders. Lee issues three in sequence. The engine is correct.",
     engine,
-    rightEngine: engine,
-    machine: orders,
-    generals: 2,
-    acceptors: 3,
   },
   {
+    ...ordering,
     id: "ballot-reused",
     title: "Broken: a reused ballot",
     words: "A proposer keeps its promised ballot after a failed accept and reuses it for a different value.",
     engine: replaceOnce(engine, "  delete self.ready[key];\n", ""),
-    rightEngine: engine,
-    machine: orders,
-    generals: 2,
-    acceptors: 3,
   },
   {
+    ...membership,
     id: "replace",
     title: "One acceptor replaced",
     words: "Ross replaces A0 with A3 while Lee and Grant sign off. Ballots include the epoch. The engine is correct.",
-    engine: members,
-    rightEngine: members,
-    machine: operator,
-    generals: 3,
-    acceptors: 4,
   },
   {
+    ...membership,
     id: "flat-ballots",
     title: "Broken: ballots without epochs",
     words:
       "Ross replaces A0 with A3, but ballots omit the epoch, so a ballot from an old epoch can outrank a newer one.",
     engine: replaceOnce(members, "10000 * epoch + ", ""),
-    rightEngine: members,
-    machine: operator,
-    generals: 3,
-    acceptors: 4,
   },
   {
     id: "joint",

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { messageOf } from "@quorate/primitives";
 import { labels } from "./labels.ts";
 
 /** A page that is loaded on first display. `load` must keep its identity across renders. */
@@ -17,7 +18,7 @@ export function Lazy<Props extends object>({ load, props }: LazyProps<Props>): J
     setLoaded(undefined);
     load().then(
       (component) => isWanted && setLoaded(() => component),
-      (error: unknown) => isWanted && setProblem(error instanceof Error ? error.message : String(error)),
+      (error: unknown) => isWanted && setProblem(messageOf(error)),
     );
     return () => {
       isWanted = false;

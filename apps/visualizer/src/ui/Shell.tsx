@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { announced, toast } from "./announce.ts";
-import { Button } from "./controls.tsx";
+import { Button, Select } from "./controls.tsx";
 import { keyTable } from "./keys.ts";
 import { type Route, hashOf } from "./routes.ts";
 import { applyTheme, theme, themes } from "./theme.ts";
@@ -40,7 +40,14 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
         </nav>
         <div class="bar-tools">
           <Button label={labels.share} onPress={onShare} />
-          <ThemeChoice />
+          <Select
+            label={labels.theme}
+            isLabelHidden
+            value={theme.value}
+            values={themes}
+            textOf={(name) => labels.themes[name]}
+            onValue={applyTheme}
+          />
           <Button label={labels.help} title="?" onPress={onHelp} />
         </div>
       </header>
@@ -64,32 +71,13 @@ const sections: readonly { readonly label: string; readonly kinds: readonly Rout
   { label: labels.trace, kinds: ["trace"], to: { kind: "trace" } },
 ];
 
-function ThemeChoice(): JSX.Element {
-  return (
-    <label class="field">
-      <span class="visually-hidden">{labels.theme}</span>
-      <select
-        value={theme.value}
-        onChange={(event) => applyTheme(themes.find((name) => name === event.currentTarget.value) ?? "system")}
-      >
-        {themes.map((name) => (
-          <option key={name} value={name}>
-            {labels.themes[name]}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
+interface HelpSheetProps {
+  readonly isOpen: boolean;
+  readonly onClose: () => void;
 }
 
 /** The keyboard help dialog, generated from the shortcut table. */
-export function HelpSheet({
-  isOpen,
-  onClose,
-}: {
-  readonly isOpen: boolean;
-  readonly onClose: () => void;
-}): JSX.Element {
+export function HelpSheet({ isOpen, onClose }: HelpSheetProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
     if (isOpen) dialog.current?.showModal();

@@ -67,3 +67,31 @@ export function Panel({ label, tab, head, children, class: name = "" }: PanelPro
     </section>
   );
 }
+
+interface SelectProps<Value> {
+  readonly label: string;
+  /** Whether only screen readers announce the label. */
+  readonly isLabelHidden?: boolean;
+  readonly value: Value | undefined;
+  readonly values: readonly Value[];
+  /** The text of an option. Default: its value. */
+  readonly textOf?: (value: Value, index: number) => string;
+  readonly onValue: (value: Value) => void;
+}
+
+/** A labelled drop-down list. */
+export function Select<Value extends string | number>(props: SelectProps<Value>): JSX.Element {
+  const { label, isLabelHidden = false, value, values, textOf = String, onValue } = props;
+  return (
+    <label class="field">
+      {isLabelHidden ? <span class="visually-hidden">{label}</span> : label}
+      <select value={value} onChange={({ currentTarget }) => onValue(values[currentTarget.selectedIndex] as Value)}>
+        {values.map((each, index) => (
+          <option key={each} value={each}>
+            {textOf(each, index)}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}

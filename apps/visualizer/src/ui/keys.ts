@@ -43,13 +43,7 @@ export const keyTable: readonly KeyBinding[] = [
 ];
 
 /** The fields of a keyboard event that identify the key. */
-export interface KeyPress {
-  readonly key: string;
-  readonly shiftKey: boolean;
-  readonly altKey: boolean;
-  readonly ctrlKey: boolean;
-  readonly metaKey: boolean;
-}
+export type KeyPress = Pick<KeyboardEvent, "key" | "shiftKey" | "altKey" | "ctrlKey" | "metaKey">;
 
 /** Formats a key for the table. `Shift+` appears only before named keys and capitals; `Alt+` before any key. */
 export function keyOf({ key, shiftKey, altKey }: KeyPress): string {

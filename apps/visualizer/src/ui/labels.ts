@@ -61,3 +61,17 @@ export const labels = {
     help: "Show this help",
   },
 } as const;
+
+/** The phases of a membership change, in order, with their headings. */
+export const changePhases: Readonly<Record<string, string>> = {
+  PROBING: "Probing: checking that new members are reachable and eligible",
+  JOINT: "Joint: writes need a majority of both sets",
+  CATCH_UP: "Catch-up: copying all keys to the new set",
+  COMMITTING: "Committing: switching to the new set",
+  ADOPTING: "Adopting: notifying all members",
+};
+
+/** Formats a count with the singular or plural of its noun. */
+export function pluralize(count: number, singular: string, plural: string = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : plural}`;
+}

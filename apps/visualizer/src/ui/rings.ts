@@ -35,6 +35,11 @@ export function labelPosition(points: readonly Point[], distance: number): Point
   return { x: top.x, y: top.y - distance };
 }
 
+/** The point at this fraction of the way between two points. */
+export function interpolate(from: Point, to: Point, fraction: number): Point {
+  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
+}
+
 interface Side {
   readonly start: Point;
   readonly end: Point;

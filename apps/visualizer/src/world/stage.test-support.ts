@@ -10,6 +10,7 @@ import {
   compileScenario,
   initialWorld,
   messageTitle,
+  type Scenario,
 } from "./index.ts";
 
 /** Compiles the source of a preset, optionally with parts replaced. Throws if it does not compile. */
@@ -17,10 +18,13 @@ export function compileWith(texts: Partial<Texts> = {}, generals = 2, preset = "
   const found = presetOf(preset);
   if (found === undefined) throw new Error(`there is no preset ${preset}`);
   const { engine, machine, acceptors } = found;
-  const compileResult = compileScenario({ texts: { engine, machine, ...texts }, generals, acceptors });
-  if (compileResult.kind === "problems")
-    throw new Error(compileResult.problems.map(({ message }) => message).join("; "));
-  return compileResult.compiled;
+  return compileOrThrow({ texts: { engine, machine, ...texts }, generals, acceptors });
+}
+
+export function compileOrThrow(scenario: Scenario): CompiledScenario {
+  const result = compileScenario(scenario);
+  if (result.kind === "problems") throw new Error(result.problems.map(({ message }) => message).join("; "));
+  return result.compiled;
 }
 
 /** A simulation that a test advances action by action, with the events so far. */

@@ -2,6 +2,7 @@ import { useSignal } from "@preact/signals";
 import type { StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
+import { messageOf } from "@quorate/primitives";
 import { witnessLesson } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { hashOf } from "../../ui/routes.ts";
@@ -16,6 +17,7 @@ import { lessonKey, lessonOptions, steps, storedValue, summary } from "./script.
 import "../../code/lesson/lesson.css";
 import "../parts.css";
 import "./witness-lesson.css";
+import { RegisterTable } from "../panels/RegisterTable.tsx";
 
 const text = labels.lesson;
 
@@ -111,7 +113,7 @@ function useLessonProgress(controller: Controller): LessonProgress {
       for (const step of steps.slice(from, to)) await playStep(controller, step, draw);
       done.value = to;
     } catch (error) {
-      controller.message.value = labels.cannot(error instanceof Error ? error.message : String(error));
+      controller.message.value = labels.cannot(messageOf(error));
     } finally {
       isPlaying.value = false;
     }
@@ -135,26 +137,15 @@ function useLessonProgress(controller: Controller): LessonProgress {
 /** What each node has on its disk. */
 function Disks({ view }: { readonly view: StageView }): JSX.Element {
   return (
-    <table class="registers" aria-label={text.disks}>
-      <thead>
-        <tr>
-          {[labels.node, text.role, text.epoch, text.valueOf(lessonKey)].map((head) => (
-            <th key={head} scope="col">
-              {head}
-            </th>
-          ))}
+    <RegisterTable label={text.disks} columns={[labels.node, text.role, text.epoch, text.valueOf(lessonKey)]}>
+      {view.nodes.map(({ name, adopted }) => (
+        <tr key={name}>
+          <th scope="row">{name}</th>
+          <td>{roleOf(view, name)}</td>
+          <td>{adopted?.epoch}</td>
+          <td>{storedValue(view, name) ?? labels.nothing}</td>
         </tr>
-      </thead>
-      <tbody>
-        {view.nodes.map(({ name, adopted }) => (
-          <tr key={name}>
-            <th scope="row">{name}</th>
-            <td>{roleOf(view, name)}</td>
-            <td>{adopted?.epoch}</td>
-            <td>{storedValue(view, name) ?? labels.nothing}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </RegisterTable>
   );
 }

@@ -1,13 +1,14 @@
 import { type OperationView, type StageOperation, stageLimits } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Panel } from "../../ui/controls.tsx";
+import { Panel, Select } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
 import { selectRequestNode } from "../membership-commands.ts";
 import { outcomeText, validateText, labels } from "../labels.ts";
 
 /** The maximum number of operations listed, newest first. */
 const listedMax = 30;
+const operationNames: readonly StageOperation[] = ["put", "get", "increment", "delete"];
 
 /** The client panel: sends operations through a chosen node and lists their results. */
 export function ClientPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
@@ -36,21 +37,12 @@ export function ClientPanel({ state: { controller, viewState } }: { readonly sta
             ))}
           </select>
         </label>
-        <label class="field">
-          {labels.operation}
-          <select
-            value={operation}
-            onChange={({ currentTarget }) =>
-              setRequest({ ...request, operation: currentTarget.value as StageOperation })
-            }
-          >
-            {(Object.keys(labels.operations) as StageOperation[]).map((each) => (
-              <option key={each} value={each}>
-                {labels.operations[each]}
-              </option>
-            ))}
-          </select>
-        </label>
+        <Select
+          label={labels.operation}
+          value={operation}
+          values={operationNames}
+          onValue={(name) => setRequest({ ...request, operation: name })}
+        />
         <TextField
           label={labels.key}
           text={key}

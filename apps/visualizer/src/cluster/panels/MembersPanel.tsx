@@ -3,7 +3,8 @@ import { Button, Panel } from "../../ui/controls.tsx";
 import { CommandButton } from "./CommandButton.tsx";
 import type { PageState } from "../state.ts";
 import { proposeAbort, proposeAdd, selectCoordinator } from "../membership-commands.ts";
-import { configurationText, nodeText, phaseText, labels } from "../labels.ts";
+import { configurationText, nodeText, labels } from "../labels.ts";
+import { changePhases } from "../../ui/labels.ts";
 
 /** Shows the members, the membership controls and the progress of a change. */
 export function MembersPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
@@ -23,7 +24,7 @@ export function MembersPanel({ state: { controller, viewState } }: { readonly st
         {progress !== undefined && (
           <div class="progress">
             <p>
-              <b>{phaseText(progress.phase)}</b>
+              <b>{changePhases[progress.phase] ?? progress.phase}</b>
               {progress.keysTotal > 0 && ` ${labels.keysCopied(progress.keysDone, progress.keysTotal)}`}
             </p>
             {progress.keysTotal > 0 && (

@@ -35,13 +35,12 @@ export function MessagesPanel({ state }: { readonly state: PageState }): JSX.Ele
   );
 }
 
-function FrameRow({
-  frame,
-  state: { controller, viewState },
-}: {
+interface FrameRowProps {
   readonly frame: FrameView;
   readonly state: PageState;
-}): JSX.Element {
+}
+
+function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): JSX.Element {
   const { id, from, to, messages } = frame;
   const isSelected = viewState.frame.value === id;
   const act = (kind: "deliver" | "lose" | "duplicate") => void controller.execute({ kind, frame: id });

@@ -1,11 +1,12 @@
-import type { NodeView, StageView } from "@quorate/simulator/stage";
+import type { NodeView, StageView, Command } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { dataKeys, valueText } from "../registers.ts";
 import type { PageState } from "../state.ts";
 import { CommandButton } from "./CommandButton.tsx";
-import { selectCoordinator, proposeRemove, proposeReplace } from "../membership-commands.ts";
+import { selectCoordinator, proposeRemove, proposeReplace, membersOf } from "../membership-commands.ts";
 import { ballotText, configurationText, keyText, nodeText, stageLabels, labels } from "../labels.ts";
+import { RegisterTable } from "./RegisterTable.tsx";
 
 /** Shows the selected node's status, controls and disk contents. */
 export function NodePanel({ state }: { readonly state: PageState }): JSX.Element | null {
@@ -40,7 +41,7 @@ interface DetailsProps {
 }
 
 function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
-  const { name, stage, isPaused, adopted, store } = node;
+  const { adopted, store } = node;
   return (
     <div class="panel-body">
       <p class={`node-words ${node.isStranger ? "is-bad" : ""}`}>{nodeText(node)}</p>
@@ -57,7 +58,7 @@ function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
           </>
         )}
       </dl>
-      <Registers node={node} view={view} label={`${labels.registers}: ${name} ${isPaused ? "" : stageLabels[stage]}`} />
+      <Registers node={node} view={view} />
     </div>
   );
 }
@@ -66,86 +67,57 @@ function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.E
   const { name, stage, isPaused } = node;
   const act = controller.execute.bind(controller);
   const by = selectCoordinator(view, name);
+  const propsOf = (label: string, command: Command) => ({
+    label,
+    name: `${label} ${name}`,
+    onPress: () => void act(command),
+  });
+  const replace = <CommandButton label={labels.replaceNode} proposed={proposeReplace(view, by, name)} execute={act} />;
   if (stage === "down") {
     return (
       <div class="buttons">
-        <Button
-          label={labels.start}
-          name={`${labels.start} ${name}`}
-          onPress={() => void act({ kind: "start", node: name, disk: "kept" })}
-        />
-        <Button
-          kind="danger"
-          label={labels.startWiped}
-          name={`${labels.startWiped} ${name}`}
-          onPress={() => void act({ kind: "start", node: name, disk: "wiped" })}
-        />
-        <CommandButton label={labels.replaceNode} proposed={proposeReplace(view, by, name)} execute={act} />
+        <Button {...propsOf(labels.start, { kind: "start", node: name, disk: "kept" })} />
+        <Button {...propsOf(labels.startWiped, { kind: "start", node: name, disk: "wiped" })} kind="danger" />
+        {replace}
       </div>
     );
   }
-  const isMember = view.chain.at(-1)?.members.includes(name) === true;
+  const isMember = membersOf(view).includes(name);
+  const toggle = isPaused ? "resume" : "pause";
   return (
     <div class="buttons">
-      <Button
-        kind="danger"
-        label={labels.kill}
-        name={`${labels.kill} ${name}`}
-        onPress={() => void act({ kind: "kill", node: name })}
-      />
-      <Button
-        label={isPaused ? labels.resumeNode : labels.pauseNode}
-        name={`${isPaused ? labels.resumeNode : labels.pauseNode} ${name}`}
-        onPress={() => void act({ kind: isPaused ? "resume" : "pause", node: name })}
-      />
+      <Button {...propsOf(labels.kill, { kind: "kill", node: name })} kind="danger" />
+      <Button {...propsOf(labels[`${toggle}Node`], { kind: toggle, node: name })} />
       {isMember && <CommandButton label={labels.removeNode} proposed={proposeRemove(view, by, name)} execute={act} />}
-      {isMember && <CommandButton label={labels.replaceNode} proposed={proposeReplace(view, by, name)} execute={act} />}
+      {isMember && replace}
     </div>
   );
 }
 
-function Registers({
-  node,
-  view,
-  label,
-}: {
-  readonly node: NodeView;
-  readonly view: StageView;
-  readonly label: string;
-}): JSX.Element {
+function Registers({ node, view }: Omit<DetailsProps, "state">): JSX.Element {
+  const label = `${labels.registers}: ${node.name} ${node.isPaused ? "" : stageLabels[node.stage]}`;
   const keys = dataKeys(view);
   if (node.registers.length === 0) return <p class="note">{labels.noRegisters}</p>;
   return (
     <div class="table-frame">
-      <table class="registers" aria-label={label}>
-        <thead>
-          <tr>
-            {[labels.key, labels.value, labels.accepted, labels.promised].map((head) => (
-              <th key={head} scope="col">
-                {head}
-              </th>
-            ))}
+      <RegisterTable label={label} columns={[labels.key, labels.value, labels.accepted, labels.promised]}>
+        {node.registers.map((register) => (
+          <tr key={register.key} class={register.isChosen ? "is-chosen" : ""}>
+            <th scope="row">
+              {keys.includes(register.key) && (
+                <i class={`swatch key-${keys.indexOf(register.key) % 6}`} aria-hidden="true" />
+              )}
+              {keyText(register.key)}
+            </th>
+            <td>
+              {valueText(register, labels.deleted)}
+              {register.isChosen && <span class="chosen"> {labels.chosen}</span>}
+            </td>
+            <td class="mono">{register.accepted === undefined ? "–" : ballotText(register.accepted)}</td>
+            <td class="mono">{register.promised === undefined ? "–" : ballotText(register.promised)}</td>
           </tr>
-        </thead>
-        <tbody>
-          {node.registers.map((register) => (
-            <tr key={register.key} class={register.isChosen ? "is-chosen" : ""}>
-              <th scope="row">
-                {keys.includes(register.key) && (
-                  <i class={`swatch key-${keys.indexOf(register.key) % 6}`} aria-hidden="true" />
-                )}
-                {keyText(register.key)}
-              </th>
-              <td>
-                {valueText(register, labels.deleted)}
-                {register.isChosen && <span class="chosen"> {labels.chosen}</span>}
-              </td>
-              <td class="mono">{register.accepted === undefined ? "–" : ballotText(register.accepted)}</td>
-              <td class="mono">{register.promised === undefined ? "–" : ballotText(register.promised)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+        ))}
+      </RegisterTable>
     </div>
   );
 }

@@ -5,12 +5,12 @@ import { Button, Panel } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
 import { labels } from "../labels.ts";
 
-/** Creates partitions, either by drawing a line or by selecting two groups of nodes. */
-export function PartitionsPanel({
-  state: { controller, viewState },
-}: {
+interface PartitionsPanelProps {
   readonly state: PageState;
-}): JSX.Element | null {
+}
+
+/** Creates partitions, either by drawing a line or by selecting two groups of nodes. */
+export function PartitionsPanel({ state: { controller, viewState } }: PartitionsPanelProps): JSX.Element | null {
   const [side, setSide] = useState<readonly string[]>([]);
   const [isOneWay, setOneWay] = useState(false);
   const view = controller.view.value;
@@ -18,7 +18,7 @@ export function PartitionsPanel({
   const names = view.nodes.map(({ name }) => name);
   const from = names.filter((name) => side.includes(name));
   const to = names.filter((name) => !side.includes(name));
-  const reason = from.length === 0 || to.length === 0 ? labels.partsNobody : undefined;
+  const reason = from.length === 0 || to.length === 0 ? labels.oneSidedPartition : undefined;
   return (
     <Panel label={labels.walls} tab="walls">
       <div class="panel-body">
@@ -69,13 +69,12 @@ export function PartitionsPanel({
   );
 }
 
-function PartitionList({
-  walls,
-  onHeal,
-}: {
+interface PartitionListProps {
   readonly walls: readonly Wall[];
   readonly onHeal: (wall: number) => void;
-}): JSX.Element {
+}
+
+function PartitionList({ walls, onHeal }: PartitionListProps): JSX.Element {
   return (
     <ul class="walls">
       {walls.map(({ id, from, to, isOneWay }) => (

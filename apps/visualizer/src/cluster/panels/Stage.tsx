@@ -1,6 +1,6 @@
 import type { NodeView, StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { ringPath } from "../../ui/rings.ts";
 import {
   type Line,
@@ -45,7 +45,6 @@ interface StageProps {
 export function Stage({ state, isScripted = false }: StageProps): JSX.Element | null {
   const { controller, viewState } = state;
   const view = controller.view.value;
-  const frame = useRef<SVGSVGElement>(null);
   const [drawn, setDrawn] = useState<Line | undefined>(undefined);
   if (view === undefined) return null;
   const names = view.nodes.map(({ name }) => name);
@@ -76,13 +75,12 @@ export function Stage({ state, isScripted = false }: StageProps): JSX.Element | 
     if (Math.hypot(line.to.x - line.from.x, line.to.y - line.from.y) < 40) return;
     viewState.isDrawing.value = false;
     const groups = groupsSeparatedBy(line, positions);
-    if (groups === undefined) controller.message.value = labels.partsNobody;
+    if (groups === undefined) controller.message.value = labels.oneSidedPartition;
     else void controller.execute({ kind: "wall", ...groups, isOneWay: false });
   };
 
   return (
     <svg
-      ref={frame}
       class={`stage ${viewState.isDrawing.value ? "is-drawing" : ""}`}
       viewBox={`0 0 ${stageSize.width} ${stageSize.height}`}
       role="group"
@@ -259,12 +257,7 @@ function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: P
   );
 }
 
-function endsOf({ from, to }: Line): {
-  readonly x1: number;
-  readonly y1: number;
-  readonly x2: number;
-  readonly y2: number;
-} {
+function endsOf({ from, to }: Line): Readonly<Record<"x1" | "y1" | "x2" | "y2", number>> {
   return { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
 }
 

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { Button } from "../../ui/controls.tsx";
+import { Button, Select } from "../../ui/controls.tsx";
 import { type Speed, speeds } from "../controller.ts";
 import type { PageState } from "../state.ts";
 import { labels } from "../labels.ts";
@@ -27,19 +27,12 @@ export function TimePanel({ state }: { readonly state: PageState }): JSX.Element
           isPressed={mode === "held"}
           onPress={() => void controller.execute({ kind: "network", mode: mode === "held" ? "flow" : "held" })}
         />
-        <label class="field">
-          {labels.speed}
-          <select
-            value={controller.speed.value}
-            onChange={({ currentTarget }) => (controller.speed.value = currentTarget.value as Speed)}
-          >
-            {(Object.keys(speeds) as Speed[]).map((speed) => (
-              <option key={speed} value={speed}>
-                {labels.speeds[speed]}
-              </option>
-            ))}
-          </select>
-        </label>
+        <Select
+          label={labels.speed}
+          value={controller.speed.value}
+          values={Object.keys(speeds) as Speed[]}
+          onValue={(speed) => (controller.speed.value = speed)}
+        />
       </div>
       <div class="time-line">
         <input

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import { messageOf } from "@quorate/primitives";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { SpaceTime } from "../../ui/space-time/SpaceTime.tsx";
 import { keyText } from "../labels.ts";
@@ -11,7 +12,6 @@ import {
   labelOf,
   nodesOf,
   matchTransmissions,
-  rowOf,
   nodeStatesAt,
   traceDiagram,
 } from "./model.ts";
@@ -19,6 +19,8 @@ import { type TraceFile, readTrace } from "./read.ts";
 import { ballotText, labels } from "./labels.ts";
 import "../parts.css";
 import "./trace.css";
+import { RegisterTable } from "../panels/RegisterTable.tsx";
+import { rowOfStep } from "../diagram.ts";
 
 const fileBytesMax = 400 * 2 ** 20;
 
@@ -36,7 +38,7 @@ export function TracePage(): JSX.Element {
       setFile(readTrace(await chosen.text()));
       setMessage("");
     } catch (error) {
-      setMessage(error instanceof Error ? error.message : String(error));
+      setMessage(messageOf(error));
     }
   };
   const onDrop = (event: DragEvent) => {
@@ -85,7 +87,7 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
   const shown = useMemo(() => filterEvents(events, filter), [events, filter]);
   const diagram = useMemo(() => traceDiagram(events, transmissions, shown), [events, transmissions, shown]);
   const nodes = useMemo(() => nodeStatesAt(events, at), [events, at]);
-  const row = rowOf(shown, at);
+  const row = rowOfStep(shown, at);
   const event = events[at];
   const violationIndex = useMemo(() => events.findIndex(({ kind }) => kind === "violation"), [events]);
   const jump = (next: number) => setAt(shown[next] ?? at);
@@ -222,26 +224,15 @@ function NodeState({ node, keyFilter }: { readonly node: TraceNode; readonly key
       {listed.length === 0 ? (
         <p class="note">{labels.noRegisters}</p>
       ) : (
-        <table class="registers" aria-label={name}>
-          <thead>
-            <tr>
-              {[labels.key, labels.accepted, labels.promised].map((head) => (
-                <th key={head} scope="col">
-                  {head}
-                </th>
-              ))}
+        <RegisterTable label={name} columns={[labels.key, labels.accepted, labels.promised]}>
+          {listed.map(({ key, accepted, promised }) => (
+            <tr key={key}>
+              <th scope="row">{keyText(key)}</th>
+              <td class="mono">{ballotText(accepted)}</td>
+              <td class="mono">{ballotText(promised)}</td>
             </tr>
-          </thead>
-          <tbody>
-            {listed.map(({ key, accepted, promised }) => (
-              <tr key={key}>
-                <th scope="row">{keyText(key)}</th>
-                <td class="mono">{ballotText(accepted)}</td>
-                <td class="mono">{ballotText(promised)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+          ))}
+        </RegisterTable>
       )}
     </div>
   );

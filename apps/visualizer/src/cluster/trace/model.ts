@@ -181,16 +181,6 @@ export function nodeStatesAt(events: readonly TraceRecord[], last: number): read
   }));
 }
 
-/** The row of an event among those that are shown: its own, or the nearest one before it. */
-export function rowOf(shown: readonly number[], index: number): number {
-  let row = 0;
-  for (const [each, present] of shown.entries()) {
-    if (present > index) break;
-    row = each;
-  }
-  return row;
-}
-
 /** Formats an event as one line. */
 export function labelOf({ kind, where, detail }: TraceRecord): string {
   return `${where} ${kind}${detail === "" ? "" : ` ${detail}`}`;

@@ -7,11 +7,11 @@ import {
   kindGroups,
   nodesOf,
   matchTransmissions,
-  rowOf,
   nodeStatesAt,
   traceDiagram,
 } from "./model.ts";
 import { type TraceFile, readTrace } from "./read.ts";
+import { rowOfStep } from "../diagram.ts";
 
 const all: Filter = { node: "", key: "", kinds: kindGroups };
 
@@ -88,8 +88,8 @@ describe("trace viewer", () => {
     expect(one.length).toBeLessThan(shown.length);
     for (const index of one) expect(JSON.stringify(events[index])).toContain("n2");
     expect(rowCountOf(traceDiagram(events, transmissions, one))).toBeLessThanOrEqual(one.length);
-    expect(rowOf(one, one[5] ?? 0)).toBe(5);
-    expect(rowOf(one, (one[5] ?? 0) - 1)).toBe(4);
+    expect(rowOfStep(one, one[5] ?? 0)).toBe(5);
+    expect(rowOfStep(one, (one[5] ?? 0) - 1)).toBe(4);
   });
 
   it("shows a violation regardless of the filter, at the node of the preceding event", () => {

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { slotsOf } from "../../world/index.ts";
 import { fieldsOf } from "../../language/index.ts";
-import { describePhaseBriefly, ballotOwner } from "../describe.ts";
+import { describePhaseBriefly, ballotOwner, lastCallOrDecision } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { type AcceptorView, type Cell, acceptorViews, letterOf, noValue } from "../panels/views.ts";
 import { labels } from "../labels.ts";
@@ -23,9 +23,7 @@ export function ProposerNodes({ page, geometry }: Props): JSX.Element {
       {world.value.generals.map((general, index) => {
         const { x, y } = geometry.generals[index] ?? { x: 0, y: 0 };
         const isTarget = hint?.kind === "general" && hint.general === general.name;
-        const last = history.value.findLast(
-          (each) => (each.kind === "decided" || each.kind === "called") && each.general === index,
-        );
+        const last = lastCallOrDecision(history.value, index);
         const square = (half: number) => ({ x: -half, y: -half, width: 2 * half, height: 2 * half, rx: half * 0.4 });
         return (
           <g

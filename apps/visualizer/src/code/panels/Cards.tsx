@@ -2,9 +2,9 @@ import type { JSX } from "preact";
 import { positionOfGeneral } from "../../world/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
-import { describePhase } from "../describe.ts";
+import { describePhase, lastCallOrDecision } from "../describe.ts";
 import { letterOf } from "./views.ts";
-import { disabledReasonsOf } from "../disabled-reasons.ts";
+import { disabledReasonsOf, type DisabledReasons } from "../disabled-reasons.ts";
 import { labels } from "../labels.ts";
 
 /** Shows one card for each general (a client with its own proposer). */
@@ -26,9 +26,6 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
   if (general === undefined) return null;
   const position = positionOfGeneral(compiled, general);
   const line = position && labels.lineOf(position.source, position.line);
-  const last = session.history.value.findLast(
-    (each) => (each.kind === "decided" || each.kind === "called") && each.general === index,
-  );
   const isSelected = session.selected.value === index;
   return (
     <section
@@ -45,12 +42,15 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
         <span class="card-proposer">{labels.proposer(general.proposer)}</span>
       </header>
       <p class="card-phase" title={line}>
-        {describePhase(compiled, world, general, last)}
+        {describePhase(compiled, world, general, lastCallOrDecision(session.history.value, index))}
       </p>
       <CardButtons page={page} index={index} />
     </section>
   );
 }
+
+/** The commands that act on one general. Each has the same name as its label. */
+type GeneralCommand = keyof DisabledReasons | "stepOver" | "toNextMessage" | "finishCall" | "crash" | "restart";
 
 /** A general's buttons, the most used first. */
 function CardButtons({ page, index }: { readonly page: Page; readonly index: number }): JSX.Element {
@@ -60,64 +60,25 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
   const playing = player.playing.value;
   const isRunning = playing.kind === "general" && playing.general === index;
   const hint = page.lessonProgress.hint.value;
-  const isHinted = (label: string) =>
-    hint?.kind === "general" && hint.general === general?.name && hint.press === label;
+  const propsOf = (command: GeneralCommand, reason?: string) => ({
+    label: labels[command],
+    isHinted: hint?.kind === "general" && hint.general === general?.name && hint.press === labels[command],
+    reason,
+    onPress: () => commands[command](index),
+  });
   return (
     <div class="card-buttons">
-      <Button
-        kind={kindOf(reasons.start)}
-        label={labels.start}
-        isHinted={isHinted(labels.start)}
-        reason={reasons.start}
-        onPress={() => commands.start(index)}
-      />
-      <Button
-        kind={kindOf(reasons.step)}
-        label={labels.step}
-        isHinted={isHinted(labels.step)}
-        reason={reasons.step}
-        onPress={() => commands.step(index)}
-      />
-      <Button
-        label={labels.stepOver}
-        isHinted={isHinted(labels.stepOver)}
-        reason={reasons.step}
-        onPress={() => commands.stepOver(index)}
-      />
-      <Button
-        label={isRunning ? labels.stop : labels.run}
-        isHinted={isHinted(labels.run)}
-        reason={reasons.run}
-        onPress={() => commands.run(index)}
-      />
-      <Button
-        label={labels.toNextMessage}
-        isHinted={isHinted(labels.toNextMessage)}
-        reason={reasons.step}
-        onPress={() => commands.toNextMessage(index)}
-      />
-      <Button
-        label={labels.finishCall}
-        title={labels.finishCallTitle}
-        isHinted={isHinted(labels.finishCall)}
-        reason={reasons.run}
-        onPress={() => commands.finishCall(index)}
-      />
-      <Button
-        label={labels.giveUp}
-        isHinted={isHinted(labels.giveUp)}
-        reason={reasons.giveUp}
-        onPress={() => commands.giveUp(index)}
-      />
+      <Button {...propsOf("start", reasons.start)} kind={kindOf(reasons.start)} />
+      <Button {...propsOf("step", reasons.step)} kind={kindOf(reasons.step)} />
+      <Button {...propsOf("stepOver", reasons.step)} />
+      <Button {...propsOf("run", reasons.run)} label={isRunning ? labels.stop : labels.run} />
+      <Button {...propsOf("toNextMessage", reasons.step)} />
+      <Button {...propsOf("finishCall", reasons.run)} title={labels.finishCallTitle} />
+      <Button {...propsOf("giveUp", reasons.giveUp)} />
       {general?.phase === "crashed" ? (
-        <Button label={labels.restart} isHinted={isHinted(labels.restart)} onPress={() => commands.restart(index)} />
+        <Button {...propsOf("restart")} />
       ) : (
-        <Button
-          kind="danger"
-          label={labels.crash}
-          isHinted={isHinted(labels.crash)}
-          onPress={() => commands.crash(index)}
-        />
+        <Button {...propsOf("crash")} kind="danger" />
       )}
     </div>
   );

@@ -60,18 +60,15 @@ function NetworkHead({ page }: { readonly page: Page }): JSX.Element {
       <span class="count" title={labels.networkHint}>
         {labels.inFlight(network.length)}
       </span>
-      <Button
-        kind="quiet"
-        label={labels.deliverAll}
-        reason={reason}
-        onPress={() => page.commands.applyToAllMessages("deliver")}
-      />
-      <Button
-        kind="quiet"
-        label={labels.loseAll}
-        reason={reason}
-        onPress={() => page.commands.applyToAllMessages("lose")}
-      />
+      {(["deliver", "lose"] as const).map((kind) => (
+        <Button
+          key={kind}
+          kind="quiet"
+          label={labels[`${kind}All`]}
+          reason={reason}
+          onPress={() => page.commands.applyToAllMessages(kind)}
+        />
+      ))}
     </>
   );
 }
@@ -125,24 +122,15 @@ function Row({ page, message, position, drag, onDown }: RowProps): JSX.Element {
         </span>
       </span>
       <span class="message-buttons">
-        <Button
-          label={labels.deliver}
-          isHinted={isHinted(labels.deliver)}
-          name={`${labels.deliver} ${name}`}
-          onPress={() => commands.applyToMessage("deliver", message.id)}
-        />
-        <Button
-          label={labels.lose}
-          isHinted={isHinted(labels.lose)}
-          name={`${labels.lose} ${name}`}
-          onPress={() => commands.applyToMessage("lose", message.id)}
-        />
-        <Button
-          label={labels.duplicate}
-          isHinted={isHinted(labels.duplicate)}
-          name={`${labels.duplicate} ${name}`}
-          onPress={() => commands.applyToMessage("duplicate", message.id)}
-        />
+        {(["deliver", "lose", "duplicate"] as const).map((kind) => (
+          <Button
+            key={kind}
+            label={labels[kind]}
+            isHinted={isHinted(labels[kind])}
+            name={`${labels[kind]} ${name}`}
+            onPress={() => commands.applyToMessage(kind, message.id)}
+          />
+        ))}
       </span>
     </li>
   );

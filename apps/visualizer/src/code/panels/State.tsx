@@ -10,6 +10,7 @@ import {
   noValue,
   proposerViews,
   watchFrames,
+  type NamedCell,
 } from "./views.ts";
 import { labels } from "../labels.ts";
 
@@ -115,17 +116,14 @@ function rowsOfSlot(page: Page, slot: SlotRow): readonly JSX.Element[] {
   return slot.value.text === noValue ? [ballots] : [ballots, <TableCell page={page} cell={slot.value} span={3} />];
 }
 
-function TableCell({
-  page,
-  cell,
-  span = 1,
-  isChosen = false,
-}: {
+interface TableCellProps {
   readonly page: Page;
   readonly cell: Cell;
   readonly span?: number;
   readonly isChosen?: boolean;
-}): JSX.Element {
+}
+
+function TableCell({ page, cell, span = 1, isChosen = false }: TableCellProps): JSX.Element {
   const { owners, world } = page.session;
   const owner = cell.ballot === undefined ? undefined : ballotOwner(cell.ballot, owners.value);
   const explained = cell.ballot === undefined ? undefined : describeBallot(cell.ballot, owners.value, world.value);
@@ -192,20 +190,7 @@ export function Proposers({ page }: { readonly page: Page }): JSX.Element {
         {proposerViews(world.value, before.value).map(({ name, proposer, isUp, fields }, index) => (
           <li key={name} class={`general-${index}`}>
             <strong>{name}</strong> <span class="muted">{labels.proposer(proposer)}</span>
-            {isUp ? (
-              <dl class="fields">
-                {fields.map((field) => (
-                  <div key={field.name} class={field.isChanged ? "is-changed" : ""}>
-                    <dt>{field.name}</dt>
-                    <dd class="mono" aria-description={field.isChanged ? labels.changed : undefined}>
-                      {field.text}
-                    </dd>
-                  </div>
-                ))}
-              </dl>
-            ) : (
-              <span class="muted"> {labels.memoryGone}</span>
-            )}
+            {isUp ? <Fields cells={fields} /> : <span class="muted"> {labels.memoryGone}</span>}
           </li>
         ))}
       </ul>
@@ -227,24 +212,30 @@ export function Watch({ page }: { readonly page: Page }): JSX.Element {
       head={<span class={`count general-name-${selected.value}`}>{general?.name}</span>}
     >
       {frames.length === 0 && <p class="empty">{labels.noFrames(general?.name ?? "")}</p>}
-      {frames.map(({ functionName, place, variables }, index) => (
+      {frames.map(({ functionName, position, variables }, index) => (
         <div key={`${frames.length - index} ${functionName}`} class="frame">
           <h3>
-            <code>{functionName}</code> <span class="muted">{labels.lineOf(place.source, place.line)}</span>
+            <code>{functionName}</code> <span class="muted">{labels.lineOf(position.source, position.line)}</span>
           </h3>
-          <dl class="fields">
-            {variables.map((variable) => (
-              <div key={variable.name} class={variable.isChanged ? "is-changed" : ""}>
-                <dt>{variable.name}</dt>
-                <dd class="mono" aria-description={variable.isChanged ? labels.changed : undefined}>
-                  {variable.text}
-                </dd>
-              </div>
-            ))}
-          </dl>
+          <Fields cells={variables} />
           {variables.length === 0 && <p class="muted">{labels.noVariables}</p>}
         </div>
       ))}
     </Panel>
+  );
+}
+
+function Fields({ cells }: { readonly cells: readonly NamedCell[] }): JSX.Element {
+  return (
+    <dl class="fields">
+      {cells.map(({ name, text, isChanged }) => (
+        <div key={name} class={isChanged ? "is-changed" : ""}>
+          <dt>{name}</dt>
+          <dd class="mono" aria-description={isChanged ? labels.changed : undefined}>
+            {text}
+          </dd>
+        </div>
+      ))}
+    </dl>
   );
 }

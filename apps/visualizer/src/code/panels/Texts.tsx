@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Problem } from "../../language/index.ts";
 import { presets } from "../../texts/presets.ts";
-import { Button, Panel } from "../../ui/controls.tsx";
+import { Button, Panel, Select } from "../../ui/controls.tsx";
 import { type Texts as BothTexts, engineSource, machineSource, positionOfGeneral } from "../../world/index.ts";
 import { Editor } from "./Editor.tsx";
 import { type Page, presetOfTexts } from "../page.ts";
@@ -139,19 +139,12 @@ export function Setup({ page }: { readonly page: Page }): JSX.Element {
   const preset = presetOfTexts(scenario.texts);
   const id = preset?.id ?? "";
   const count = (kind: "generals" | "acceptors", label: string, counts: readonly number[]) => (
-    <label class="field">
-      {label}
-      <select
-        value={scenario[kind]}
-        onChange={(event) => page.begin({ ...scenario, [kind]: Number(event.currentTarget.value) })}
-      >
-        {counts.map((each) => (
-          <option key={each} value={each}>
-            {each}
-          </option>
-        ))}
-      </select>
-    </label>
+    <Select
+      label={label}
+      value={scenario[kind]}
+      values={counts}
+      onValue={(value) => page.begin({ ...scenario, [kind]: value })}
+    />
   );
   return (
     <div class="setup">

@@ -1,11 +1,12 @@
 import type { JSX } from "preact";
 import { listBranches } from "../../run/index.ts";
 import { showToast } from "../../ui/announce.ts";
-import { Button } from "../../ui/controls.tsx";
+import { Button, Select, type ButtonProps } from "../../ui/controls.tsx";
 import type { Page } from "../page.ts";
 import { seedMax, parseSeed } from "../next-actions.ts";
 import { speeds } from "../player.ts";
 import { labels } from "../labels.ts";
+import { disabledReasonsOf } from "../disabled-reasons.ts";
 
 /** The navigation and playback controls. */
 export function Timeline({ page }: { readonly page: Page }): JSX.Element {
@@ -21,21 +22,12 @@ export function Timeline({ page }: { readonly page: Page }): JSX.Element {
 
 /** The part of the timeline that replays a recorded run. */
 export function Playback({ page }: { readonly page: Page }): JSX.Element {
-  const { session, commands, player } = page;
-  const at = session.path.value.length;
-  const atStart = at === 1 ? labels.reasons.atStart : undefined;
-  const atEnd = at === session.branch.value.length ? labels.reasons.atEnd : undefined;
-  const isPlaying = player.playing.value.kind === "branch";
   return (
     <section class="timeline" aria-label={labels.timeline}>
       <div class="timeline-group">
-        <Button label="←" name={labels.previousEvent} reason={atStart} onPress={() => commands.moveCursor(-1)} />
-        <Button
-          label={isPlaying ? labels.pause : labels.play}
-          reason={isPlaying ? undefined : atEnd}
-          onPress={() => player.toggle({ kind: "branch" })}
-        />
-        <Button label="→" name={labels.nextEvent} reason={atEnd} onPress={() => commands.moveCursor(1)} />
+        <MoveButton page={page} offset={-1} label="←" name={labels.previousEvent} />
+        <PlayButton page={page} />
+        <MoveButton page={page} offset={1} label="→" name={labels.nextEvent} />
       </div>
       <Scrubber page={page} />
     </section>
@@ -43,24 +35,41 @@ export function Playback({ page }: { readonly page: Page }): JSX.Element {
 }
 
 function NavigationButtons({ page }: { readonly page: Page }): JSX.Element {
-  const { session, commands, player } = page;
-  const at = session.path.value.length - 1;
-  const last = session.branch.value.length - 1;
-  const atStart = at === 0 ? labels.reasons.atStart : undefined;
-  const atEnd = at === last ? labels.reasons.atEnd : undefined;
-  const isPlaying = player.playing.value.kind === "branch";
   return (
     <div class="timeline-group">
-      <Button label={labels.toStart} reason={atStart} onPress={() => commands.moveCursor(-Infinity)} />
-      <Button label={labels.back} reason={atStart} onPress={() => commands.moveCursor(-1)} />
-      <Button
-        label={isPlaying ? labels.pause : labels.play}
-        reason={isPlaying ? undefined : atEnd}
-        onPress={() => player.toggle({ kind: "branch" })}
-      />
-      <Button label={labels.forward} reason={atEnd} onPress={() => commands.moveCursor(1)} />
-      <Button label={labels.toEnd} reason={atEnd} onPress={() => commands.moveCursor(Infinity)} />
+      <MoveButton page={page} offset={-Infinity} label={labels.toStart} />
+      <MoveButton page={page} offset={-1} label={labels.back} />
+      <PlayButton page={page} />
+      <MoveButton page={page} offset={1} label={labels.forward} />
+      <MoveButton page={page} offset={Infinity} label={labels.toEnd} />
     </div>
+  );
+}
+
+/** The reason why the cursor cannot move in the direction of `offset`; undefined if it can. */
+function immovableReason({ session }: Page, offset: number): string | undefined {
+  const { length } = session.path.value;
+  if (offset < 0) return length === 1 ? labels.reasons.atStart : undefined;
+  return length === session.branch.value.length ? labels.reasons.atEnd : undefined;
+}
+
+interface MoveButtonProps extends Pick<ButtonProps, "label" | "name"> {
+  readonly page: Page;
+  readonly offset: number;
+}
+
+function MoveButton({ page, offset, ...names }: MoveButtonProps): JSX.Element {
+  return <Button {...names} reason={immovableReason(page, offset)} onPress={() => page.commands.moveCursor(offset)} />;
+}
+
+function PlayButton({ page }: { readonly page: Page }): JSX.Element {
+  const isPlaying = page.player.playing.value.kind === "branch";
+  return (
+    <Button
+      label={isPlaying ? labels.pause : labels.play}
+      reason={isPlaying ? undefined : immovableReason(page, 1)}
+      onPress={() => page.player.toggle({ kind: "branch" })}
+    />
   );
 }
 
@@ -90,16 +99,13 @@ function BranchSelector({ page }: { readonly page: Page }): JSX.Element | null {
   if (all.length < 2) return null;
   const current = all.find(({ isCurrent }) => isCurrent)?.leaf;
   return (
-    <label class="field">
-      {labels.branch}
-      <select value={current} onChange={(event) => commands.jump(Number(event.currentTarget.value))}>
-        {all.map(({ leaf }, index) => (
-          <option key={leaf} value={leaf}>
-            {labels.branchName(index + 1, session.depthOf(leaf))}
-          </option>
-        ))}
-      </select>
-    </label>
+    <Select
+      label={labels.branch}
+      value={current}
+      values={all.map(({ leaf }) => leaf)}
+      textOf={(leaf, index) => labels.branchName(index + 1, session.depthOf(leaf))}
+      onValue={(leaf) => commands.jump(leaf)}
+    />
   );
 }
 
@@ -133,19 +139,13 @@ function RandomRunControls({ page }: { readonly page: Page }): JSX.Element {
           }}
         />
       </label>
-      <label class="field">
-        {labels.speed}
-        <select
-          value={player.speed.value}
-          onChange={(event) => (player.speed.value = Number(event.currentTarget.value))}
-        >
-          {speeds.map((speed) => (
-            <option key={speed} value={speed}>
-              {labels.perSecond(speed)}
-            </option>
-          ))}
-        </select>
-      </label>
+      <Select
+        label={labels.speed}
+        value={player.speed.value}
+        values={speeds}
+        textOf={labels.perSecond}
+        onValue={(speed) => (player.speed.value = speed)}
+      />
       <label class="field">
         <input
           type="checkbox"
@@ -165,55 +165,33 @@ export function PhoneBar({ page }: { readonly page: Page }): JSX.Element {
   const selected = session.selected.value;
   const phase = generals[selected]?.phase;
   const isRunning = phase === "ready" || phase === "waiting";
-  const at = session.path.value.length - 1;
-  const isEnd = at === session.branch.value.length - 1;
+  const reasons = disabledReasonsOf(generals[selected]);
   return (
     <section class={`phone-bar general-${selected}`} aria-label={labels.phoneBar}>
-      <label class="field">
-        <span class="visually-hidden">{labels.general}</span>
-        <select value={selected} onChange={(event) => page.select(Number(event.currentTarget.value))}>
-          {generals.map(({ name }, index) => (
-            <option key={name} value={index}>
-              {name}
-            </option>
-          ))}
-        </select>
-      </label>
+      <Select
+        label={labels.general}
+        isLabelHidden
+        value={selected}
+        values={[...generals.keys()]}
+        textOf={(index) => generals[index]?.name ?? ""}
+        onValue={(index) => page.select(index)}
+      />
       {isRunning ? (
         <>
           <Button
             kind={phase === "ready" ? "primary" : "plain"}
             label={labels.step}
-            reason={phase === "ready" ? undefined : labels.reasons.waits}
+            reason={reasons.step}
             onPress={() => commands.step(selected)}
           />
-          <Button
-            label={labels.toNextMessage}
-            reason={phase === "ready" ? undefined : labels.reasons.waits}
-            onPress={() => commands.toNextMessage(selected)}
-          />
+          <Button label={labels.toNextMessage} reason={reasons.step} onPress={() => commands.toNextMessage(selected)} />
         </>
       ) : (
-        <Button
-          kind="primary"
-          label={labels.start}
-          reason={phase === "crashed" ? labels.reasons.crashed : undefined}
-          onPress={() => commands.start(selected)}
-        />
+        <Button kind="primary" label={labels.start} reason={reasons.start} onPress={() => commands.start(selected)} />
       )}
       <span class="phone-time">
-        <Button
-          label="←"
-          name={labels.back}
-          reason={at === 0 ? labels.reasons.atStart : undefined}
-          onPress={() => commands.moveCursor(-1)}
-        />
-        <Button
-          label="→"
-          name={labels.forward}
-          reason={isEnd ? labels.reasons.atEnd : undefined}
-          onPress={() => commands.moveCursor(1)}
-        />
+        <MoveButton page={page} offset={-1} label="←" name={labels.back} />
+        <MoveButton page={page} offset={1} label="→" name={labels.forward} />
       </span>
     </section>
   );

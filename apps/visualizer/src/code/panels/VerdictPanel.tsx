@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { describeValue } from "../../language/index.ts";
-import type { Progress, Verdict } from "../../search/index.ts";
+import type { Progress } from "../../search/index.ts";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { operationTitle } from "../describe.ts";
 import type { Page } from "../page.ts";
@@ -19,7 +19,7 @@ export function VerdictPanel({ page }: { readonly page: Page }): JSX.Element {
       class="verdict"
       head={
         <>
-          <span class={`verdict-badge verdict-${verdict.kind}`}>{badgeOf(verdict)}</span>
+          <span class={`verdict-badge verdict-${verdict.kind}`}>{labels.verdicts[verdict.kind]}</span>
           <Button
             label={isRunning ? labels.cancel : labels.findViolation}
             kind={isRunning ? "danger" : "plain"}
@@ -69,19 +69,6 @@ export function Findings({ page, isBrief = false }: { readonly page: Page; reado
 
 function describeProgress({ states, depth, queue, elapsedMs }: Progress): string {
   return labels.searching(states, depth, Math.round((1000 * states) / Math.max(1, elapsedMs)), queue);
-}
-
-function badgeOf(verdict: Verdict): string {
-  switch (verdict.kind) {
-    case "too-few":
-      return labels.verdicts.tooFew;
-    case "linearizable":
-      return labels.verdicts.linearizable;
-    case "violation":
-      return labels.verdicts.violation;
-    case "undecided":
-      return labels.verdicts.undecided;
-  }
 }
 
 /** Lists the operations and their results, and marks the two that conflict. */

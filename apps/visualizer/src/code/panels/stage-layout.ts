@@ -1,5 +1,5 @@
 import { type Value, fieldsOf } from "../../language/index.ts";
-import type { Point } from "../../ui/rings.ts";
+import { type Point, interpolate } from "../../ui/rings.ts";
 import type { WorldEvent, Message, World } from "../../world/index.ts";
 import { isRejection } from "../describe.ts";
 import { labels } from "../labels.ts";
@@ -103,10 +103,6 @@ export function abbreviationOf(message: Message): string {
   const { phase = "" } = labels.phasesOfPaper.find(({ handler }) => handler === message.handler) ?? {};
   if (message.kind === "request") return `${phase} ${message.ballot ?? message.handler}`.trim();
   return `${phase} ${isRejection(message) ? labels.no : labels.ok}`.trim();
-}
-
-function interpolate(from: Point, to: Point, fraction: number): Point {
-  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
 /** The acceptors that have agreed to a general's current or most recent request. */

@@ -105,7 +105,7 @@ function namedCells(
 /** One call of a general's program, with its variables. */
 export interface FrameRows {
   readonly functionName: string;
-  readonly place: { readonly source: string; readonly line: number };
+  readonly position: { readonly source: string; readonly line: number };
   readonly variables: readonly NamedCell[];
 }
 
@@ -121,7 +121,7 @@ export function watchFrames(
     // Compare frames from the outermost one, which is stable while inner frames are pushed and popped.
     const match = old[old.length - (frames.length - index)];
     const known = match?.functionName === functionName ? Object.fromEntries(match.variables) : undefined;
-    return { functionName, place: position, variables: namedCells(variables, known) };
+    return { functionName, position, variables: namedCells(variables, known) };
   });
 }
 

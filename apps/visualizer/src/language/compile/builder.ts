@@ -118,6 +118,11 @@ export class Builder {
     this.unit.reportProblem(this.source, node, message);
   }
 
+  /** Reports a construct that the language does not have, and what to write instead. */
+  reportUnsupported(node: Node, what: string, instead: string): void {
+    this.reportProblem(node, errorMessages.unsupported(what, instead));
+  }
+
   /** Allocates slots in a scope until the end of the block. */
   allocateSlots(count: number, scope: SlotScope = this.scope): number {
     const slot = scope.next;

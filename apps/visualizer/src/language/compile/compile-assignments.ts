@@ -1,9 +1,8 @@
 import type { Builder } from "./builder.ts";
 import { loadName, storeName } from "./names.ts";
 import type { OperationName } from "../operations/operations.ts";
-import { bind, staticKeyOf } from "./patterns.ts";
+import { bind, loadOwnerAndKey } from "./patterns.ts";
 import { type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../error-messages.ts";
 
 type Assignment = Extract<Node, { type: "AssignmentExpression" }>;
 type Update = Extract<Node, { type: "UpdateExpression" }>;
@@ -21,7 +20,7 @@ export function compileAssignment(builder: Builder, node: Assignment, isValueUse
   const name = node.operator.slice(0, -1);
   if (target.type === "MemberExpression") return assignMember(builder, node, target, isValueUsed);
   if (target.type !== "Identifier")
-    return builder.reportProblem(target, errorMessages.notPart("This assignment target is", "use a variable"));
+    return builder.reportUnsupported(target, "This assignment target is", "use a variable");
   loadName(builder, target, target.name);
   if (isLogical(name)) {
     const decided = builder.emit(node, name);
@@ -54,7 +53,7 @@ export function compileUpdate(builder: Builder, node: Update, isValueUsed: boole
     return;
   }
   if (target.type !== "Identifier")
-    return builder.reportProblem(target, errorMessages.notPart("This assignment target is", "use a variable"));
+    return builder.reportUnsupported(target, "This assignment target is", "use a variable");
   loadName(builder, target, target.name);
   emitIncrement(1);
   if (isValueUsed && node.prefix) builder.emit(node, "dup");
@@ -93,13 +92,6 @@ function loadMember(builder: Builder, target: Member): void {
   loadOwnerAndKey(builder, target);
   builder.emit(target, "dup2");
   builder.emit(target, "getAt");
-}
-
-function loadOwnerAndKey(builder: Builder, target: Member): void {
-  builder.unit.compilers.expression(builder, target.object);
-  const name = staticKeyOf(builder, target.property, target.computed);
-  if (name === undefined) builder.unit.compilers.expression(builder, target.property);
-  else builder.emitLiteral(target.property, name);
 }
 
 function isLogical(operator: string): operator is "&&" | "||" | "??" {

@@ -3,10 +3,8 @@ import { resolveName, namespaces } from "./names.ts";
 import { nativeIndex } from "../library/natives-global.ts";
 import { encodeCallShape } from "../operations/operations-flow.ts";
 import { staticKeyOf } from "./patterns.ts";
-import { type Node, withoutTypes } from "./syntax.ts";
+import { type Node, withoutTypes, type Of } from "./syntax.ts";
 import { errorMessages } from "../error-messages.ts";
-
-type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
 /** Compiles `owner.name` and `owner[key]`; `ends` collects the jumps of `?.` to the end of the chain. */
 export function compileMember(builder: Builder, node: Of<"MemberExpression">, ends: number[]): void {
@@ -62,11 +60,7 @@ export function compileReturned(builder: Builder, annotated: Node): void {
 /** Compiles `new Error(message)`, the only supported use of `new`. */
 export function compileNew(builder: Builder, node: Of<"NewExpression">): void {
   const isError = node.callee.type === "Identifier" && node.callee.name === "Error";
-  if (!isError)
-    builder.reportProblem(
-      node,
-      errorMessages.notPart("`new` is", "use plain objects and arrays; only `new Error(…)` works"),
-    );
+  if (!isError) builder.reportUnsupported(node, "`new` is", "use plain objects and arrays; only `new Error(…)` works");
   builder.emit(node, "callNative", nativeIndex.get("Error"), compileArguments(builder, node.arguments, false));
 }
 

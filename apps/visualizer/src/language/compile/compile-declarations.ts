@@ -1,16 +1,12 @@
 import type { Builder } from "./builder.ts";
 import { storeLocal } from "./names.ts";
 import { bind } from "./patterns.ts";
-import { isMissing, type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../error-messages.ts";
-
-type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
+import { isMissing, type Node, withoutTypes, type Of } from "./syntax.ts";
 
 /** Compiles `const` and `let`. The statement boundary has already been emitted. */
 export function compileDeclaration(builder: Builder, node: Of<"VariableDeclaration">): void {
-  if (node.kind === "var") builder.reportProblem(node, errorMessages.notPart("`var` is", "use `const` or `let`"));
-  else if (node.kind !== "const" && node.kind !== "let")
-    builder.reportProblem(node, errorMessages.notPart("`using` is", "use `const`"));
+  if (node.kind === "var") builder.reportUnsupported(node, "`var` is", "use `const` or `let`");
+  else if (node.kind !== "const" && node.kind !== "let") builder.reportUnsupported(node, "`using` is", "use `const`");
   for (const { id, init } of node.declarations) {
     const value = isMissing(init) ? undefined : withoutTypes(init);
     const isFunction = value?.type === "ArrowFunctionExpression" || value?.type === "FunctionExpression";

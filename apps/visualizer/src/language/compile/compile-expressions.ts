@@ -3,12 +3,10 @@ import type { Builder } from "./builder.ts";
 import { compileAssignment, compileUpdate } from "./compile-assignments.ts";
 import { compileAwait, compileCall, compileMember, compileNew } from "./compile-calls.ts";
 import { loadName } from "./names.ts";
-import { staticKeyOf } from "./patterns.ts";
-import { isMissing, type Node, withoutTypes } from "./syntax.ts";
+import { staticKeyOf, loadOwnerAndKey } from "./patterns.ts";
+import { isMissing, type Node, withoutTypes, type Of } from "./syntax.ts";
 import { unsupportedSyntaxMessage } from "./unsupported.ts";
 import { errorMessages } from "../error-messages.ts";
-
-type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
 /** Compiles an expression, which leaves its value on the stack. */
 export function compileExpression(builder: Builder, annotated: Node): void {
@@ -47,12 +45,9 @@ export function compileExpression(builder: Builder, annotated: Node): void {
     case "NewExpression":
       return compileNew(builder, node);
     case "ArrowFunctionExpression":
+      return builder.unit.compilers.closure(builder, node, "");
     case "FunctionExpression":
-      return builder.unit.compilers.closure(
-        builder,
-        node,
-        node.type === "FunctionExpression" ? (node.id?.name ?? "") : "",
-      );
+      return builder.unit.compilers.closure(builder, node, node.id?.name ?? "");
     default:
       builder.reportProblem(node, unsupportedSyntaxMessage(node));
       builder.emitLiteral(node, undefined);
@@ -96,8 +91,7 @@ function compileTemplate(builder: Builder, node: Of<"TemplateLiteral">): void {
 function compileArray(builder: Builder, node: Of<"ArrayExpression">): void {
   builder.emit(node, "array");
   for (const element of node.elements) {
-    if (element === null)
-      builder.reportProblem(node, errorMessages.notPart("Arrays with holes are", "write `undefined`"));
+    if (element === null) builder.reportUnsupported(node, "Arrays with holes are", "write `undefined`");
     else if (element.type === "SpreadElement") {
       compileExpression(builder, element.argument);
       builder.emit(element, "spreadArray");
@@ -116,8 +110,7 @@ function compileObject(builder: Builder, node: Of<"ObjectExpression">): void {
       builder.emit(part, "spreadObject");
       continue;
     }
-    if (part.kind !== "init")
-      builder.reportProblem(part, errorMessages.notPart("`get` and `set` are", "use a function"));
+    if (part.kind !== "init") builder.reportUnsupported(part, "`get` and `set` are", "use a function");
     const name = staticKeyOf(builder, part.key, part.computed);
     if (name === undefined) compileExpression(builder, part.key);
     const value = withoutTypes(part.value);
@@ -134,7 +127,7 @@ const unaryOperations = { "!": "not", "-": "negate", "+": "toNumber", "~": "inve
 function compileUnary(builder: Builder, node: Of<"UnaryExpression">): void {
   if (node.operator === "delete") return compileDelete(builder, node);
   if (node.operator === "void") {
-    builder.reportProblem(node, errorMessages.notPart("`void` is", "remove it"));
+    builder.reportUnsupported(node, "`void` is", "remove it");
     return builder.emitLiteral(node, undefined);
   }
   const value = withoutTypes(node.argument);
@@ -149,23 +142,17 @@ function compileUnary(builder: Builder, node: Of<"UnaryExpression">): void {
 function compileDelete(builder: Builder, node: Of<"UnaryExpression">): void {
   const target = withoutTypes(node.argument);
   if (target.type !== "MemberExpression" || target.object.type === "Super") {
-    builder.reportProblem(
-      node,
-      errorMessages.notPart("`delete` of anything but a field is", "write `delete object[key]`"),
-    );
+    builder.reportUnsupported(node, "`delete` of anything but a field is", "write `delete object[key]`");
     return builder.emitLiteral(node, undefined);
   }
-  compileExpression(builder, target.object);
-  const name = staticKeyOf(builder, target.property, target.computed);
-  if (name === undefined) compileExpression(builder, target.property);
-  else builder.emitLiteral(target.property, name);
+  loadOwnerAndKey(builder, target);
   builder.emit(node, "deleteAt");
 }
 
 function compileBinary(builder: Builder, node: Of<"BinaryExpression">): void {
   if (node.operator === "==" || node.operator === "!=") return compileNullCheck(builder, node);
   if (node.operator === "instanceof") {
-    builder.reportProblem(node, errorMessages.notPart("`instanceof` is", "check a field such as `kind`"));
+    builder.reportUnsupported(node, "`instanceof` is", "check a field such as `kind`");
     return builder.emitLiteral(node, undefined);
   }
   compileExpression(builder, node.left);

@@ -20,7 +20,7 @@ export function compileClosure(builder: Builder, node: Node, name: string): void
 /** Compiles a function into its reserved index. Returns whether it captures outer variables. */
 export function compileFunction(parent: Builder, node: FunctionNode, name: string, index: number): boolean {
   const builder = new Builder(parent.unit, parent, parent.source, name, node.async);
-  if (node.generator) builder.reportProblem(node, errorMessages.notPart("Generators are", "return an array"));
+  if (node.generator) builder.reportUnsupported(node, "Generators are", "return an array");
   compileParameters(builder, node.params);
   if (node.body.type === "BlockStatement") {
     builder.unit.compilers.statements(builder, node.body.body);

@@ -2,10 +2,8 @@ import type { Builder, Exit } from "./builder.ts";
 import { bind } from "./patterns.ts";
 import { compileDeclaration } from "./compile-declarations.ts";
 import { compileEffect } from "./compile-expressions.ts";
-import { isMissing, containsFunction, type Node } from "./syntax.ts";
-import { errorMessages } from "../error-messages.ts";
+import { isMissing, containsFunction, type Node, type Of } from "./syntax.ts";
 
-type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 type Loop = Extract<Exit, { kind: "loop" | "switch" }>;
 
 /** Compiles one statement; passed in, because statements and loops contain each other. */
@@ -64,7 +62,7 @@ export function compileFor(builder: Builder, node: Of<"ForStatement">, statement
  * debugger step.
  */
 export function compileForOf(builder: Builder, node: Of<"ForOfStatement">, statement: CompileStatement): void {
-  if (node.await) builder.reportProblem(node, errorMessages.notPart("`for await` is", "write `await` inside the loop"));
+  if (node.await) builder.reportUnsupported(node, "`for await` is", "write `await` inside the loop");
   const loop = beginLoop(builder, "loop");
   const state = builder.allocateSlots(2);
   builder.beginStatement(node);

@@ -5,10 +5,7 @@ import { compileEffect } from "./compile-expressions.ts";
 import { compileFor, compileForOf, compileSwitch, compileWhile } from "./compile-loops.ts";
 import { compileTry, compileFinalizersForJump, compileFinalizersForReturn } from "./compile-try.ts";
 import { unsupportedSyntaxMessage } from "./unsupported.ts";
-import { isMissing, isTypeOnly, type Node, declaredNamesOf } from "./syntax.ts";
-import { errorMessages } from "../error-messages.ts";
-
-type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
+import { isMissing, isTypeOnly, type Node, declaredNamesOf, type Of } from "./syntax.ts";
 
 /** The names that statements declare directly. They are in scope, but unusable, before their declaration. */
 function declaredNames(statements: readonly Node[]): readonly string[] {
@@ -65,10 +62,7 @@ function compileStatement(builder: Builder, node: Node): void {
     case "ContinueStatement":
       return compileJump(builder, node);
     case "ForInStatement":
-      return builder.reportProblem(
-        node,
-        errorMessages.notPart("`for … in` is", "write `for (const key of Object.keys(object))`"),
-      );
+      return builder.reportUnsupported(node, "`for … in` is", "write `for (const key of Object.keys(object))`");
     default:
       builder.reportProblem(node, unsupportedSyntaxMessage(node));
   }
@@ -95,8 +89,7 @@ function compileReturn(builder: Builder, node: Of<"ReturnStatement">): void {
 }
 
 function compileJump(builder: Builder, node: Of<"BreakStatement" | "ContinueStatement">): void {
-  if (!isMissing(node.label))
-    return builder.reportProblem(node, errorMessages.notPart("Labels are", "use a function with `return`"));
+  if (!isMissing(node.label)) return builder.reportUnsupported(node, "Labels are", "use a function with `return`");
   builder.beginStatement(node);
   const isJumpTarget = (exit: Exit): boolean =>
     exit.kind === "loop" || (exit.kind === "switch" && node.type === "BreakStatement");

@@ -82,11 +82,8 @@ function compileTop(unit: Unit, source: string, tree: SyntaxTree): number {
       compileConstants(builder, statement);
     } else if (statement.type !== "EmptyStatement") {
       const isPlain = statement.type.endsWith("Statement");
-      unit.reportProblem(
-        source,
-        statement,
-        isPlain ? errorMessages.topOnlyConstants : unsupportedSyntaxMessage(statement),
-      );
+      const message = isPlain ? errorMessages.topOnlyConstants : unsupportedSyntaxMessage(statement);
+      unit.reportProblem(source, statement, message);
     }
   }
   const last = tree.body.at(-1) ?? tree;

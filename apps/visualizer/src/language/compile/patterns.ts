@@ -1,7 +1,6 @@
 import type { Builder } from "./builder.ts";
 import { checkFieldName, storeLocal, storeName } from "./names.ts";
-import { type Node, withoutTypes } from "./syntax.ts";
-import { errorMessages } from "../error-messages.ts";
+import { type Node, withoutTypes, type Of } from "./syntax.ts";
 
 /** Whether the names of a pattern are new variables, variables that exist, or names of the top level. */
 export type Binding = "const" | "let" | "assign" | "top";
@@ -25,9 +24,10 @@ export function bind(builder: Builder, pattern: Node, binding: Binding): void {
     case "ArrayPattern":
       return bindArray(builder, target, binding);
     default:
-      builder.reportProblem(
+      builder.reportUnsupported(
         target,
-        errorMessages.notPart("This assignment target is", "use a variable, a field or a destructuring pattern"),
+        "This assignment target is",
+        "use a variable, a field or a destructuring pattern",
       );
       builder.emit(target, "pop");
   }
@@ -43,32 +43,38 @@ export function staticKeyOf(builder: Builder, key: Node, computed: boolean): str
   return name;
 }
 
+/** Leaves the object and the key of a member access on the stack. */
+export function loadOwnerAndKey(builder: Builder, target: Of<"MemberExpression">): void {
+  builder.unit.compilers.expression(builder, target.object);
+  const name = staticKeyOf(builder, target.property, target.computed);
+  if (name === undefined) builder.unit.compilers.expression(builder, target.property);
+  else builder.emitLiteral(target.property, name);
+}
+
 function bindName(builder: Builder, node: Node, name: string, binding: Binding): void {
   if (binding === "assign") storeName(builder, node, name);
   else if (binding === "top") builder.emit(node, "storeTop", builder.unit.top.get(name)?.index ?? 0);
   else storeLocal(builder, node, builder.declare(name, binding === "const"));
 }
 
-function bindMember(builder: Builder, node: Extract<Node, { type: "MemberExpression" }>): void {
-  builder.unit.compilers.expression(builder, node.object);
-  const name = staticKeyOf(builder, node.property, node.computed);
-  if (name === undefined) builder.unit.compilers.expression(builder, node.property);
-  else builder.emitLiteral(node.property, name);
+function bindMember(builder: Builder, node: Of<"MemberExpression">): void {
+  loadOwnerAndKey(builder, node);
   builder.emit(node, "lift", 2);
   builder.emit(node, "setAt");
   builder.emit(node, "pop");
 }
 
-function bindObject(builder: Builder, pattern: Extract<Node, { type: "ObjectPattern" }>, binding: Binding): void {
+function bindObject(builder: Builder, pattern: Of<"ObjectPattern">, binding: Binding): void {
   const names: string[] = [];
   let hasComputed = false;
   for (const part of pattern.properties) {
     builder.emit(part, "dup");
     if (part.type === "RestElement") {
       if (hasComputed)
-        builder.reportProblem(
+        builder.reportUnsupported(
           part,
-          errorMessages.notPart("A rest element next to a computed key is", "copy the object and `delete` the field"),
+          "A rest element next to a computed key is",
+          "copy the object and `delete` the field",
         );
       builder.emit(part, "restFields", builder.unit.literals.push(Object.freeze(names)) - 1);
       bind(builder, part.argument, binding);
@@ -88,7 +94,7 @@ function bindObject(builder: Builder, pattern: Extract<Node, { type: "ObjectPatt
   builder.emit(pattern, "pop");
 }
 
-function bindArray(builder: Builder, pattern: Extract<Node, { type: "ArrayPattern" }>, binding: Binding): void {
+function bindArray(builder: Builder, pattern: Of<"ArrayPattern">, binding: Binding): void {
   pattern.elements.forEach((element, index) => {
     if (element === null) return;
     builder.emit(element, "dup");

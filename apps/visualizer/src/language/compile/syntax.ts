@@ -7,6 +7,9 @@ export type { SyntaxTree };
 /** A node of the syntax tree, of JavaScript or of TypeScript. */
 export type Node = AnyNode;
 
+/** The nodes of these types. */
+export type Of<Type extends Node["type"]> = Extract<Node, { type: Type }>;
+
 const TypeScript = Parser.extend(tsPlugin());
 
 /** Parses a source text. Returns the syntax tree or the first syntax error. */

@@ -26,9 +26,9 @@ const explanations: Readonly<Record<string, readonly [what: string, instead: str
 export function unsupportedSyntaxMessage(node: Node): string {
   if (node.type === "Literal") {
     return node.regex
-      ? errorMessages.notPart("Regular expressions are", "use string methods")
-      : errorMessages.notPart("BigInt values are", "use numbers");
+      ? errorMessages.unsupported("Regular expressions are", "use string methods")
+      : errorMessages.unsupported("BigInt values are", "use numbers");
   }
   const [what, instead] = explanations[node.type] ?? [`${node.type} is`, "use simpler constructs"];
-  return errorMessages.notPart(what, instead);
+  return errorMessages.unsupported(what, instead);
 }

@@ -1,9 +1,9 @@
 import { fail, LimitReached } from "../errors.ts";
 import { limits } from "../limits.ts";
 import { invokeCallback, charge, chargeList, type Machine, requireMutable } from "../machine.ts";
-import { joinText, textOf } from "./text.ts";
+import { joinText, textOf, previewValue } from "./text.ts";
 import type { FunctionValue, Value } from "../types.ts";
-import { describeValue, isFunctionValue, isStrictlyEqual } from "../values.ts";
+import { isFunctionValue, isStrictlyEqual } from "../values.ts";
 import { errorMessages } from "../error-messages.ts";
 
 /** A built-in array method. */
@@ -11,26 +11,29 @@ export type ArrayMethod = (machine: Machine, list: Value[], args: readonly Value
 
 /** Checks that an argument of a native is a function, and fails otherwise. */
 export function requireFunction(value: Value, caller: string): FunctionValue {
-  return isFunctionValue(value) ? value : fail(errorMessages.needsFunction(caller, describeValue(value, 60)));
+  return isFunctionValue(value) ? value : fail(errorMessages.needsFunction(caller, previewValue(value)));
 }
 
-type Visit = (element: Value, result: Value, index: number) => boolean;
+type Visit = (element: Value, result: Value) => boolean;
 
-/** Calls the function with each element, its index and the list, until `visit` stops the iteration. */
+const isTruthy: Visit = (_, result) => Boolean(result);
+
+/** Calls the function with each element, its index and the list. Stops at, and returns, the first match of `visit`. */
 function visitElements(
   machine: Machine,
   list: readonly Value[],
   args: readonly Value[],
   caller: string,
   visit: Visit,
-): void {
+): { readonly element: Value; readonly index: number } | undefined {
   const callee = requireFunction(args[0], caller);
   const { length } = list;
   charge(machine, length);
   for (let index = 0; index < length && index < list.length; index += 1) {
     const element = list[index];
-    if (visit(element, invokeCallback(machine, callee, [element, index, list], caller), index)) return;
+    if (visit(element, invokeCallback(machine, callee, [element, index, list], caller))) return { element, index };
   }
+  return undefined;
 }
 
 function numberOr(value: Value, fallback: number): number {
@@ -83,129 +86,69 @@ function push(machine: Machine, list: Value[], args: readonly Value[]): number {
   return list.push(...args);
 }
 
-const searchMethods: readonly (readonly [string, ArrayMethod])[] = [
-  [
-    "some",
-    (machine, list, args) => {
-      let found = false;
-      visitElements(machine, list, args, "some", (_, result) => (found = Boolean(result)));
-      return found;
-    },
-  ],
-  [
-    "every",
-    (machine, list, args) => {
-      let all = true;
-      visitElements(machine, list, args, "every", (_, result) => !(all = Boolean(result)));
-      return all;
-    },
-  ],
-  [
-    "find",
-    (machine, list, args) => {
-      let found: Value;
-      visitElements(machine, list, args, "find", (element, result) => {
-        if (result) found = element;
-        return Boolean(result);
-      });
-      return found;
-    },
-  ],
-  [
-    "findIndex",
-    (machine, list, args) => {
-      let found = -1;
-      visitElements(machine, list, args, "findIndex", (_, result, index) => {
-        if (result) found = index;
-        return Boolean(result);
-      });
-      return found;
-    },
-  ],
-  ["includes", (machine, list, args) => indexOf(machine, list, args, true) >= 0],
-  ["indexOf", (machine, list, args) => indexOf(machine, list, args, false)],
-  ["at", (_machine, list, args) => list.at(numberOr(args[0], 0))],
-];
+const searchMethods: Readonly<Record<string, ArrayMethod>> = {
+  some: (machine, list, args) => visitElements(machine, list, args, "some", isTruthy) !== undefined,
+  every: (machine, list, args) => visitElements(machine, list, args, "every", (_, result) => !result) === undefined,
+  find: (machine, list, args) => visitElements(machine, list, args, "find", isTruthy)?.element,
+  findIndex: (machine, list, args) => visitElements(machine, list, args, "findIndex", isTruthy)?.index ?? -1,
+  includes: (machine, list, args) => indexOf(machine, list, args, true) >= 0,
+  indexOf: (machine, list, args) => indexOf(machine, list, args, false),
+  at: (_machine, list, args) => list.at(numberOr(args[0], 0)),
+};
 
-const transformMethods: readonly (readonly [string, ArrayMethod])[] = [
-  [
-    "map",
-    (machine, list, args) => {
-      const results: Value[] = [];
-      visitElements(machine, list, args, "map", (_, result) => results.push(result) < 0);
-      return results;
-    },
-  ],
-  [
-    "filter",
-    (machine, list, args) => {
-      const results: Value[] = [];
-      visitElements(machine, list, args, "filter", (element, result) => Boolean(result) && results.push(element) < 0);
-      return results;
-    },
-  ],
-  [
-    "flatMap",
-    (machine, list, args) => {
-      const results: Value[] = [];
-      visitElements(machine, list, args, "flatMap", (_, result) => results.push(result) < 0);
-      return flatten(machine, results, 1);
-    },
-  ],
-  ["flat", (machine, list, args) => flatten(machine, list, numberOr(args[0], 1))],
-  [
-    "slice",
-    (machine, list, args) => {
-      charge(machine, list.length);
-      return list.slice(numberOr(args[0], 0), numberOr(args[1], list.length));
-    },
-  ],
-  [
-    "concat",
-    (machine, list, args) => {
-      let { length } = list;
-      for (const arg of args) length += Array.isArray(arg) ? arg.length : 1;
-      chargeList(machine, length);
-      return list.slice().concat(...args);
-    },
-  ],
-  ["join", (machine, list, args) => joinText(machine, list, args[0] === undefined ? "," : textOf(machine, args[0]))],
-  ["toSorted", (machine, list, args) => sortedCopy(machine, list, args, "toSorted")],
-  ["reduce", reduce],
-  ["forEach", (machine, list, args) => visitElements(machine, list, args, "forEach", () => false) as undefined],
-];
+const transformMethods: Readonly<Record<string, ArrayMethod>> = {
+  map(machine, list, args) {
+    const results: Value[] = [];
+    visitElements(machine, list, args, "map", (_, result) => results.push(result) < 0);
+    return results;
+  },
+  filter(machine, list, args) {
+    const results: Value[] = [];
+    visitElements(machine, list, args, "filter", (element, result) => Boolean(result) && results.push(element) < 0);
+    return results;
+  },
+  flatMap(machine, list, args) {
+    const results: Value[] = [];
+    visitElements(machine, list, args, "flatMap", (_, result) => results.push(result) < 0);
+    return flatten(machine, results, 1);
+  },
+  flat: (machine, list, args) => flatten(machine, list, numberOr(args[0], 1)),
+  slice(machine, list, args) {
+    charge(machine, list.length);
+    return list.slice(numberOr(args[0], 0), numberOr(args[1], list.length));
+  },
+  concat(machine, list, args) {
+    let { length } = list;
+    for (const arg of args) length += Array.isArray(arg) ? arg.length : 1;
+    chargeList(machine, length);
+    return list.slice().concat(...args);
+  },
+  join: (machine, list, args) => joinText(machine, list, args[0] === undefined ? "," : textOf(machine, args[0])),
+  toSorted: (machine, list, args) => sortedCopy(machine, list, args, "toSorted"),
+  reduce,
+  forEach: (machine, list, args) => void visitElements(machine, list, args, "forEach", () => false),
+};
 
-const mutatingMethods: readonly (readonly [string, ArrayMethod])[] = [
-  ["push", push],
-  [
-    "pop",
-    (_machine, list) => {
-      requireMutable(list);
-      return list.pop();
-    },
-  ],
-  [
-    "shift",
-    (machine, list) => {
-      requireMutable(list);
-      charge(machine, list.length);
-      return list.shift();
-    },
-  ],
-  [
-    "sort",
-    (machine, list, args) => {
-      requireMutable(list);
-      const order = sortedCopy(machine, list, args, "sort");
-      for (let index = 0; index < order.length; index += 1) list[index] = order[index];
-      return list;
-    },
-  ],
-];
+const mutatingMethods: Readonly<Record<string, ArrayMethod>> = {
+  push,
+  pop(_machine, list) {
+    requireMutable(list);
+    return list.pop();
+  },
+  shift(machine, list) {
+    requireMutable(list);
+    charge(machine, list.length);
+    return list.shift();
+  },
+  sort(machine, list, args) {
+    requireMutable(list);
+    const order = sortedCopy(machine, list, args, "sort");
+    for (let index = 0; index < order.length; index += 1) list[index] = order[index];
+    return list;
+  },
+};
 
 /** The built-in array methods, by name. */
-export const arrayMethods: ReadonlyMap<string, ArrayMethod> = new Map([
-  ...searchMethods,
-  ...transformMethods,
-  ...mutatingMethods,
-]);
+export const arrayMethods: ReadonlyMap<string, ArrayMethod> = new Map(
+  [searchMethods, transformMethods, mutatingMethods].flatMap((methods) => Object.entries(methods)),
+);

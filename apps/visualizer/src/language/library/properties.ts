@@ -2,10 +2,9 @@ import { fail } from "../errors.ts";
 import { chargeList, chargeText, type Machine, requireMutable } from "../machine.ts";
 import { arrayMethods } from "./natives-array.ts";
 import type { Value } from "../types.ts";
-import { type Container, describeValue, isContainer, isFunctionValue, isPrimitive } from "../values.ts";
+import { type Container, isContainer, isFunctionValue, isPrimitive } from "../values.ts";
 import { errorMessages } from "../error-messages.ts";
-
-const previewLength = 60;
+import { previewValue } from "./text.ts";
 
 /** Field names that would expose JavaScript internals. Programs cannot use them. */
 export const forbiddenNames: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"]);
@@ -13,7 +12,7 @@ export const forbiddenNames: ReadonlySet<string> = new Set(["__proto__", "constr
 /** Converts a computed key to a field name. Fails for non-primitive keys and forbidden names. */
 export function toFieldName(key: Value): string {
   if (typeof key === "number") return String(key);
-  if (!isPrimitive(key)) return fail(errorMessages.badKey(describeValue(key, previewLength)));
+  if (!isPrimitive(key)) return fail(errorMessages.badKey(previewValue(key)));
   if (typeof key !== "string") return String(key);
   return forbiddenNames.has(key) ? fail(errorMessages.refusedName(key)) : key;
 }
@@ -49,7 +48,7 @@ export function setAt(machine: Machine, owner: Value, key: Value, value: Value):
   else {
     const index = typeof key === "number" ? key : Number(toFieldName(key));
     if (!Number.isInteger(index) || index < 0 || index > container.length) {
-      fail(errorMessages.badIndex(describeValue(key, previewLength), container.length));
+      fail(errorMessages.badIndex(previewValue(key), container.length));
     }
     if (index === container.length) chargeList(machine, index + 1);
     container[index] = value;
@@ -65,8 +64,7 @@ export function deleteAt(owner: Value, key: Value): void {
 
 /** Whether the field is an own property of an object or array. */
 export function hasField(owner: Value, key: Value): boolean {
-  if (!isContainer(owner) || isFunctionValue(owner))
-    return fail(errorMessages.notInObject(describeValue(owner, previewLength)));
+  if (!isContainer(owner) || isFunctionValue(owner)) return fail(errorMessages.notInObject(previewValue(owner)));
   return Object.hasOwn(owner, toFieldName(key));
 }
 
@@ -74,8 +72,7 @@ function requireMutableContainer(owner: Value, key: Value): Container {
   if (owner === undefined || owner === null) {
     return fail(errorMessages.writeOfNothing(toFieldName(key), String(owner)));
   }
-  if (!isContainer(owner) || isFunctionValue(owner))
-    return fail(errorMessages.notAContainer(describeValue(owner, previewLength)));
+  if (!isContainer(owner) || isFunctionValue(owner)) return fail(errorMessages.notAContainer(previewValue(owner)));
   requireMutable(owner);
   return owner;
 }
@@ -99,7 +96,7 @@ function stringField(text: string, name: string): Value {
 
 function setLength(list: Value[], length: Value): void {
   if (typeof length !== "number" || !Number.isInteger(length) || length < 0 || length > list.length) {
-    return fail(errorMessages.badLength(describeValue(length, previewLength)));
+    return fail(errorMessages.badLength(previewValue(length)));
   }
   list.length = length;
 }

@@ -98,7 +98,7 @@ export const callOperations = {
   },
   callHost: (m, index, shape) => {
     const host = m.program.hostNames.awaitable[index] as string;
-    if (m.nesting > 0) fail(errorMessages.hostInOneGo(host));
+    if (m.nesting > 0) fail(errorMessages.hostInSyncCode(host));
     m.thread.state = { kind: "waiting", host, args: popArguments(m, argumentCount(m, shape), 0) };
     m.running = false;
   },

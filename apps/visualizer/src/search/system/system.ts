@@ -121,11 +121,11 @@ export class SearchSystem implements System<SearchState> {
   #emitGeneralMoves(state: SearchState, general: number, emit: Emit<SearchState>): void {
     const number = state[general] as number;
     const { phase, runs, giveUps } = this.#generals.at(number);
-    const emitGeneralMoves = (kind: "start" | "call" | "give-up"): void =>
+    const emitAction = (kind: "start" | "call" | "give-up"): void =>
       this.#emitMove(state, general, this.#generals.moveOnAction(number, kind), { kind, general }, emit);
-    if ((phase === "idle" || phase === "ended") && runs < this.#options.runs) emitGeneralMoves("start");
-    if (phase === "ready") emitGeneralMoves("call");
-    if (phase === "waiting" && giveUps < this.#options.giveUps) emitGeneralMoves("give-up");
+    if ((phase === "idle" || phase === "ended") && runs < this.#options.runs) emitAction("start");
+    if (phase === "ready") emitAction("call");
+    if (phase === "waiting" && giveUps < this.#options.giveUps) emitAction("give-up");
     const restarts = state[this.#historyIndex + 1] as number;
     if (restarts >= this.#options.restarts || phase === "idle") return;
     const move = this.#generals.moveOnRestart(number, this.#counts.generals + restarts);
