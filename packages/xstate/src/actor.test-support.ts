@@ -1,16 +1,13 @@
 import { expect } from "vitest";
 import { type AnyActorRef, type AnyMachineSnapshot, type AnyStateMachine, createActor } from "xstate";
-import { HostedInstance, virtualClock } from "./hosted.test-support.ts";
+import { HostedInstance, virtualClock, applyStep } from "./hosted.test-support.ts";
 import type { SentAction } from "./work.ts";
 import { fromXState } from "./xstate.ts";
 
 /** An event to send, or a number of milliseconds by which to advance the clock. */
 export type TestStep = { readonly type: string; readonly value?: string } | number;
 
-function observableState(
-  { value, context, status, output }: AnyMachineSnapshot,
-  actions: readonly SentAction[],
-): object {
+function observable({ value, context, status, output }: AnyMachineSnapshot, actions: readonly SentAction[]): object {
   return { value, context, status, output, actions };
 }
 
@@ -33,18 +30,8 @@ export function expectSameAsActor(
   actor.start();
   const hosted = new HostedInstance(fromXState(machine)).run("start");
   for (const step of [0, ...steps]) {
-    if (typeof step === "number") {
-      hosted.advanceTime(step);
-      schedule.advanceTime(step, ({ run }) => run());
-    } else {
-      hosted.run("send", step);
-      // A stopped actor ignores the event, and logs a warning.
-      if (actor.getSnapshot().status === "active") actor.send(step);
-    }
-    expect([step, observableState(hosted.state, hosted.actions)]).toEqual([
-      step,
-      observableState(actor.getSnapshot(), executed),
-    ]);
+    applyStep(step, hosted, actor, schedule);
+    expect([step, observable(hosted.state, hosted.actions)]).toEqual([step, observable(actor.getSnapshot(), executed)]);
   }
   return hosted;
 }

@@ -134,7 +134,7 @@ export class Chart {
   }
 
   /** Finds logic by XState's name for it or by identity. Throws a TypeError, naming `where`, unless it is durable. */
-  source(src: unknown, where: string): Source {
+  source(src: unknown, where: string = this.machine.id): Source {
     const source = this.sources.find(({ reference, logic }) => src === reference || src === logic);
     if (source?.kind === "unsupported") throw unsupported(`${where} starts ${source.problem}`);
     if (source !== undefined) return source;
@@ -157,9 +157,8 @@ export class Chart {
   /** The implementation of an action in the definition, if it has one. */
   resolveAction(action: unknown): unknown {
     if (typeof action === "function") return action;
-    return this.machine.implementations.actions[
-      typeof action === "string" ? action : (action as { type: string })?.type
-    ];
+    const name = typeof action === "string" ? action : (action as { type: string })?.type;
+    return this.machine.implementations.actions[name];
   }
 
   #addInvoked(node: AnyStateNode): void {

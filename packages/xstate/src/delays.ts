@@ -69,11 +69,8 @@ export class Delays {
       return;
     }
     const olds = stored.map((each) => ({ ...each, node: findState(chart.nodes, each), stored: each }));
-    const pairs = matchByCriteria(
-      olds.filter(({ inherited }) => inherited !== "exited"),
-      delays,
-      criteria,
-    );
+    const live = olds.filter(({ inherited }) => inherited !== "exited");
+    const pairs = matchByCriteria(live, delays, criteria);
     this.#unrecorded = delays.filter((each) => ![...pairs.values()].includes(each));
     this.#entries = olds.flatMap((old) => {
       const [current, { hasFired, inherited }] = [pairs.get(old), old];

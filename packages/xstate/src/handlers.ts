@@ -94,9 +94,7 @@ function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandle
 /** Converts an output as `JSON.stringify` does, but keeps errors. The code has succeeded, so this never throws (R34). */
 function toStorableOutput(output: unknown): unknown {
   try {
-    const text = JSON.stringify(encode(output, unsupportedInWorker("returning an actor reference"))) as
-      | string
-      | undefined;
+    const text = JSON.stringify(encode(output, unavailable("returning an actor reference"))) as string | undefined;
     return text === undefined ? undefined : JSON.parse(text);
   } catch (error) {
     // The worker reports an output that it cannot encode in a form that a node of release 0.3.0 also lists as a failure.
@@ -122,16 +120,12 @@ type Reported = { readonly [failureKey]?: { readonly message: string } };
 
 function promiseHandler(create: (args: object) => unknown): EffectHandler {
   return async (input, effect) => {
-    const self = {
-      [effectKey]: effect,
-      send: unsupportedInWorker("self.send"),
-      getSnapshot: unsupportedInWorker("self.getSnapshot"),
-    };
+    const self = { [effectKey]: effect, send: unavailable("self.send"), getSnapshot: unavailable("self.getSnapshot") };
     return await create({
       input: revive(input, (reference) => reference),
       signal: effect.signal,
       self,
-      system: { get: unsupportedInWorker("system.get") },
+      system: { get: unavailable("system.get") },
       // Only the root's events have listeners.
       emit: () => undefined,
     });
@@ -145,7 +139,7 @@ function actionHandler(action: ActionFunction): EffectHandler {
     const reference = (to: SentEvent["to"]) => ({
       ...to,
       [effectKey]: effect,
-      getSnapshot: unsupportedInWorker("getSnapshot"),
+      getSnapshot: unavailable("getSnapshot"),
       send: (event: AnyEventObject) => {
         if (!isFinished) return void send.push({ to, event: encode(event, () => undefined) });
         // oxlint-disable-next-line no-console -- an exception in the user's timer or listener would end the worker's process
@@ -162,7 +156,7 @@ function actionHandler(action: ActionFunction): EffectHandler {
   };
 }
 
-function unsupportedInWorker(feature: string): () => never {
+function unavailable(feature: string): () => never {
   return () => {
     throw new TypeError(`${feature} is not supported in a worker, because the instance's actors do not run there`);
   };

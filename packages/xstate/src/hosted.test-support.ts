@@ -9,7 +9,7 @@ import {
   runTransition,
   versionOf,
 } from "@quorate/machine";
-import type { AnyMachineSnapshot } from "xstate";
+import type { AnyActorRef, AnyEventObject, AnyMachineSnapshot } from "xstate";
 import type { SentAction } from "./work.ts";
 
 /** Fires timers in the order of their time, and of their creation for equal times. */
@@ -28,9 +28,11 @@ class Schedule<Timer extends { readonly at: number }> {
   }
 }
 
+type Timers = Schedule<{ readonly at: number; readonly run: () => void }>;
+
 /** A clock for `createActor`, and the schedule that advances it. */
 export function virtualClock() {
-  const schedule = new Schedule<{ readonly at: number; readonly run: () => void }>();
+  const schedule: Timers = new Schedule();
   const clock = {
     setTimeout: (run: () => void, ms: number) => {
       const id = {};
@@ -146,6 +148,18 @@ export class HostedInstance {
       const data = { name: error.name, ...Object.fromEntries(Object.entries(error)) };
       finish(onError, { message: error.message, code: error.code, attempts: 1, data });
     }
+  }
+}
+
+/** Sends an event to an instance and to its reference actor, or advances both clocks by a number of milliseconds. */
+export function applyStep(step: AnyEventObject | number, hosted: HostedInstance, actor: AnyActorRef, timers: Timers) {
+  if (typeof step === "number") {
+    hosted.advanceTime(step);
+    timers.advanceTime(step, ({ run }) => run());
+  } else {
+    hosted.run("send", step);
+    // A stopped actor ignores the event, and logs a warning.
+    if (actor.getSnapshot().status === "active") actor.send(step);
   }
 }
 

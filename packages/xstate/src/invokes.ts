@@ -136,15 +136,11 @@ const otherLogic: readonly Criterion[] = [
   (old, current) => old.id === current.id && old.hash === undefined && !old.isDefined,
 ];
 
+function both(one: Criterion, other: Criterion): Criterion {
+  return (old, current) => one(old, current) && other(old, current);
+}
+
 const criteria: readonly Criterion[] = [
-  ...sameLogic.map(
-    (matches): Criterion =>
-      (old, current) =>
-        matches(old, current) && hasSameLogic(old, current),
-  ),
-  ...otherLogic.map(
-    (matches): Criterion =>
-      (old, current) =>
-        matches(old, current) && canRestoreSnapshot(old, current),
-  ),
+  ...sameLogic.map((matches) => both(matches, hasSameLogic)),
+  ...otherLogic.map((matches) => both(matches, canRestoreSnapshot)),
 ];

@@ -91,12 +91,15 @@ export function convertValues(snapshot: object, convert: (value: unknown) => unk
 
 /** Returns the JSON form of an actor and its descendants. */
 export function persist(record: ActorRecord, encode: (value: unknown) => unknown): Persisted {
+  return convertValues(persistedSnapshot(record, encode), encode) as Persisted;
+}
+
+/** Returns a new object whose own values are not encoded yet. */
+function persistedSnapshot(record: ActorRecord, encode: (value: unknown) => unknown): object {
   const { actor, source } = record;
   const snapshot = actor.getSnapshot() as AnyMachineSnapshot;
-  if (isBareError(snapshot)) return convertValues({ ...snapshot }, encode) as Persisted;
-  if (source.kind !== "machine") {
-    return convertValues({ ...source.logic.getPersistedSnapshot(snapshot) }, encode) as Persisted;
-  }
+  if (isBareError(snapshot)) return { ...snapshot };
+  if (source.kind !== "machine") return { ...source.logic.getPersistedSnapshot(snapshot) };
   // XState's own form cannot hold a reference to a parent or sibling, or a child that is not in `children`.
   const bare = source.logic.getPersistedSnapshot({ ...snapshot, context: {}, children: {} });
   const invokes = source.chart.invokesOfStates(snapshot._nodes);
@@ -107,10 +110,7 @@ export function persist(record: ActorRecord, encode: (value: unknown) => unknown
       ]
     : [];
   const persisted = { ...bare, context: snapshot.context, children: Object.fromEntries(children) };
-  return convertValues(
-    mapHistoryStates(persisted, (id) => ({ id })),
-    encode,
-  ) as Persisted;
+  return mapHistoryStates(persisted, (id) => ({ id }));
 }
 
 function persistChild(

@@ -98,7 +98,7 @@ export class System {
       // XState reports each new actor before it runs any of its logic.
       inspect: (event) => event.type === "@xstate.actor" && this.#adopt(event.actorRef as AnyActorRef, chart),
     });
-    this.#root = this.#actorRecord(root);
+    this.#root = this.#recordOf(root);
     if (root.getSnapshot().status === "error") this.#failTransition(root.getSnapshot().error);
     this.#throwIfFailed();
     if (this.#isRestoring) {
@@ -122,10 +122,8 @@ export class System {
 
   /** Delivers the event of an alarm. */
   sendDelayed(delayed: DelayedEvent): void {
-    const from = this.#requireRunningActor(
-      delayed["quorate.from"]?.sessionId ?? rootSessionId,
-      `the timer ${delayed.type}`,
-    );
+    const sender = delayed["quorate.from"]?.sessionId ?? rootSessionId;
+    const from = this.#requireRunningActor(sender, `the timer ${delayed.type}`);
     const event = from.timers.onAlarmFired(delayed);
     if (event === undefined) return;
     const sessionId = delayed["quorate.to"] ?? from.actor.sessionId;
@@ -145,20 +143,20 @@ export class System {
 
   /** Delivers an encoded event to an actor, if it is still running. */
   sendTo(to: { readonly sessionId?: string; readonly systemId?: string }, event: unknown): void {
-    const actorRecord =
+    const record =
       to.systemId === undefined
         ? this.#actors.get(String(to.sessionId))
         : this.#byActor.get(this.#root.actor.system.get(to.systemId));
-    this.#deliver(actorRecord, this.#revive(event) as AnyEventObject);
+    this.#deliver(record, this.#revive(event) as AnyEventObject);
   }
 
   /** Returns the new state and the alarm changes, and records the promises that started or were cancelled. */
   finish(): { readonly state: StoredSystem; readonly alarms: ReadonlyMap<string, Alarm | null> } {
-    for (const actorRecord of this.#actors.values()) {
-      const { actor, source, phase, wasRunning } = actorRecord;
-      const runs = isRunning(actorRecord);
-      if (!runs) actorRecord.timers.cancelAll();
-      else if (source.kind === "machine") actorRecord.timers.retainActive(actor.getSnapshot()._nodes);
+    for (const record of this.#actors.values()) {
+      const { actor, source, phase, wasRunning } = record;
+      const runs = isRunning(record);
+      if (!runs) record.timers.cancelAll();
+      else if (source.kind === "machine") record.timers.retainActive(actor.getSnapshot()._nodes);
       if (source.kind !== "promise") continue;
       const { input, status } = actor.getSnapshot();
       if (runs && phase === "started") this.#work.startPromise(actor, source.effectType, input);
@@ -174,15 +172,15 @@ export class System {
    * was removed by an edit or by `migrate`, and the work must fail.
    */
   #requireRunningActor(sessionId: string, work: string): ActorRecord {
-    const actorRecord = this.#actors.get(sessionId);
-    if (actorRecord !== undefined && isRunning(actorRecord)) return actorRecord;
+    const record = this.#actors.get(sessionId);
+    if (record !== undefined && isRunning(record)) return record;
     throw unsupported(
       `${work} belongs to the actor ${sessionId}, which no active state invokes any more; restore its invoke and retry, or discard it if it is obsolete`,
     );
   }
 
-  #deliver(actorRecord: ActorRecord | undefined, event: AnyEventObject): void {
-    if (actorRecord !== undefined && isRunning(actorRecord)) actorRecord.actor.send(event);
+  #deliver(record: ActorRecord | undefined, event: AnyEventObject): void {
+    if (record !== undefined && isRunning(record)) record.actor.send(event);
     this.#throwIfFailed();
   }
 
@@ -194,9 +192,9 @@ export class System {
     if (this.#fatal !== undefined) throw this.#fatal.error;
   }
 
-  #actorRecord(actor: unknown): ActorRecord {
-    const actorRecord = this.#byActor.get(actor);
-    if (actorRecord !== undefined) return actorRecord;
+  #recordOf(actor: unknown): ActorRecord {
+    const record = this.#byActor.get(actor);
+    if (record !== undefined) return record;
     const error = unsupported(
       `the actor ${JSON.stringify((actor as Reference | undefined)?.id)} was created outside this instance, so it cannot be stored or receive events; invoke or spawn it instead`,
     );
@@ -209,7 +207,7 @@ export class System {
   }
 
   readonly #encode = (value: unknown): unknown =>
-    encode(value, (actor) => this.#isStub(actor) || this.#actorRecord(actor));
+    encode(value, (actor) => this.#isStub(actor) || this.#recordOf(actor));
 
   readonly #revive = (value: unknown): unknown =>
     revive(value, (reference) => {
@@ -232,12 +230,11 @@ export class System {
     } else {
       const { chart } = parent.source as Source & { readonly kind: "machine" };
       source =
-        this.#findInertSource(chart, internals.src) ??
-        this.#runGuarded(parent, () => chart.source(internals.src, chart.machine.id));
+        this.#findInertSource(chart, internals.src) ?? this.#runGuarded(parent, () => chart.source(internals.src));
     }
     const { systemId, syncSnapshot } = internals.options;
     const timers = this.#timers({}, actor, source, []);
-    const actorRecord: ActorRecord = {
+    const record: ActorRecord = {
       actor,
       source,
       parent,
@@ -249,10 +246,10 @@ export class System {
       phase: "created",
       wasRunning: false,
     };
-    parent?.children.push(actorRecord);
-    this.#byActor.set(actor, actorRecord);
-    if (!this.#isRestoring) this.#actors.set(actor.sessionId, actorRecord);
-    internals.logic = this.#wrapLogic(actorRecord);
+    parent?.children.push(record);
+    this.#byActor.set(actor, record);
+    if (!this.#isRestoring) this.#actors.set(actor.sessionId, record);
+    internals.logic = this.#wrapLogic(record);
   }
 
   /**
@@ -279,42 +276,42 @@ export class System {
     system._relay = (source, target, event) => {
       // A restored child announces its snapshot again when it starts.
       if (this.#isRestoring || this.#isStub(target)) return;
-      const { actor, phase } = this.#actorRecord(target);
+      const { actor, phase } = this.#recordOf(target);
       // XState would log a warning.
       if (phase === "stopped" || (phase !== "created" && actor.getSnapshot().status !== "active")) return;
       relay(source, target, event);
     };
     Object.assign(system.scheduler, {
       schedule: (source: AnyActorRef, target: AnyActorRef, event: AnyEventObject, delay: number, id?: string) => {
-        if (!this.#isStub(target)) this.#actorRecord(target);
+        if (!this.#isStub(target)) this.#recordOf(target);
         const encoded = this.#runGuarded(undefined, () => this.#encode(event)) as DelayedEvent;
         const isHandled = !isDelay(event.type) && handles(this.#byActor.get(target), event);
         const routed = source === target ? encoded : { ...encoded, "quorate.to": target.sessionId };
-        this.#actorRecord(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
+        this.#recordOf(source).timers.set(isHandled ? { ...routed, "quorate.handled": true } : routed, delay, id);
       },
-      cancel: (source: AnyActorRef, id: string) => this.#actorRecord(source).timers.cancel(id),
+      cancel: (source: AnyActorRef, id: string) => this.#recordOf(source).timers.cancel(id),
     });
   }
 
   /** Wraps an actor's logic so that it has no side effects. */
-  #wrapLogic(actorRecord: ActorRecord): AnyActorLogic {
-    const { logic, kind } = actorRecord.source;
+  #wrapLogic(record: ActorRecord): AnyActorLogic {
+    const { logic, kind } = record.source;
     let scoped: AnyActorScope | undefined;
-    const scope = (given: AnyActorScope) => (scoped ??= this.#scope(actorRecord, given));
+    const scope = (given: AnyActorScope) => (scoped ??= this.#scope(record, given));
     return {
       getPersistedSnapshot: (snapshot, options) => logic.getPersistedSnapshot(snapshot, options),
       getInitialSnapshot: (given, input) =>
-        this.#runGuarded(actorRecord, () => {
-          const snapshot = initialSnapshot(actorRecord.source, scope(given), input);
+        this.#runGuarded(record, () => {
+          const snapshot = initialSnapshot(record.source, scope(given), input);
           // Recent versions of XState return the error instead of throwing it.
-          if (snapshot.status === "error") this.#handleError(actorRecord, snapshot.error);
+          if (snapshot.status === "error") this.#handleError(record, snapshot.error);
           // An entry action or a reducer may have stored a constant of the definition, which an event could mutate.
           return convertValues({ ...snapshot }, copyOf);
         }),
       restoreSnapshot: (stored, given) =>
-        this.#runGuarded(undefined, () => this.#restore(actorRecord, stored as unknown as StoredChild, given)),
+        this.#runGuarded(undefined, () => this.#restore(record, stored as unknown as StoredChild, given)),
       start: (snapshot, given) => {
-        actorRecord.phase = this.#isRestoring ? "restored" : "started";
+        record.phase = this.#isRestoring ? "restored" : "started";
         if (kind === "machine") logic.start?.(snapshot, scope(given));
       },
       transition: (snapshot, event, given) => {
@@ -322,38 +319,38 @@ export class System {
           this.#failTransition(new RangeError(`the actors exchanged more than ${eventsMax} events in one transition`));
         }
         if (this.#fatal !== undefined) return snapshot;
-        if (event.type === "xstate.stop") actorRecord.phase = "stopped";
+        if (event.type === "xstate.stop") record.phase = "stopped";
         if (kind === "unsupported") return snapshot;
-        const next = this.#runGuarded(actorRecord, () => logic.transition(snapshot, event, scope(given)));
-        if (actorRecord === this.#root && next.status === "error") this.#hasFailed = true;
+        const next = this.#runGuarded(record, () => logic.transition(snapshot, event, scope(given)));
+        if (record === this.#root && next.status === "error") this.#hasFailed = true;
         return next;
       },
     };
   }
 
-  #restore(actorRecord: ActorRecord, stored: StoredChild, scope: AnyActorScope): unknown {
-    const { actor, source } = actorRecord;
+  #restore(record: ActorRecord, stored: StoredChild, scope: AnyActorScope): unknown {
+    const { actor, source } = record;
     const { sessionId = `x:${++this.#sequence}`, id = actor.id, snapshot } = stored;
     Object.assign(actor, { sessionId, id });
     // A `migrate` function may have dropped the counter.
     this.#sequence = Math.max(this.#sequence, Number(sessionId.slice(2)) || 0);
-    this.#actors.set(sessionId, actorRecord);
-    actorRecord.wasRunning = snapshot.status === "active";
-    const active = source.kind === "machine" && actorRecord.wasRunning ? source.chart.activeStatesOf(snapshot) : [];
-    actorRecord.timers = this.#timers(stored, actor, source, active);
+    this.#actors.set(sessionId, record);
+    record.wasRunning = snapshot.status === "active";
+    const active = source.kind === "machine" && record.wasRunning ? source.chart.activeStatesOf(snapshot) : [];
+    record.timers = this.#timers(stored, actor, source, active);
     if (isBareError(snapshot)) return { ...snapshot };
     let restored: object = { ...snapshot };
     if (source.kind === "machine") {
       const { children, detached } = rebindChildren(source.chart, snapshot.children ?? {}, active);
-      actorRecord.detached = detached;
+      record.detached = detached;
       restored = toRestorableSnapshot(source.chart, { ...snapshot, children });
     }
     return source.logic.restoreSnapshot?.(restored as never, scope) ?? restored;
   }
 
-  #scope(actorRecord: ActorRecord, given: AnyActorScope): AnyActorScope {
-    const { actor, source, parent } = actorRecord;
-    const record = (action: ChosenAction) => () => {
+  #scope(record: ActorRecord, given: AnyActorScope): AnyActorScope {
+    const { actor, source, parent } = record;
+    const enqueue = (action: ChosenAction) => () => {
       if (source.kind !== "machine") return;
       const name = () => `action:${++this.#sequence}`;
       this.#runGuarded(undefined, () => this.#work.addAction(source.chart, action, { name, encode: this.#encode }));
@@ -367,35 +364,33 @@ export class System {
       actionExecutor: (action) => {
         if (action.type === "xstate.spawnChild" && source.kind === "machine") {
           // Unlike `spawn`, this has always failed for unsupported logic.
-          this.#runGuarded(actorRecord, () =>
-            source.chart.source((action.params as { src: unknown }).src, source.chart.machine.id),
-          );
+          this.#runGuarded(record, () => source.chart.source((action.params as { src: unknown }).src));
         }
         if (systemActions.has(action.type)) return given.actionExecutor(action);
         const chosen = action as ChosenAction;
-        if (action.type !== "xstate.emit") return given.actionExecutor({ ...action, exec: record(chosen) });
+        if (action.type !== "xstate.emit") return given.actionExecutor({ ...action, exec: enqueue(chosen) });
         // Only the root's events have listeners, and XState calls them after the event's other actions.
         if (parent !== undefined) return;
-        const exec = this.#work.runsEmit ? () => given.defer(record(chosen)) : record(chosen);
+        const exec = this.#work.runsEmit ? () => given.defer(enqueue(chosen)) : enqueue(chosen);
         given.actionExecutor({ ...action, exec });
       },
     };
   }
 
   /** Runs code on behalf of an actor. Without an actor, any exception fails the transition. */
-  #runGuarded<Result>(actorRecord: ActorRecord | undefined, run: () => Result): Result {
+  #runGuarded<Result>(record: ActorRecord | undefined, run: () => Result): Result {
     try {
       return run();
     } catch (error) {
-      this.#handleError(actorRecord, error);
+      this.#handleError(record, error);
       throw error;
     }
   }
 
   /** An exception in a child goes to its parent, as in XState, unless it comes from `reject` or from this adapter. */
-  #handleError(actorRecord: ActorRecord | undefined, error: unknown): void {
+  #handleError(record: ActorRecord | undefined, error: unknown): void {
     const isRejection = (error as { readonly kind?: unknown } | undefined)?.kind === "quorate-refusal";
-    if (actorRecord?.parent === undefined || isRejection || isUnsupported(error)) this.#failTransition(error);
+    if (record?.parent === undefined || isRejection || isUnsupported(error)) this.#failTransition(error);
   }
 }
 

@@ -16,13 +16,14 @@ const errorLengthMax = 4_096;
 const errorClasses = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
 
 type Fields = Readonly<Record<string, unknown>>;
+type Convert = (part: Fields) => unknown;
 
 /**
  * Replaces the actor references and errors in a value with JSON, because XState machines routinely keep both in their
  * context. `checkActor` throws for a reference that must not be stored. Anything else that is not JSON is left in place.
  */
 export function encode(value: unknown, checkActor: (actor: Reference) => void): unknown {
-  return mapObjects(value, new Set(), (part) => {
+  return mapObjects(value, (part) => {
     if (part instanceof Error) return encodeError(part);
     if (!isReference(part)) return part;
     checkActor(part as unknown as Reference);
@@ -32,7 +33,7 @@ export function encode(value: unknown, checkActor: (actor: Reference) => void): 
 
 /** Reverses {@link encode}. */
 export function revive(value: unknown, findActor: (reference: Reference) => unknown): unknown {
-  return mapObjects(value, new Set(), (part) => {
+  return mapObjects(value, (part) => {
     if (part[errorKey] === true) return reviveError(part);
     const sessionId = part[actorKey];
     return typeof sessionId === "string" ? findActor({ sessionId, id: String(part["id"]) }) : part;
@@ -41,7 +42,7 @@ export function revive(value: unknown, findActor: (reference: Reference) => unkn
 
 /** Copies the arrays and plain objects in a value. Actor references and everything else stay the same objects. */
 export function copyOf(value: unknown): unknown {
-  return mapObjects(value, new Set(), (part) => part, true);
+  return mapObjects(value, (part) => part, true);
 }
 
 function isReference(part: Fields): boolean {
@@ -77,12 +78,7 @@ export function reviveError(encoded: Fields): Error {
  * Replaces each object for which `convert` returns another. Unless `copiesAll`, only the containers on the way to it are
  * copied.
  */
-function mapObjects(
-  value: unknown,
-  outer: Set<unknown>,
-  convert: (part: Fields) => unknown,
-  copiesAll = false,
-): unknown {
+function mapObjects(value: unknown, convert: Convert, copiesAll = false, outer = new Set<unknown>()): unknown {
   if (typeof value !== "object" || value === null || outer.size > depthMax || outer.has(value)) return value;
   const converted = convert(value as Fields);
   if (converted !== value || isReference(value as Fields)) return converted;
@@ -93,7 +89,7 @@ function mapObjects(
   const shallowCopy = (): object => (isArray ? [...value] : { ...value });
   let copy = copiesAll ? shallowCopy() : undefined;
   for (const [key, field] of Object.entries(value)) {
-    const replaced = mapObjects(field, outer, convert, copiesAll);
+    const replaced = mapObjects(field, convert, copiesAll, outer);
     if (Object.is(replaced, field)) continue;
     copy ??= shallowCopy();
     Object.defineProperty(copy, key, { value: replaced });

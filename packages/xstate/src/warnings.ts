@@ -24,7 +24,7 @@ export class Warnings {
 
   /** Inspects the charts that can run. `problems` are other findings to include. */
   check(charts: Iterable<Chart>, policy: Policy, problems: readonly string[]): void {
-    const [inline, reportLostActions] = [new Set<string>(), new Set<string>()];
+    const [inline, lost] = [new Set<string>(), new Set<string>()];
     for (const chart of charts) {
       for (const node of policy.runsActions ? [] : chart.nodes) {
         for (const [place, actions] of actionLists(node)) {
@@ -34,12 +34,12 @@ export class Warnings {
       }
       for (const [action, node] of actionsWithoutCaller(chart)) {
         const name = returnedName(chart, action, policy);
-        if (name !== undefined) reportLostActions.add(`${JSON.stringify(name)} in ${node.id}`);
+        if (name !== undefined) lost.add(`${JSON.stringify(name)} in ${node.id}`);
       }
     }
     const findings = [
       ...(inline.size === 0 ? [] : [`the inline actions in ${listOf(inline)} are not run`]),
-      ...(reportLostActions.size === 0 ? [] : [describeLostActions(reportLostActions)]),
+      ...(lost.size === 0 ? [] : [describeLostActions(lost)]),
     ];
     const all = [
       ...problems,

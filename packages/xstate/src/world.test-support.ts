@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect } from "vitest";
 import { type AnyStateMachine, createActor, fromPromise } from "xstate";
-import { HostedInstance, virtualClock } from "./hosted.test-support.ts";
+import { HostedInstance, virtualClock, applyStep } from "./hosted.test-support.ts";
 import { type FromXStateOptions, fromXState } from "./xstate.ts";
 
 /** Settles a pending promise, chosen by its input or by its index among the sorted inputs. */
@@ -99,16 +99,8 @@ export async function expectSameWithWorker(
   const hosted = new HostedInstance(fromXState(build(onNode), options)).run("start", input);
   const worker = fromXState(build(world), options);
   for (const step of [0, ...steps]) {
-    if (typeof step === "number") {
-      hosted.advanceTime(step);
-      schedule.advanceTime(step, ({ run }) => run());
-    } else if ("type" in step) {
-      hosted.run("send", step);
-      // A stopped actor ignores the event, and logs a warning.
-      if (actor.getSnapshot().status === "active") actor.send(step);
-    } else {
-      for (const side of [reference, world]) side.settle(step);
-    }
+    if (typeof step === "number" || "type" in step) applyStep(step, hosted, actor, schedule);
+    else for (const side of [reference, world]) side.settle(step);
     await Promise.all([hosted.runEffects(worker), nextTurn()]);
     const { status } = actor.getSnapshot();
     expect({ step, tree: snapshotTree(hosted.state), notes: world.notes, pending: world.pending }).toEqual({

@@ -152,7 +152,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     const finished = system.finish();
     return resultOf(finished.state, work, finished.alarms);
   };
-  const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
+  const { initial, problem } = initialStateOf(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
     ...(migrate === undefined ? {} : { migrate: preserveBookkeeping(migrate) }),
@@ -234,7 +234,7 @@ function resultOf(state: StoredSystem, work: Work, alarms: ReadonlyMap<string, u
  * The state that an instance shows before it starts. If the machine cannot start without input, that state has an empty
  * context, and `problem` says why.
  */
-function computeInitialState(
+function initialStateOf(
   machine: AnyStateMachine,
   step: Step,
   hasInput: boolean,
