@@ -1,4 +1,7 @@
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
+import { messageOf } from "@quorate/primitives";
+
+const integerMax: number = Number.MAX_SAFE_INTEGER;
 
 /** An invalid command line. The command prints its usage and exits with 64. */
 export class UsageError extends Error {}
@@ -19,7 +22,7 @@ export function parseFlags<const Options extends ParseArgsOptionsConfig>(
   try {
     return parseArgs({ args: joinNegativeValues(args, options), options, allowPositionals: false }).values;
   } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
+    throw new UsageError(messageOf(error));
   }
 }
 
@@ -36,15 +39,10 @@ function joinNegativeValues(args: readonly string[], options: ParseArgsOptionsCo
 }
 
 /** Parses a flag value as an integer from `min` to `max`. Throws a {@link UsageError} otherwise. */
-export function parseIntegerFlag(
-  flag: string,
-  text: string,
-  min: number,
-  max: number = Number.MAX_SAFE_INTEGER,
-): number {
+export function parseIntegerFlag(flag: string, text: string, min: number, max: number = integerMax): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
-  const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+  const range = max === integerMax ? `of at least ${min}` : `from ${min} to ${max}`;
   throw new UsageError(`${flag} must be an integer ${range}, got ${JSON.stringify(text)}`);
 }
 

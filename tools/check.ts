@@ -1,6 +1,8 @@
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { type RunResult, inParallel, killAll, run, runPnpm } from "./run.ts";
+// Imported from source, because this script runs before the build.
+import { mapConcurrently } from "../packages/primitives/src/semaphore.ts";
+import { type RunResult, killAll, run, runPnpm } from "./run.ts";
 import { chooseSeed } from "./seed.ts";
 import { runTests } from "./test-run.ts";
 import { root } from "./workspace.ts";
@@ -74,19 +76,11 @@ if (unknown.length > 0) {
 const inSuite = (name: string): boolean => !(name in checks) || longChecks.has(name) === isLong;
 const isSelected = (name: string): boolean => (selected.length === 0 ? inSuite(name) : selected.includes(name));
 
+const selectedChecks = Object.entries(checks).filter(([name]) => isSelected(name));
 const counts = [
   // Build first, because the tests and half of the checks need its output.
   ...(isSelected("build") ? [await runCheck("build", () => runPnpm(["run", "build"], minutes(5)))] : []),
-  ...(await inParallel(
-    2,
-    Object.entries(checks)
-      .filter(([name]) => isSelected(name))
-      .map(
-        ([name, body]) =>
-          () =>
-            runCheck(name, body),
-      ),
-  )),
+  ...(await mapConcurrently(selectedChecks, 2, ([name, body]) => runCheck(name, body))),
   // The tests do not run in parallel with the checks, because many of them wait for real processes.
   ...(isSelected("tests") ? [await runTestSuite()] : []),
 ];

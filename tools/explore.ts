@@ -1,4 +1,5 @@
 import { Worker } from "node:worker_threads";
+import { mapConcurrently } from "@quorate/primitives";
 import { runCommand } from "./arguments.ts";
 import { readArguments, usage } from "./explore/arguments.ts";
 import {
@@ -31,24 +32,20 @@ await runCommand("explore", usage, async (args) => {
 
 async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: number | undefined): Promise<number> {
   console.log(tableHeader);
-  const waiting = [...chosen];
   let states = 0;
   const problems: string[] = [];
   const good: (readonly [run: ExploreRun, isShort: boolean])[] = [];
   const startedAtMs = performance.now();
-  const worker = async (): Promise<void> => {
-    for (let run = waiting.shift(); run !== undefined; run = waiting.shift()) {
-      const statesMax = bound ?? run.statesMax;
-      const report = await exploreInWorker(run, statesMax);
-      console.log(formatRow(run, report, statesMax));
-      if (report.exploration.violation !== undefined) console.log(formatCounterexample(run, report.exploration));
-      states += report.exploration.states;
-      const problem = problemOf(run, report.exploration, statesMax);
-      if (problem === undefined) good.push([run, isCutShort(run, report.exploration, statesMax)]);
-      else problems.push(`${run.name}: ${problem}`);
-    }
-  };
-  await Promise.all(Array.from({ length: jobs }, worker));
+  await mapConcurrently(chosen, jobs, async (run) => {
+    const statesMax = bound ?? run.statesMax;
+    const report = await exploreInWorker(run, statesMax);
+    console.log(formatRow(run, report, statesMax));
+    if (report.exploration.violation !== undefined) console.log(formatCounterexample(run, report.exploration));
+    states += report.exploration.states;
+    const problem = problemOf(run, report.exploration, statesMax);
+    if (problem === undefined) good.push([run, isCutShort(run, report.exploration, statesMax)]);
+    else problems.push(`${run.name}: ${problem}`);
+  });
   const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
   const verdict = problems.length === 0 ? formatVerdict(good) : `${problems.length} failed`;
   const count = chosen.length === 1 ? "1 scope" : `${chosen.length} scopes`;

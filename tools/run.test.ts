@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { inParallel, run } from "./run.ts";
+import { run } from "./run.ts";
 
 function isAlive(pid: number): boolean {
   try {
@@ -29,20 +29,5 @@ describe("running a command", () => {
 
   it("returns 127 if the command does not exist", async () => {
     expect((await run("/nowhere/at-all", [], { deadlineMs: 9_000 })).code).toBe(127);
-  });
-});
-
-describe("inParallel", () => {
-  it("returns the results in order, and runs at most `width` tasks concurrently", async () => {
-    let now = 0;
-    let most = 0;
-    const task = (value: number) => async () => {
-      most = Math.max(most, ++now);
-      await new Promise((resolve) => setImmediate(resolve));
-      now -= 1;
-      return value;
-    };
-    expect(await inParallel(2, [1, 2, 3, 4, 5].map(task))).toEqual([1, 2, 3, 4, 5]);
-    expect(most).toBe(2);
   });
 });

@@ -37,15 +37,13 @@ export function run(command: string, args: readonly string[], options: RunOption
       late = true;
       killGroup(child);
     }, options.deadlineMs);
-    child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      output += text;
-      options.onOutput?.(text);
-      stdout += text;
-    });
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      output += text;
-      options.onOutput?.(text);
-    });
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.setEncoding("utf8").on("data", (text: string) => {
+        output += text;
+        if (stream === child.stdout) stdout += text;
+        options.onOutput?.(text);
+      });
+    }
     child.stdin.on("error", () => {}).end(options.input ?? "");
     const end = (code: number, note: string): void => {
       clearTimeout(timer);
@@ -78,22 +76,6 @@ export async function outputOf(command: string, args: readonly string[]): Promis
 export function runPnpm(args: readonly string[], options: RunOptions): Promise<RunResult> {
   const pnpm = readManifest(".").packageManager ?? "pnpm";
   return run("npx", ["--prefer-offline", "--yes", pnpm, ...args], options);
-}
-
-/** Runs tasks, at most `width` at a time, and returns their results in the order of the tasks. */
-export async function inParallel<Result>(
-  width: number,
-  tasks: readonly (() => Promise<Result>)[],
-): Promise<readonly Result[]> {
-  const results: Result[] = [];
-  const waiting = tasks.map((task, index) => async () => {
-    results[index] = await task();
-  });
-  const worker = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await next();
-  };
-  await Promise.all(Array.from({ length: width }, worker));
-  return results;
 }
 
 /** Kills the process group of every running command. */

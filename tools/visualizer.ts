@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { preview } from "vite";
+import { messageOf } from "@quorate/primitives";
 import { FileError, UsageError, parseIntegerFlag, parseFlags, runCommand } from "./arguments.ts";
 import { root } from "./workspace.ts";
 
@@ -23,7 +24,7 @@ await runCommand("visualizer", usage, async (args) => {
     build: { outDir: "dist/web" },
     preview: { host, port: parseIntegerFlag("--port", port, 0, 65_535), strictPort: true },
   }).catch((error: unknown) => {
-    throw new UsageError(`cannot listen on --port ${port}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`cannot listen on --port ${port}: ${messageOf(error)}`);
   });
   const address = server.httpServer.address();
   if (address === null || typeof address === "string") throw new Error("the server has no address");

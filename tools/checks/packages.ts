@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { mapConcurrently } from "@quorate/primitives";
 import { packAll } from "../pack/pack.ts";
-import { inParallel, run } from "../run.ts";
+import { run } from "../run.ts";
 import { root } from "../workspace.ts";
 
 // Packs every published package and checks the tarballs as a consumer sees them: entry points, types, license, README.
@@ -28,14 +29,11 @@ async function checkTarball(tarball: string): Promise<string> {
 const folder = mkdtempSync(join(tmpdir(), "quorate-pack-"));
 try {
   const tarballs = await packAll(folder);
-  const found = await inParallel(
-    2,
-    tarballs.map((tarball) => async () => {
-      const text = await checkTarball(tarball);
-      console.log(`${basename(tarball)}: ${text === "" ? "ok" : `\n${text}`}`);
-      return text;
-    }),
-  );
+  const found = await mapConcurrently(tarballs, 2, async (tarball) => {
+    const text = await checkTarball(tarball);
+    console.log(`${basename(tarball)}: ${text === "" ? "ok" : `\n${text}`}`);
+    return text;
+  });
   process.exitCode = found.every((text) => text === "") ? 0 : 1;
 } finally {
   rmSync(folder, { recursive: true });

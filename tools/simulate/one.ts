@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { type SeedResult, planOfSeed, planWith, renderTrace, runTwice } from "@quorate/simulator";
+import { messageOf } from "@quorate/primitives";
 import { FileError, UsageError } from "../arguments.ts";
 import type { SimulateArguments } from "./arguments.ts";
 import { indentDetail } from "./report.ts";
@@ -39,7 +40,7 @@ function planWithOverrides(seed: number, difference: SimulateArguments["plan"]):
   try {
     return planWith(planOfSeed(seed), difference);
   } catch (error) {
-    throw new UsageError(`--plan: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`--plan: ${messageOf(error)}`);
   }
 }
 
@@ -48,7 +49,8 @@ export function writeOrThrow(file: string, write: () => void): void {
   try {
     write();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new FileError(`${file} cannot be written; give --trace a file in a folder that is there: ${why}`);
+    throw new FileError(
+      `${file} cannot be written; give --trace a file in a folder that is there: ${messageOf(error)}`,
+    );
   }
 }

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { type Summary, emptySummary, mergeSummaries } from "@quorate/simulator";
+import { messageOf } from "@quorate/primitives";
 import { FileError } from "../arguments.ts";
 
 /** A range of seeds, [from, to). */
@@ -131,7 +132,8 @@ function withFileError<Result>(file: string, what: string, act: () => Result): R
   try {
     return act();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new FileError(`${file} cannot be ${what}; give --resume a file in a folder that is there: ${why}`);
+    throw new FileError(
+      `${file} cannot be ${what}; give --resume a file in a folder that is there: ${messageOf(error)}`,
+    );
   }
 }

@@ -4,6 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import type { Client } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
 import type { Counters, Launch } from "./checks.ts";
 import type { Cluster } from "./cluster.ts";
 import icbm from "./machines/icbm.ts";
@@ -31,16 +32,11 @@ export async function readCounters(
 
 /** Reads launches, spreading them over the clients. */
 export async function readLaunches(clients: readonly Client[], ids: readonly string[]): Promise<readonly Launch[]> {
-  const launches: Launch[] = [];
-  const waiting = ids.entries();
-  const reader = async (): Promise<void> => {
-    for (const [index, id] of waiting) {
-      const client = clients[index % clients.length];
-      if (client === undefined) throw new Error("at least one client is required to read the launches");
-      launches.push({ id, state: (await client.machine(icbm, id).get({ timeoutMs: READ_WITHIN_MS })).state });
-    }
-  };
-  await Promise.all(Array.from({ length: READ_CONCURRENCY }, reader));
+  const launches = await mapConcurrently(ids, READ_CONCURRENCY, async (id, index) => {
+    const client = clients[index % clients.length];
+    if (client === undefined) throw new Error("at least one client is required to read the launches");
+    return { id, state: (await client.machine(icbm, id).get({ timeoutMs: READ_WITHIN_MS })).state };
+  });
   return launches.toSorted((one, other) => (one.id < other.id ? -1 : 1));
 }
 

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
+import { messageOf } from "@quorate/primitives";
 import { type Cluster, createCluster } from "./cluster.ts";
 import { withTimeout } from "./deadline.ts";
 import { machineFiles } from "./machine-files.ts";
@@ -58,9 +59,7 @@ async function main(argv: readonly string[]): Promise<number> {
     process.stderr.write("interrupted; stopping the nodes\n");
     return EXIT_INTERRUPTED;
   } catch (error) {
-    process.stderr.write(
-      `\nFAIL the demo did not complete: ${error instanceof Error ? error.message : String(error)}\n`,
-    );
+    process.stderr.write(`\nFAIL the demo did not complete: ${messageOf(error)}\n`);
     process.stderr.write(`\nLast log lines of each node:\n${cluster.logs()}\n`);
     return 1;
   } finally {
@@ -157,7 +156,7 @@ function readOptions(argv: readonly string[]): Options | "help" | undefined {
       tls: values.tls === true,
     };
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${USAGE}`);
+    process.stderr.write(`${messageOf(error)}\n${USAGE}`);
     return undefined;
   }
 }

@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AutopilotAttempt, type ChangeOptions, type Client, connect } from "@quorate/client";
+import { messageOf } from "@quorate/primitives";
 import { awaitReplacement } from "./automatic-replacement.ts";
 import { type Statistics, createStatistics, type Phase } from "./statistics.ts";
 import {
@@ -197,7 +198,7 @@ async function changeMembership(
       `  ${name}: ${steps.join(", ").toLowerCase().replaceAll("_", "-")} in ${((now() - startedAtMs) / 1_000).toFixed(1)} s`,
     );
   } catch (error) {
-    throw new Error(`${name}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new Error(`${name}: ${messageOf(error)}`, { cause: error });
   } finally {
     client.close();
   }
