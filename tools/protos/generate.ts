@@ -3,11 +3,12 @@ import { join, resolve } from "node:path";
 import protobuf from "protobufjs";
 import { root } from "../workspace.ts";
 import { descriptorsModule } from "./descriptors.ts";
+import { peerCodecModule } from "./peer-codec.ts";
 import { sessionCodecModule } from "./session-codec.ts";
 
 // Generates the modules of protos/src/gen that proto-loader-gen-types does not. The argument is the output directory, or
 // --check to fail if the committed modules are stale. The build runs that check, because a field that is missing from
-// them would silently not be sent.
+// them would silently not be sent. It also generates the peer codec of @quorate/transport-grpc.
 
 const folder = join(root, "protos");
 
@@ -79,12 +80,21 @@ const modules = {
   "descriptors.ts": descriptorsModule([...files, "grpc/health/v1/health.proto"]),
   "session-codec.ts": sessionCodecModule(["SessionRequest", "SessionResponses"].map((name) => parsed.lookupType(name))),
 };
+const peerMessages = ["ScanPage", "Filled", "Compare", "Compared", "Fetch", "Told", "Relay", "Relayed"];
+const peerCodec = peerCodecModule(peerMessages.map((name) => parsed.lookupType(`quorate.v1.${name}`)));
+const peerCodecPath = "packages/transport-grpc/src/gen/peer-codec.ts";
+
+function checkCommitted(path: string, content: string): void {
+  if (existsSync(join(root, path)) && readFileSync(join(root, path), "utf8") === content) return;
+  console.error(`${path} is stale: npm run -s pnpm -- --filter @quorate/protos run generate`);
+  process.exitCode = 1;
+}
+
 const [, , target = join(folder, "src/gen")] = process.argv;
 for (const [name, content] of Object.entries(modules)) {
-  const committed = join(folder, "src/gen", name);
-  if (target !== "--check") writeFileSync(resolve(target, name), content);
-  else if (!existsSync(committed) || readFileSync(committed, "utf8") !== content) {
-    console.error(`protos/src/gen/${name} is stale: npm run -s pnpm -- --filter @quorate/protos run generate`);
-    process.exitCode = 1;
-  }
+  if (target === "--check") checkCommitted(`protos/src/gen/${name}`, content);
+  else writeFileSync(resolve(target, name), content);
 }
+// A run with another output directory must leave the repository unchanged.
+if (resolve(target) === join(folder, "src/gen")) writeFileSync(join(root, peerCodecPath), peerCodec);
+else checkCommitted(peerCodecPath, peerCodec);

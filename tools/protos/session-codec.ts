@@ -12,7 +12,7 @@ import {
 // Emits a type and four functions for each message of a session: `readX` and `writeX`, which decode and encode it, and
 // `fromWireX` and `toWireX`, which convert from and to the object form of the unary calls.
 
-const scalars: Readonly<Record<Scalar, { type: string; method: string; zero: string }>> = {
+export const scalars: Readonly<Record<Scalar, { type: string; method: string; zero: string }>> = {
   string: { type: "string", method: "text", zero: '""' },
   bytes: { type: "Uint8Array", method: "bytes", zero: "noBytes" },
   bool: { type: "boolean", method: "bool", zero: "false" },
@@ -44,7 +44,7 @@ ${parts.join("\n\n")}
 `;
 }
 
-function block(head: string, lines: readonly string[], tail = "}"): string {
+export function block(head: string, lines: readonly string[], tail = "}"): string {
   return [head, ...lines.flatMap((line) => line.split("\n")).map((line) => `  ${line}`), tail].join("\n");
 }
 

@@ -1,8 +1,7 @@
-import { backoffMs } from "./backoff.ts";
+import { messageOf, backoffMs, withJitter } from "@quorate/primitives";
 import { type ProbeListener, startProbing } from "./connection-probe.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { type StreamEnd, PeerStream, type StreamHooks } from "./peer-stream.ts";
-import { reasonOf } from "./codec/split.ts";
 import { placeOf } from "./target.ts";
 
 /** The operations for connecting to one address. Both throw if the address is invalid. */
@@ -53,6 +52,8 @@ export interface DialerHooks extends StreamHooks {
   onDialingChanged(isDialing: boolean): void;
 }
 
+type DialerOptions = Pick<GrpcTransportOptions, "clock" | "random" | "limits">;
+
 /** How long the first attempt runs before probing starts. */
 const probeDelayMs = 250;
 
@@ -78,7 +79,7 @@ const doublingsMax = 3;
  */
 export class Dialer {
   readonly #endpoint: Endpoint;
-  readonly #options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">;
+  readonly #options: DialerOptions;
   readonly #hooks: DialerHooks;
   #isDialing = false;
   /** The streams still waiting for their handshake, oldest first. At most two. */
@@ -90,11 +91,7 @@ export class Dialer {
   #timeouts = 0;
   #quietUntilMs = 0;
 
-  constructor(
-    endpoint: Endpoint,
-    options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">,
-    hooks: DialerHooks,
-  ) {
+  constructor(endpoint: Endpoint, options: DialerOptions, hooks: DialerHooks) {
     this.#endpoint = endpoint;
     this.#options = options;
     this.#hooks = hooks;
@@ -207,7 +204,7 @@ export class Dialer {
 
   #open(): void {
     const hooks = this.#hooks;
-    const timeoutMs = this.#options.limits.handshakeMs * 2 ** Math.min(this.#timeouts, doublingsMax);
+    const timeoutMs = backoffMs(this.#options.limits.handshakeMs, Math.min(this.#timeouts, doublingsMax));
     try {
       const attempt = this.#endpoint.open(timeoutMs, {
         onHandshake: (stream, hello) => {
@@ -236,8 +233,10 @@ export class Dialer {
   #onAttemptFailed(stream: PeerStream, end: StreamEnd): void {
     const { clock, limits, random } = this.#options;
     this.#attempts = this.#attempts.filter((other) => other !== stream);
+    const ceilingMs = backoffMs(limits.backoffMinMs, this.#failures, limits.backoffMaxMs);
     this.#failures++;
-    const pauseMs = backoffMs(this.#failures, limits, random);
+    // Jitter keeps peers that lost the same node from reconnecting simultaneously.
+    const pauseMs = withJitter(ceilingMs, 0.5, random.uint32() / 2 ** 32);
     this.#quietUntilMs = clock.now() + (end.kind === "refused" ? pauseMs : Math.min(networkPauseMaxMs, pauseMs));
     this.#hooks.onAttemptFailed(end);
     if (!this.#shouldContinue() || this.#stopProbing !== undefined) return;
@@ -247,7 +246,7 @@ export class Dialer {
 
   /** Stops dialing because the address is invalid. */
   #failOnInvalidAddress(error: unknown): void {
-    this.#hooks.onAttemptFailed({ kind: "peer-down", reason: reasonOf(error) });
+    this.#hooks.onAttemptFailed({ kind: "peer-down", reason: messageOf(error) });
     this.stop("the peer address is invalid");
   }
 }

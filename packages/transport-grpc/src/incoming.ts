@@ -1,10 +1,11 @@
 import { Metadata, status } from "@grpc/grpc-js";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
+import { messageOf } from "@quorate/primitives";
 import type { Frame, PeerConnection, StoreId } from "@quorate/replica";
 import { type Hello, handshakeMetadataOf, readHello, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { SendQueue } from "./send-queue.ts";
-import { encodeWithinLimit, reasonOf } from "./codec/split.ts";
+import { encodeWithinLimit } from "./codec/split.ts";
 
 /** A stream opened by a peer. Responses use the stream on which the request arrived. */
 export class IncomingLink implements PeerConnection {
@@ -37,7 +38,7 @@ export class IncomingLink implements PeerConnection {
     this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, resendsUnanswered: false });
     this.#queue.attach(call);
     // Without a listener, a stream error would crash the process.
-    call.on("error", (error) => this.#end(reasonOf(error)));
+    call.on("error", (error) => this.#end(messageOf(error)));
     call.on("cancelled", () => this.#end("the peer cancelled the stream, or its connection broke"));
     call.on("end", () => this.#end("the peer ended the stream"));
     call.on("data", (bytes: Buffer) => {

@@ -1,13 +1,12 @@
 import { Client, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
-import { exchangeMethod } from "@quorate/protos/contract";
+import { messageOf } from "@quorate/primitives";
+import { exchangeMethod, overBytes } from "@quorate/protos/contract";
 import { withCredential } from "./authentication.ts";
 import { type Hello, handshakeMetadataOf, readHello } from "./hello.ts";
-import { channelOptions } from "./options.ts";
-import type { GrpcTransportOptions } from "./options.ts";
+import { type GrpcTransportOptions, channelOptions } from "./options.ts";
 import { PeerCredentials } from "./peer-credentials.ts";
 import type { FrameSink } from "./send-queue.ts";
-import { reasonOf } from "./codec/split.ts";
 import { placeOf, targetOf } from "./target.ts";
 
 /** Why a stream ended, and whether one end rejected the other. */
@@ -24,7 +23,7 @@ export interface StreamHooks {
 }
 
 /** Every node serves this method. Any other gRPC server responds with a status that also proves it is reachable. */
-const healthCheckPath = "/grpc.health.v1.Health/Check";
+const healthCheckMethod = overBytes("/grpc.health.v1.Health/Check");
 const reachableStatuses: ReadonlySet<status> = new Set([status.UNIMPLEMENTED, status.NOT_FOUND]);
 const healthCheckTimeoutMs = 3_000;
 
@@ -62,7 +61,7 @@ export class PeerStream implements FrameSink {
       // A revoked stream is reopened immediately, because this node has usually just learned the new credential, or is
       // about to.
       const isRejected = error.code === status.UNAUTHENTICATED && !this.#hasHandshake;
-      this.end({ kind: isRejected ? "refused" : "peer-down", reason: reasonOf(error) });
+      this.end({ kind: isRejected ? "refused" : "peer-down", reason: messageOf(error) });
     });
     stream.on("end", () => this.end({ kind: "peer-down", reason: "the peer ended the stream" }));
     stream.on("metadata", (metadata) => this.#onHandshake(metadata));
@@ -85,20 +84,12 @@ export class PeerStream implements FrameSink {
    */
   sendHealthCheck(onAlive: () => void): void {
     const empty = Buffer.alloc(0);
-    const identityCodec = (bytes: Buffer): Buffer => bytes;
+    const { path, requestSerialize: encode, responseDeserialize: decode } = healthCheckMethod;
     const onResponse = (error: ServiceError | null): void => {
       if (!this.#hasEnded && (error === null || reachableStatuses.has(error.code))) onAlive();
     };
     const options = { deadline: Date.now() + healthCheckTimeoutMs };
-    this.#client.makeUnaryRequest(
-      healthCheckPath,
-      identityCodec,
-      identityCodec,
-      empty,
-      new Metadata(),
-      options,
-      onResponse,
-    );
+    this.#client.makeUnaryRequest(path, encode, decode, empty, new Metadata(), options, onResponse);
   }
 
   /** Half-closes the stream. The peer then ends it. */

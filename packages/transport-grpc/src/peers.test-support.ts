@@ -1,7 +1,7 @@
 import { type AddressInfo, type Socket, type Server as TcpServer, createConnection, createServer } from "node:net";
 import { Client, type Metadata, Server, credentials } from "@grpc/grpc-js";
 import type { ClientDuplexStream, ServerDuplexStream, sendUnaryData } from "@grpc/grpc-js";
-import { exchangeMethod } from "@quorate/protos/contract";
+import { exchangeMethod, overBytes } from "@quorate/protos/contract";
 import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
 import { GrpcTestbed, type GrpcPeer, listen } from "./testbed.test-support.ts";
@@ -15,16 +15,7 @@ export const hello: Hello = {
   process: "process-raw" as ProposerId,
 };
 
-const bytes = (given: Buffer): Buffer => given;
-const healthMethod = {
-  path: "/grpc.health.v1.Health/Check",
-  requestStream: false,
-  responseStream: false,
-  requestSerialize: bytes,
-  requestDeserialize: bytes,
-  responseSerialize: bytes,
-  responseDeserialize: bytes,
-};
+const healthMethod = overBytes("/grpc.health.v1.Health/Check", { requestStream: false, responseStream: false });
 
 const cleanups: (() => unknown)[] = [];
 

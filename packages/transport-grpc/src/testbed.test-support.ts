@@ -3,15 +3,7 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { Clock, FrameReceiver, ProposerId, StoreId } from "@quorate/replica";
 import { type GrpcTransport, type TransportEvent, type TransportLimits, createGrpcTransport } from "./index.ts";
 import { peerServerOptions } from "./options.ts";
-
-const clock: Clock = {
-  now: () => performance.now(),
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
-  defer: (task) => setImmediate(task),
-};
+import { systemClock as clock } from "./system.ts";
 
 const limits: TransportLimits = {
   frameBytesMax: 4 * 1024 * 1024,

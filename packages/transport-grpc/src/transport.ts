@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { ServerDuplexStream, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
+import { messageOf, withTimeout } from "@quorate/primitives";
 import { exchangeMethod } from "@quorate/protos/contract";
 import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/replica";
 import { type PeerCaller, callerOf } from "./authentication.ts";
@@ -8,7 +9,6 @@ import { IncomingLink, acceptHandshake, rejectCall } from "./incoming.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { type LinkHooks, OutgoingLink } from "./outgoing.ts";
 import { widenServerWindows } from "./server-window.ts";
-import { reasonOf } from "./codec/split.ts";
 
 /** The gRPC service that peers connect to. Register it with `server.addService(definition, implementation)`. */
 export interface PeerService {
@@ -97,7 +97,7 @@ class PeerTransport implements GrpcTransport {
     if (credential === this.#credential) return;
     this.#credential = credential;
     // Requests also arrive on outgoing streams, so a stream to an address that is no longer used must be closed.
-    for (const link of new Set([...this.#links.values(), ...this.#outgoing])) link.reopen();
+    for (const link of this.#allLinks()) link.reopen();
   }
 
   async close(): Promise<void> {
@@ -105,14 +105,7 @@ class PeerTransport implements GrpcTransport {
     this.#stopWideningWindows();
     const { clock, limits } = this.#options;
     for (const link of this.#incoming.keys()) link.close();
-    const ended = Promise.all([...new Set([...this.#links.values(), ...this.#outgoing])].map((link) => link.close()));
-    await new Promise<void>((resolve) => {
-      const cancel = clock.after(limits.closeMs, resolve);
-      void ended.then(() => {
-        cancel();
-        resolve();
-      });
-    });
+    await withTimeout(clock, limits.closeMs, Promise.all(this.#allLinks().map((link) => link.close())));
     for (const link of this.#outgoing) link.abort(closing);
   }
 
@@ -145,11 +138,16 @@ class PeerTransport implements GrpcTransport {
     try {
       frame = decodeFrame(bytes);
     } catch (error) {
-      this.#options.onEvent({ kind: "malformed", address: from.address, reason: reasonOf(error) });
+      this.#options.onEvent({ kind: "malformed", address: from.address, reason: messageOf(error) });
       return;
     }
     from.store = frame.from.store;
     if (!this.#isClosed) this.#receiver?.(frame, from);
+  }
+
+  /** Returns the outgoing links, including evicted ones that have a stream. */
+  #allLinks(): readonly OutgoingLink[] {
+    return [...new Set([...this.#links.values(), ...this.#outgoing])];
   }
 
   #evictIdleLinks(): void {

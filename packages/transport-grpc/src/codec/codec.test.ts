@@ -167,6 +167,8 @@ describe("decoding a malformed frame", () => {
   const link = { configuration: { epoch: 1, id: "i", stable: { members: [member] } }, ballot };
   const configuration = (own: object) =>
     frameBytesWith({ install: { ...link, configuration: { epoch: 1, id: "i", ...own } } });
+  const digest = { keys: ["k"], ...observed };
+  const copies = { ...digest, values: [Buffer.of(1)] };
   const notInteger = "must be an integer";
   const outOfRange = "out of range";
   const cases: readonly (readonly [fault: string, bytes: Buffer, message: string])[] = [
@@ -210,6 +212,16 @@ describe("decoding a malformed frame", () => {
     ],
     ["an accepted ballot without a value", frameBytesWith({ observed }), "both be present"],
     ["a promise without a floor", frameBytesWith({ promised: { accepted: {} } }), 'field "floor"'],
+    ["copies without values", frameBytesWith({ fill: digest }), "a per-key field has 0 entries"],
+    ["a page without values", frameBytesWith({ scanned: { copies: digest } }), "a per-key field has 0 entries"],
+    ["a digest with values", frameBytesWith({ scanned: { copies, digest: true } }), "not values"],
+    ["a copy without a proposer", frameBytesWith({ fetched: { ...copies, proposers: [0] } }), "invalid ballot"],
+    ["a differing digest without a page", frameBytesWith({ differs: {} }), "only keys and ballots"],
+    ["a differing digest with values", frameBytesWith({ differs: { page: { copies } } }), "only keys and ballots"],
+    ["a digest above the safe integers", frameBytesWith({ compare: { digest: 2 ** 53 } }), "above 2^53 - 1"],
+    ["an accept notification with values", frameBytesWith({ told: { copies } }), "must not contain values"],
+    ["a fractional sequence number", frameBytesWith({ relay: { sequence: 0.5 } }), "integer sequence number"],
+    ["a negative timeout", frameBytesWith({ relay: { timeoutMs: -1 } }), "timeout of at least 0"],
     ["a rejection without a reason", frameBytesWith({ refused: {} }), "unknown rejection reason"],
     ["a rejection with an unknown reason", frameBytesWith({ refused: { why: 99 as 1 } }), "unknown rejection reason"],
     ["an unknown phase", frameBytesWith({ announce: { phase: 99 as 1 } }), "unknown phase"],

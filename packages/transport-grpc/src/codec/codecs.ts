@@ -1,33 +1,20 @@
 import { peerFields } from "@quorate/protos/contract";
 import type { Message } from "@quorate/replica";
 import type { BodyCodec } from "./body-codec.ts";
-import { copyCodecs } from "./copy-codec.ts";
-import { followCodecs } from "./follow-codec.ts";
 import { forwardingCodecs } from "./forward-codec.ts";
 import { relayCodecs } from "./relay-codec.ts";
-import { repairCodecs } from "./repair-codec.ts";
+import { replicationCodecs } from "./replication-codec.ts";
 import { roundCodecs } from "./round-codec.ts";
 
 type Body = Message["body"];
 
-type Codecs = typeof roundCodecs &
-  typeof copyCodecs &
-  typeof repairCodecs &
-  typeof forwardingCodecs &
-  typeof relayCodecs &
-  typeof followCodecs;
+type Codecs = typeof roundCodecs & typeof forwardingCodecs & typeof replicationCodecs & typeof relayCodecs;
 
 /**
- * The kinds with a hand-written codec. Runs are encoded in run-codec.ts, and all other kinds by the generated codec.
+ * The kinds that are encoded directly into the frame. Runs are encoded in run-codec.ts, and the infrequent kinds by the
+ * schema-driven codec of @quorate/protos.
  */
-const codecs: Codecs = {
-  ...roundCodecs,
-  ...copyCodecs,
-  ...repairCodecs,
-  ...forwardingCodecs,
-  ...relayCodecs,
-  ...followCodecs,
-};
+const codecs: Codecs = { ...roundCodecs, ...forwardingCodecs, ...replicationCodecs, ...relayCodecs };
 
 /** The bodies that have a codec here. */
 export type CodedBody = Extract<Body, { readonly kind: keyof Codecs }>;

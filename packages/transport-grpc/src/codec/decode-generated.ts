@@ -1,5 +1,4 @@
-import { WireWriter, services } from "@quorate/protos/contract";
-import type { WireReader } from "@quorate/protos/contract";
+import { type WireReader, WireWriter, services } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
 import { checkedConfiguration, isBallot } from "@quorate/replica";
 import type {
@@ -16,11 +15,12 @@ import type {
 } from "@quorate/replica";
 import { type Processes, processAt } from "./process-table.ts";
 import { requireField } from "./round-codec.ts";
+import { fromWireName, reasons, stages } from "./enums.ts";
 
-/** Reused for every field that the generated codec reads. */
+/** Reused for every field that the schema-driven codec reads. */
 const scratchWriter = new WireWriter();
 
-/** Decodes infrequent messages with the generated codec, which accepts only whole frames. */
+/** Decodes infrequent messages with the schema-driven codec, which accepts only whole frames. */
 export function readGeneratedBody(reader: WireReader, processes: Processes): RequestBody | ResponseBody {
   const fieldBytes = reader.whole();
   scratchWriter.begin(11);
@@ -43,13 +43,13 @@ function decodeRequest(message: wire.PeerMessageReceived, processes: Processes):
     case "list":
       return { kind: "list", after: requireField(message.list, "list").after };
     case "install":
-      return { kind: "install", link: decodeConfigurationEntry(requireField(message.install, "install"), processes) };
+      return { kind: "install", link: decodeEntry(requireField(message.install, "install"), processes) };
     case "announce":
       return { kind: "announce", progress: decodeProgress(requireField(message.announce, "announce")) };
     case "adopt":
       return {
         kind: "adopt",
-        links: requireField(message.adopt, "adopt").links.map((link) => decodeConfigurationEntry(link, processes)),
+        links: requireField(message.adopt, "adopt").links.map((link) => decodeEntry(link, processes)),
       };
     case "probe":
       return { kind: "probe" };
@@ -89,27 +89,22 @@ function decodeResponse(message: wire.PeerMessageReceived, processes: Processes)
       return { kind: "page", page: { keys, last, total: checkUint(total, "total") } };
     }
     case "collected":
-      return { kind: "collected" };
     case "kept":
-      return { kind: "kept" };
     case "installed":
-      return { kind: "installed" };
     case "announced":
-      return { kind: "announced" };
+    case "reserved":
+    case "released":
+      return { kind: message.body };
     case "adopted":
       return { kind: "adopted", epoch: checkUint(message.adopted, "epoch") };
     case "probed":
       return { kind: "probed", answer: decodeProbeResponse(requireField(message.probed, "probed")) };
-    case "reserved":
-      return { kind: "reserved" };
     case "noted":
       return { kind: "noted", level: requireField(message.noted, "noted").level };
     case "met": {
       const { mayBegin, isKept } = requireField(message.met, "met");
       return { kind: "met", mayBegin, isKept };
     }
-    case "released":
-      return { kind: "released" };
     case "refused":
       return decodeRejection(requireField(message.refused, "refused"), processes);
     default:
@@ -156,15 +151,8 @@ function isPhase(phase: string): phase is Phase {
   return Object.hasOwn(phases, phase);
 }
 
-function decodeProbeResponse({
-  node,
-  store,
-  stage,
-  cluster,
-  version,
-  level,
-  witness,
-}: wire.ProbedReceived): ProbeResponse {
+function decodeProbeResponse(received: wire.ProbedReceived): ProbeResponse {
+  const { node, store, cluster, version, level, witness } = received;
   const common = {
     node: node as NodeId,
     store: store as StoreId,
@@ -173,46 +161,21 @@ function decodeProbeResponse({
     ...decodeLevel(level),
     ...(witness ? { role: "witness" as const } : {}),
   };
-  switch (stage) {
-    case "BLANK":
-      return { ...common, stage: "blank" };
-    case "MEMBER":
-      return { ...common, stage: "member" };
-    case "RETIRED":
-      return { ...common, stage: "retired" };
-    case "STAGE_UNSPECIFIED":
-    default:
-      throw new Error(`a peer reported the unknown membership state ${stage}; it may run a newer release`);
-  }
+  const stage = fromWireName(stages, received.stage);
+  if (stage !== undefined) return { ...common, stage };
+  throw new Error(`a peer reported the unknown membership state ${received.stage}; it may run a newer release`);
 }
 
 function decodeRejection({ why, links, epoch, detail }: wire.RefusedReceived, processes: Processes): Rejection {
-  switch (why) {
-    case "STALE":
-      return { kind: "refused", why: "stale", links: links.map((link) => decodeConfigurationEntry(link, processes)) };
-    case "BEHIND":
-      return { kind: "refused", why: "behind", epoch: checkUint(epoch, "epoch") };
-    case "WRONG_CLUSTER":
-      return { kind: "refused", why: "wrong-cluster", detail };
-    case "WRONG_STORE":
-      return { kind: "refused", why: "wrong-store", detail };
-    case "NOT_VOTING":
-      return { kind: "refused", why: "not-voting", detail };
-    case "RESERVED":
-      return { kind: "refused", why: "reserved", detail };
-    case "ABSURD_COUNTER":
-      return { kind: "refused", why: "absurd-counter", detail };
-    case "WRONG_EPOCH":
-      return { kind: "refused", why: "wrong-epoch", detail };
-    case "UNKNOWN_MESSAGE":
-      return { kind: "refused", why: "unknown-message", detail };
-    case "WHY_UNSPECIFIED":
-    default:
-      throw new Error(`unknown rejection reason ${why} in a peer message`);
-  }
+  if (why === "STALE")
+    return { kind: "refused", why: "stale", links: links.map((link) => decodeEntry(link, processes)) };
+  if (why === "BEHIND") return { kind: "refused", why: "behind", epoch: checkUint(epoch, "epoch") };
+  const reason = fromWireName(reasons, why);
+  if (reason !== undefined) return { kind: "refused", why: reason, detail };
+  throw new Error(`unknown rejection reason ${why} in a peer message`);
 }
 
-function decodeConfigurationEntry(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationLink {
+function decodeEntry(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationLink {
   const configuration = checkedConfiguration(decodeConfiguration(requireField(link.configuration, "configuration")));
   return { configuration, ballot: decodeBallot(link.ballot, processes) };
 }

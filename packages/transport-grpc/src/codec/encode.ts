@@ -15,6 +15,7 @@ import type {
 import { type CodedBody, codecOf } from "./codecs.ts";
 import { ProcessTable } from "./process-table.ts";
 import { type RunBody, isRunBody, runAt, runBytes, writeRun } from "./run-codec.ts";
+import { reasons, stages } from "./enums.ts";
 
 /** Reused for every frame. This is safe because encoding is synchronous. */
 const headers = new WireWriter();
@@ -115,7 +116,7 @@ function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.Pe
     case "list":
       return { list: body.after === undefined ? {} : { after: body.after } };
     case "install":
-      return { install: encodeConfigurationEntry(body.link, processes) };
+      return { install: encodeEntry(body.link, processes) };
     case "announce": {
       const { phase, epoch, keysDone, keysTotal, bytesDone, target } = body.progress;
       const counts = {
@@ -127,7 +128,7 @@ function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.Pe
       return { announce: { phase, ...counts, target: [...target] } };
     }
     case "adopt":
-      return { adopt: { links: body.links.map((link) => encodeConfigurationEntry(link, processes)) } };
+      return { adopt: { links: body.links.map((link) => encodeEntry(link, processes)) } };
     case "probe":
       return { probe: {} };
     case "reserve":
@@ -173,25 +174,20 @@ function encodeResponse(body: GeneratedResponse, processes: ProcessTable): wire.
       return { page: { keys: [...keys], last, total: checkUint(total) } };
     }
     case "collected":
-      return { collected: {} };
     case "kept":
-      return { kept: {} };
     case "installed":
-      return { installed: {} };
     case "announced":
-      return { announced: {} };
+    case "reserved":
+    case "released":
+      return { [body.kind]: {} };
     case "adopted":
       return { adopted: checkUint(body.epoch) };
     case "probed":
       return { probed: encodeProbeResponse(body.answer) };
-    case "reserved":
-      return { reserved: {} };
     case "noted":
       return { noted: { level: checkUint(body.level) } };
     case "met":
       return { met: { mayBegin: body.mayBegin, isKept: body.isKept } };
-    case "released":
-      return { released: {} };
     case "refused":
       return { refused: encodeRejection(body, processes) };
   }
@@ -201,35 +197,20 @@ function rangeFields(after: string | undefined, end: string | undefined): { afte
   return { ...(after === undefined ? {} : { after }), ...(end === undefined ? {} : { end }) };
 }
 
-const stages = { blank: "BLANK", member: "MEMBER", retired: "RETIRED" } as const;
-
 function encodeProbeResponse({ node, store, stage, cluster, version, level, role }: ProbeResponse): wire.Probed {
   const known = { node, store, stage: stages[stage], version: checkUint(version), ...(role && { witness: true }) };
   const probed = level === undefined ? known : { ...known, level: checkUint(level) };
   return cluster === undefined ? probed : { ...probed, cluster };
 }
 
-const reasons = {
-  "wrong-cluster": "WRONG_CLUSTER",
-  "wrong-store": "WRONG_STORE",
-  "not-voting": "NOT_VOTING",
-  reserved: "RESERVED",
-  "absurd-counter": "ABSURD_COUNTER",
-  "wrong-epoch": "WRONG_EPOCH",
-  "unknown-message": "UNKNOWN_MESSAGE",
-} as const;
-
 function encodeRejection(rejection: Rejection, processes: ProcessTable): wire.Refused {
   if (rejection.why === "stale")
-    return { why: "STALE", links: rejection.links.map((link) => encodeConfigurationEntry(link, processes)) };
+    return { why: "STALE", links: rejection.links.map((link) => encodeEntry(link, processes)) };
   if (rejection.why === "behind") return { why: "BEHIND", epoch: checkUint(rejection.epoch) };
   return { why: reasons[rejection.why], detail: rejection.detail };
 }
 
-function encodeConfigurationEntry(
-  { configuration, ballot }: ConfigurationLink,
-  processes: ProcessTable,
-): wire.ConfigurationLink {
+function encodeEntry({ configuration, ballot }: ConfigurationLink, processes: ProcessTable): wire.ConfigurationLink {
   return { configuration: encodeConfiguration(configuration), ballot: encodeBallot(ballot, processes) };
 }
 

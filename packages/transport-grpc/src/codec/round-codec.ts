@@ -39,11 +39,16 @@ export function writeBallot(writer: WireWriter, field: number, ballot: Ballot, p
 }
 
 function writeBallotFields(writer: WireWriter, ballot: Ballot, processes: ProcessTable): void {
-  if (!isBallot(ballot))
-    throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
+  checkEncodable(ballot);
   writer.double(1, ballot.epoch);
   writer.double(2, ballot.counter);
   writer.varint(3, processes.position(ballot.proposer));
+}
+
+/** Returns an outgoing ballot. Throws a RangeError if it is out of range. */
+export function checkEncodable(ballot: Ballot): Ballot {
+  if (isBallot(ballot)) return ballot;
+  throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
 }
 
 function readPrepare(reader: WireReader, processes: Processes): BodyOf<"prepare"> {

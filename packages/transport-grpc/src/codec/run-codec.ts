@@ -6,11 +6,10 @@ import {
   type RequestBody,
   copyShortLived,
   copyOf,
-  isBallot,
 } from "@quorate/replica";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
 import { retainValue } from "./retained.ts";
-import { checkBallot, isZeroBallot } from "./round-codec.ts";
+import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
 
 /**
  * The messages that make up nearly all traffic. A node starts rounds for many keys with consecutive attempt numbers, so
@@ -114,11 +113,6 @@ export function runBytes(run: readonly Message[]): number {
     if ("value" in body) bytes += rowBytes + (body.value?.length ?? 0);
   }
   return bytes;
-}
-
-function checkEncodable(ballot: Ballot): Ballot {
-  if (isBallot(ballot)) return ballot;
-  throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { messageOf } from "@quorate/primitives";
 import type { Frame } from "@quorate/replica";
 import { encodeFrame } from "./encode.ts";
 
@@ -24,12 +25,7 @@ function tryEncode(frame: Frame, onLost: (reason: string) => void): Buffer | und
   try {
     return encodeFrame(frame);
   } catch (error) {
-    onLost(reasonOf(error));
+    onLost(messageOf(error));
     return undefined;
   }
-}
-
-/** Returns the message of any thrown value. */
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
