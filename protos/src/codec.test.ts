@@ -86,8 +86,7 @@ describe("the schema-driven codec", () => {
   });
 
   it("skips unknown fields, and throws on a malformed message", () => {
-    const { deserialize } =
-      services.KV.Delete.responseDeserialize === undefined ? codecOf("") : codecOf("quorate.v1.GetResponse");
+    const { deserialize } = codecOf("quorate.v1.GetResponse");
     expect(deserialize(Buffer.of(0x7a, 0x01, 0xff, 0x1a, 0x01, 0x72))).toMatchObject({ revision: "r" });
     expect(() => deserialize(Buffer.of(0x1a, 0x05, 0x72))).toThrow("ends beyond");
     expect(() => deserialize(Buffer.of(0x1a, 0x01, 0xff))).toThrow("UTF-8");

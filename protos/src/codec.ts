@@ -2,6 +2,7 @@ import { definitionOf, resolveFieldType } from "./definitions.ts";
 import type { FieldDefinition } from "./schema.ts";
 import { WireReader } from "./wire/wire-reader.ts";
 import { WireWriter } from "./wire/wire-writer.ts";
+import { readStringEntry, writeStringMap } from "./wire/string-map.ts";
 
 /** A message as an object, with uint64 as decimal strings and enums as their names. */
 type Message = Readonly<Record<string, unknown>>;
@@ -143,15 +144,8 @@ function writeMessage(writer: WireWriter, fields: readonly Field[], message: Mes
     if (value === undefined || value === null) continue;
     if (shape === "one") kind.write(writer, id, value);
     else if (shape === "many") for (const one of value as readonly unknown[]) kind.write(writer, id, one);
-    else for (const entry of Object.entries(value)) writeEntry(writer, id, kind, entry);
+    else writeStringMap(writer, id, value as Record<string, string>);
   }
-}
-
-function writeEntry(writer: WireWriter, id: number, kind: FieldCodec, [key, value]: readonly [string, unknown]): void {
-  writer.begin(id);
-  writer.text(1, key);
-  kind.write(writer, 2, value);
-  writer.end();
 }
 
 function emptyMessage(fields: readonly Field[]): Record<string, unknown> {
@@ -178,7 +172,7 @@ function readMessage(
 function readField(reader: WireReader, { name, kind, shape, choice }: Field, message: Record<string, unknown>): void {
   reader.nameField(name);
   if (shape === "many") readElements(reader, kind, message[name] as unknown[]);
-  else if (shape === "map") readEntry(reader, kind, message[name] as Record<string, unknown>);
+  else if (shape === "map") readStringEntry(reader, message[name] as Record<string, string>);
   else {
     // The last member of a oneof replaces any other.
     const other = choice === undefined ? undefined : (message[choice] as string | undefined);
@@ -194,19 +188,6 @@ function readElements(reader: WireReader, kind: FieldCodec, list: unknown[]): vo
   else reader.repeated(kind.packedAs, () => list.push(kind.read(reader)));
 }
 
-function readEntry(reader: WireReader, kind: FieldCodec, map: Record<string, unknown>): void {
-  let [key, value] = ["", kind.defaultValue()];
-  const outer = reader.enter();
-  for (let part = reader.next(); part !== 0; part = reader.next()) {
-    if (part === 1) key = reader.text();
-    else if (part === 2) value = kind.read(reader);
-    else reader.skip();
-  }
-  reader.leave(outer);
-  // Assignment would treat the key "__proto__" specially.
-  Object.defineProperty(map, key, { value, enumerable: true, configurable: true, writable: true });
-}
-
 function fieldsOf(fullName: string): readonly Field[] {
   const { fields = {}, oneofs = {} } = definitionOf(fullName) ?? {};
   const choices = new Map(Object.entries(oneofs).flatMap(([name, { oneof }]) => oneof.map((field) => [field, name])));
@@ -219,7 +200,9 @@ function fieldsOf(fullName: string): readonly Field[] {
   }));
 }
 
-function fieldCodecOf(message: string, { type }: FieldDefinition): FieldCodec {
+function fieldCodecOf(message: string, { type, keyType }: FieldDefinition): FieldCodec {
+  if (keyType !== undefined && (keyType !== "string" || type !== "string"))
+    throw new Error(`internal error: protobuf message ${message} has a map other than map<string, string>`);
   const scalar = scalars.get(type);
   if (scalar !== undefined) return scalar;
   const { fullName, values } = resolveFieldType(message, type);

@@ -29,9 +29,9 @@ files.splice(
  * leniently.
  */
 export const packageDefinition: PackageDefinition = Object.fromEntries(
-  Object.entries(loaded).map(([name, getDefinition]) => [
+  Object.entries(loaded).map(([name, definition]) => [
     name,
-    "format" in getDefinition ? getDefinition : strictService(name, getDefinition),
+    "format" in definition ? definition : strictService(name, definition),
   ]),
 );
 

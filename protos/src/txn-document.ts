@@ -89,14 +89,10 @@ function readStep(where: string, step: unknown, inputText: (input: unknown) => s
   const path = `${where}.${name}`;
   if (name === "execute") {
     const fields = readObject(path, given[name], ["machine", "id", "transition", "input"]);
-    const [machine, id, transition] = ["machine", "id", "transition"].map((part) => readString(path, fields, part));
-    return {
-      kind: name,
-      machine: machine ?? "",
-      id: id ?? "",
-      transition: transition ?? "",
-      inputJson: inputText(fields["input"]),
-    };
+    const machine = readString(path, fields, "machine");
+    const id = readString(path, fields, "id");
+    const transition = readString(path, fields, "transition");
+    return { kind: name, machine, id, transition, inputJson: inputText(fields["input"]) };
   }
   if (name === "put") {
     const fields = readObject(path, given[name], ["key", "value", "valueBase64", "ttlMs", "lease"]);
@@ -150,10 +146,7 @@ function readTarget(where: string, fields: Fields, name: string): TxnTarget {
 }
 
 /** Reads a key, or a machine and instance ID. The unused properties are empty. */
-function readSubject(
-  where: string,
-  fields: Fields,
-): { readonly key: string; readonly machine: string; readonly id: string } {
+function readSubject(where: string, fields: Fields): Pick<TxnComparison, "key" | "machine" | "id"> {
   const isKey = fields["key"] !== undefined;
   if (isKey === (fields["machine"] !== undefined || fields["id"] !== undefined)) {
     throw new TxnError(`${where} must contain either "key", or "machine" and "id"`);
@@ -196,18 +189,20 @@ function readArray(name: string, list: unknown = []): readonly unknown[] {
 /** Rejects unknown properties, because a misspelt condition would otherwise be ignored. */
 function readObject(where: string, given: unknown, known: readonly string[]): Fields {
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
-    throw new TxnError(
-      `${where} must be an object with ${known.map((name) => `"${name}"`).join(", ")}, got ${describeValue(given)}`,
-    );
+    throw new TxnError(`${where} must be an object with ${quoteAll(known)}, got ${describeValue(given)}`);
   }
   const fields = Object.entries(given).filter(([, value]) => value !== undefined);
   const unknown = fields.find(([name]) => !known.includes(name));
   if (unknown !== undefined) {
     throw new TxnError(
-      `${where} has the unknown property "${unknown[0].slice(0, 100)}"; valid properties are ${known.map((name) => `"${name}"`).join(", ")}`,
+      `${where} has the unknown property "${unknown[0].slice(0, 100)}"; valid properties are ${quoteAll(known)}`,
     );
   }
   return Object.fromEntries(fields);
+}
+
+function quoteAll(names: readonly string[]): string {
+  return names.map((name) => `"${name}"`).join(", ");
 }
 
 /** Describes a received value for an error message. */

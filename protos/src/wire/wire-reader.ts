@@ -28,7 +28,7 @@ const endGroupType = 4;
 export class WireReader {
   readonly #buffer: Buffer;
   readonly #view: DataView;
-  #position: number;
+  #position = 0;
   /** The end of the current message. */
   #end: number;
   #depth = 0;
@@ -42,7 +42,6 @@ export class WireReader {
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
     this.#view = viewOf(buffer);
-    this.#position = 0;
     this.#end = buffer.length;
   }
 
