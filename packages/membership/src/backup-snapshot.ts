@@ -1,14 +1,7 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import type { ConfigurationHistory } from "./history.ts";
-import {
-  type Configuration,
-  type Stable,
-  assertValidConfiguration,
-  dataQuorum,
-  levelOf,
-  withLineage,
-} from "./configuration.ts";
-import { snapshotLevel } from "./level.ts";
+import { type Configuration, type Stable, assertValidConfiguration, dataQuorum, withLineage } from "./configuration.ts";
+import { supports } from "./level.ts";
 
 /**
  * Returns the stores that snapshot their data for a backup when they adopt this configuration. Empty unless the
@@ -56,7 +49,7 @@ export function membersUnchangedSince(history: ConfigurationHistory): number {
   const last = history[at]?.configuration;
   if (last === undefined) return 0;
   if (last.since !== undefined) return last.since;
-  if (levelOf(last) < snapshotLevel) return last.epoch;
+  if (!supports(last, "snapshots")) return last.epoch;
   // Any change of members passes through a joint configuration, so consecutive stable ones have the same members.
   while (history[at]?.configuration.kind === "stable" && history[at - 1]?.configuration.kind === "stable") at--;
   return history[at]?.configuration.epoch ?? last.epoch;

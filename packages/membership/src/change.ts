@@ -280,3 +280,6 @@ export type ChangeEvent =
   | { readonly kind: "copied"; readonly key: string }
   /** The store recorded the level. Releases that do not support it can no longer open the store. */
   | { readonly kind: "noted"; readonly store: StoreId; readonly level: number };
+
+/** The change events of the given kinds. */
+export type EventOf<Kind extends ChangeEvent["kind"]> = Extract<ChangeEvent, { readonly kind: Kind }>;

@@ -1,5 +1,5 @@
 import { type StoreId, majority } from "@quorate/synod";
-import { type Joint, type Member, storesIn } from "./configuration.ts";
+import { type Joint, type Member, storesIn, membersNotIn } from "./configuration.ts";
 
 /** The old and new members of a change. */
 export type MemberSets = Pick<Joint, "old" | "new">;
@@ -13,7 +13,7 @@ export interface HeartbeatResponses {
 /** Returns the members that a change adds, whose stores start out empty, and a suspended voter that it restores (R31). */
 export function joiningMembersOf({ old, new: members }: MemberSets): readonly Member[] {
   const present = new Set(storesIn(old.filter(({ role }) => role !== "suspended")));
-  return members.filter(({ store }) => !present.has(store));
+  return membersNotIn(members, present);
 }
 
 /**
@@ -21,7 +21,7 @@ export function joiningMembersOf({ old, new: members }: MemberSets): readonly Me
  * members or, if there are none, the result of `missingForFaultTolerance`.
  */
 export function membersBlockingCommit(sets: MemberSets, responses: HeartbeatResponses): readonly Member[] {
-  const unresponsive = joiningMembersOf(sets).filter(({ store }) => !responses.responded.has(store));
+  const unresponsive = membersNotIn(joiningMembersOf(sets), responses.responded);
   return unresponsive.length > 0 ? unresponsive : missingForFaultTolerance(sets, responses);
 }
 
@@ -34,7 +34,7 @@ export function missingForFaultTolerance(
   sets: MemberSets,
   { responded, hasTimedOut }: HeartbeatResponses,
 ): readonly Member[] {
-  const unresponsive = sets.new.filter(({ store }) => !responded.has(store));
+  const unresponsive = membersNotIn(sets.new, responded);
   const spare = sets.new.length - unresponsive.length - majority(sets.new.length);
   if (unresponsive.length === 0 || spare > 0) return [];
   const staying = new Set(storesIn(sets.new));

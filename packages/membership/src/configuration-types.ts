@@ -30,11 +30,11 @@ interface ConfigurationBase {
   readonly parent: ConfigurationId | undefined;
   /** The format level, which every member has recorded in its store (R26). Default: 1. */
   readonly level?: number;
-  /** The first epoch with these members (R8, T1). Present from `truncationLevel` on. */
+  /** The first epoch with these members (R8, T1). Present from format level 4 on. */
   readonly since?: number;
   /**
    * For each member, in the order of `membersOf`, the first epoch of its uninterrupted membership (T1). Present from
-   * `truncationLevel` on.
+   * format level 4 on.
    */
   readonly joined?: readonly number[];
 }

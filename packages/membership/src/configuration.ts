@@ -1,6 +1,6 @@
 import { type Quorum, type StoreId, assert, isQuorum } from "@quorate/synod";
 import type { Configuration, ConfigurationId, Joint, Lineage, Member, Stable } from "./configuration-types.ts";
-import { snapshotLevel, levelFields, newestLevel, rolesLevel, truncationLevel } from "./level.ts";
+import { levelFields, newestLevel, featureLevels, supports } from "./level.ts";
 import {
   type Voters,
   canFailOver,
@@ -27,7 +27,7 @@ export type {
  * format level.
  */
 export function initialConfiguration(self: Member, id: ConfigurationId, level: number = newestLevel): Stable {
-  const lineage = level < truncationLevel ? {} : { since: 1, joined: [1] };
+  const lineage = supports({ level }, "truncation") ? { since: 1, joined: [1] } : {};
   return assertValidConfiguration({
     kind: "stable",
     epoch: 1,
@@ -51,27 +51,24 @@ export function levelOf({ level = 1 }: Configuration): number {
 export function withLevel(from: Configuration, level: number, id: ConfigurationId, since?: number): Stable {
   assertValidConfiguration(from);
   assert(from.kind === "stable", "the format level can only change from a stable configuration");
-  const { epoch, members } = from;
-  const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, ...levelFields(level), members };
-  return withLineage(from, next, since);
+  return withLineage(from, { kind: "stable", ...successorFields(from, id, level), members: from.members }, since);
 }
 
 /** Returns the joint configuration that starts a membership change: `stable(O)@k → joint(O, N)@k+1`. */
 export function enterJoint(from: Configuration, members: readonly Member[], id: ConfigurationId): Joint {
   assertValidConfiguration(from);
   assert(from.kind === "stable", "a membership change must start from a stable configuration");
-  const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
-  return withLineage(from, { kind: "joint", ...common, old: from.members, new: members });
+  return withLineage(from, { kind: "joint", ...successorFields(from, id), old: from.members, new: members });
 }
 
 /** Returns the stable configuration that commits a membership change: `joint(O, N)@k+1 → stable(N)@k+2`. */
 export function leaveJoint(from: Configuration, id: ConfigurationId): Stable {
-  return stableSuccessorOf(from, (joint) => joint.new, id);
+  return stableSuccessorOf(from, "new", id);
 }
 
 /** Returns the stable configuration that aborts a membership change: `joint(O, N)@k+1 → stable(O)@k+2`. */
 export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
-  return stableSuccessorOf(from, (joint) => joint.old, id);
+  return stableSuccessorOf(from, "old", id);
 }
 
 /**
@@ -82,8 +79,11 @@ export function failOver(from: Configuration, survivor: StoreId, id: Configurati
   assertValidConfiguration(from);
   assert(from.kind === "stable" && canFailOver(from.members), "a failover requires two voters and a witness");
   assert(findMemberIn(votersIn(from.members), survivor) !== undefined, "the survivor of a failover must be a voter");
-  const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
-  return withLineage(from, { kind: "stable", ...common, members: withSoleVoter(from.members, survivor) });
+  return withLineage(from, {
+    kind: "stable",
+    ...successorFields(from, id),
+    members: withSoleVoter(from.members, survivor),
+  });
 }
 
 /** Returns the members with every voter except `survivor` suspended. */
@@ -94,11 +94,11 @@ export function withSoleVoter(members: readonly Member[], survivor: StoreId): re
 }
 
 /**
- * Returns the lineage that `child` inherits from `parent` (T1). The members of a parent below `truncationLevel` count
+ * Returns the lineage that `child` inherits from `parent` (T1). The members of a parent below format level 4 count
  * as having joined in its epoch: each of them recorded the new level in that epoch, so none is further behind (T5).
  */
 export function lineageAfter(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
-  if (levelOf(child) < truncationLevel) return {};
+  if (!supports(child, "truncation")) return {};
   const keepsMembers = parent.kind === "stable" && child.kind === "stable";
   return {
     since: keepsMembers ? (parent.since ?? Math.min(since, parent.epoch)) : child.epoch,
@@ -113,7 +113,7 @@ export function withLineage<C extends Configuration>(parent: Configuration, chil
   return assertValidConfiguration({ ...child, ...lineageAfter(parent, child, since) });
 }
 
-/** The first epoch of a store's uninterrupted membership; undefined for a non-member and below `truncationLevel`. */
+/** The first epoch of a store's uninterrupted membership; undefined for a non-member and below format level 4. */
 export function joinEpochOf(configuration: Configuration, store: StoreId): number | undefined {
   return configuration.joined?.[membersOf(configuration).findIndex((member) => member.store === store)];
 }
@@ -124,8 +124,7 @@ export function joinEpochOf(configuration: Configuration, store: StoreId): numbe
  */
 export function membersOf(configuration: Configuration): readonly Member[] {
   if (configuration.kind === "stable") return configuration.members;
-  const joining = new Set(configuration.new.map(({ store }) => store));
-  return [...configuration.old.filter(({ store }) => !joining.has(store)), ...configuration.new];
+  return [...membersNotIn(configuration.old, new Set(storesIn(configuration.new))), ...configuration.new];
 }
 
 /**
@@ -181,6 +180,11 @@ export function storesIn(members: readonly Member[]): readonly StoreId[] {
   return members.map(({ store }) => store);
 }
 
+/** Returns the members whose stores are not among `stores`. */
+export function membersNotIn(members: readonly Member[], stores: { has(store: StoreId): boolean }): readonly Member[] {
+  return members.filter(({ store }) => !stores.has(store));
+}
+
 /** Returns whether two lists contain the same members, by name, store, address and role, in any order. */
 export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean {
   return (
@@ -197,23 +201,19 @@ export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean
 export function validateMembers(members: readonly Member[]): string | undefined {
   if (members.length === 0) return "a configuration must have at least one member";
   return (
-    validateUniqueField(members, "node", ({ node }) => node) ??
-    validateUniqueField(members, "store", ({ store }) => store) ??
-    validateUniqueField(members, "address", ({ address }) => address)
+    validateUniqueField(members, "node") ??
+    validateUniqueField(members, "store") ??
+    validateUniqueField(members, "address")
   );
 }
 
 /** Compares all pairs: every step of a change runs this, lists are short, and building a set would cost more. */
-function validateUniqueField(
-  members: readonly Member[],
-  field: string,
-  nameOf: (member: Member) => string,
-): string | undefined {
+function validateUniqueField(members: readonly Member[], field: "node" | "store" | "address"): string | undefined {
   for (let index = 0; index < members.length; index++) {
-    const name = nameOf(members[index] as Member);
+    const name = (members[index] as Member)[field];
     if (name === "") return `a member must not have an empty ${field}`;
     for (let other = 0; other < index; other++) {
-      if (nameOf(members[other] as Member) === name) return `two members have the same ${field}: ${name}`;
+      if ((members[other] as Member)[field] === name) return `two members have the same ${field}: ${name}`;
     }
   }
   return undefined;
@@ -243,8 +243,8 @@ function validateRoles(configuration: Configuration): string | undefined {
   const hasRoles = (members: readonly Member[]): boolean => members.some(({ role }) => role !== undefined);
   const isStable = configuration.kind === "stable";
   if (!hasRoles(decidersOf(configuration)) && (isStable || !hasRoles(configuration.new))) return undefined;
-  const level = levelOf(configuration);
-  if (level < rolesLevel) return `member roles require format level ${rolesLevel}, got ${level}`;
+  if (!supports(configuration, "roles"))
+    return `member roles require format level ${featureLevels.roles}, got ${levelOf(configuration)}`;
   if (isStable) return validateRoleLayout(configuration.members);
   return (
     validateRoleLayout(configuration.old) ?? validateRoleLayout(configuration.new) ?? validateRoleChanges(configuration)
@@ -265,9 +265,9 @@ function validateRoleChanges({ old, new: members }: Joint): string | undefined {
 
 function validateLineage(configuration: Configuration): string | undefined {
   const { epoch, since, joined } = configuration;
-  if (levelOf(configuration) < truncationLevel) {
+  if (!supports(configuration, "truncation")) {
     const isAbsent = since === undefined && joined === undefined;
-    return isAbsent ? undefined : `the fields since and joined require format level ${truncationLevel}`;
+    return isAbsent ? undefined : `the fields since and joined require format level ${featureLevels.truncation}`;
   }
   const isEpoch = (value = 0): boolean => Number.isSafeInteger(value) && value >= 1 && value <= epoch;
   if (!isEpoch(since)) return `since must be an epoch from 1 to ${epoch}, got ${since}`;
@@ -278,7 +278,8 @@ function validateLineage(configuration: Configuration): string | undefined {
 function validateSnapshotStores(configuration: Configuration): string | undefined {
   if (configuration.kind === "joint" || configuration.cut === undefined) return undefined;
   const { members, cut, level = 1 } = configuration;
-  if (level < snapshotLevel) return `a cut (backup snapshot) requires format level ${snapshotLevel}, got ${level}`;
+  if (!supports(configuration, "snapshots"))
+    return `a cut (backup snapshot) requires format level ${featureLevels.snapshots}, got ${level}`;
   const voters = votersIn(members);
   const isOfVoters = cut.every((store, index) => findMemberIn(voters, store) && cut.indexOf(store) === index);
   const isMajority = isOfVoters && isQuorum(majorityOfVoters(voters), cut);
@@ -292,13 +293,13 @@ export function assertValidConfiguration<C extends Configuration>(configuration:
   return configuration;
 }
 
-function stableSuccessorOf(
-  from: Configuration,
-  side: (joint: Joint) => readonly Member[],
-  id: ConfigurationId,
-): Stable {
+/** Returns the fields that make a configuration the successor of `from`. */
+function successorFields(from: Configuration, id: ConfigurationId, level = from.level) {
+  return { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(level) };
+}
+
+function stableSuccessorOf(from: Configuration, side: "old" | "new", id: ConfigurationId): Stable {
   assertValidConfiguration(from);
   assert(from.kind === "joint", "the configuration to commit or abort must be a joint configuration");
-  const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
-  return withLineage(from, { kind: "stable", ...common, members: side(from) });
+  return withLineage(from, { kind: "stable", ...successorFields(from, id), members: from[side] });
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from "@quorate/primitives";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { joiningMembersOf } from "./commit-rule.ts";
 import {
@@ -142,7 +143,7 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
   const healthyMs = isPaired && votersOf(configuration).every(isHealthy) ? before.healthyMs + elapsedMs : 0;
   const returns = healthyMs >= limits.returnAfterMaxMs ? 0 : before.returns;
   const state = { atMs: nowMs, silentMs, suspended, recipients, contactMs, healthyMs, returns };
-  const delayMs = Math.min(limits.returnAfterMs * 2 ** returns, limits.returnAfterMaxMs);
+  const delayMs = backoffMs(limits.returnAfterMs, returns, limits.returnAfterMaxMs);
   if (returning !== undefined && contactMs > 0 && contactMs >= delayMs) {
     return { state: { ...state, contactMs: 0, returns: returns + 1 }, action: { kind: "return", peer: returning } };
   }

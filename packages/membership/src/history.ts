@@ -9,7 +9,7 @@ import {
   sameMembers,
   withSoleVoter,
 } from "./configuration.ts";
-import { sameMembersLevel, truncationLevel } from "./level.ts";
+import { supports } from "./level.ts";
 import { canFailOver, votersIn } from "./roles.ts";
 
 /** The most recent chosen configurations that a node has adopted, oldest first, with consecutive epochs (R3). */
@@ -18,7 +18,7 @@ export type ConfigurationHistory = readonly ConfigurationEntry[];
 /** The default number of configurations that a store retains in its history (T4). */
 export const defaultRetainedEntries = 256;
 
-/** The result of {@link extendHistory}. */
+/** The result of {@link extendConfigurationHistory}. */
 export type HistoryUpdate =
   /** The entries were appended. After a jump, the history starts with the entry that was jumped to. */
   | { readonly kind: "extended"; readonly chain: ConfigurationHistory }
@@ -33,7 +33,7 @@ export type HistoryUpdate =
 
 /**
  * Appends entries to a configuration history, all or none: each must be a valid successor of the previous one (R3).
- * From {@link truncationLevel} on, an entry beyond a gap replaces the history, which is called a jump (T3). A different
+ * From format level 4 on, an entry beyond a gap replaces the history, which is called a jump (T3). A different
  * configuration at a retained epoch is `forked`; an entry that does not follow the last one is `unfit`.
  */
 export function extendConfigurationHistory(
@@ -66,7 +66,7 @@ export function extendConfigurationHistory(
 }
 
 function allowsJump({ configuration }: ConfigurationEntry): boolean {
-  return levelOf(configuration) >= truncationLevel;
+  return supports(configuration, "truncation");
 }
 
 /** Performs those checks of `isValidSuccessor` that do not need the intermediate configurations. */
@@ -117,7 +117,7 @@ export function isValidSuccessor(parent: Configuration, child: Configuration): b
   if (isFailover(parent, child)) return true;
   const level = levelOf(child);
   if (parent.kind === "stable" && child.kind === "stable") {
-    return level >= Math.max(sameMembersLevel, levelOf(parent)) && sameMembers(child.members, parent.members);
+    return supports(child, "sameMembers") && level >= levelOf(parent) && sameMembers(child.members, parent.members);
   }
   if (level !== levelOf(parent)) return false;
   if (parent.kind === "stable") return child.kind === "joint" && sameMembers(child.old, parent.members);

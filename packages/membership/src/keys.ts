@@ -10,6 +10,21 @@ export function compareByCodePoint(a: string, b: string): number {
   return codeUnitRank(a.charCodeAt(index)) - codeUnitRank(b.charCodeAt(index));
 }
 
+/** Whether a key is above an exclusive lower bound. An undefined bound is open. */
+export function isAbove(key: string, bound: string | undefined): boolean {
+  return bound === undefined || compareByCodePoint(key, bound) > 0;
+}
+
+/** Whether a key is at or below an inclusive upper bound. An undefined bound is open. */
+export function isWithin(key: string, bound: string | undefined): boolean {
+  return bound === undefined || key === bound || compareByCodePoint(key, bound) <= 0;
+}
+
+/** Whether the keys are strictly ascending and above `after`. */
+export function isAscending(keys: readonly string[], after: string | undefined): boolean {
+  return keys.every((key, index) => isAbove(key, index === 0 ? after : keys[index - 1]));
+}
+
 /** UTF-16 writes code points above U+FFFF as surrogates, which lie below U+E000; they belong last. */
 function codeUnitRank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit;

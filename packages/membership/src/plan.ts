@@ -1,6 +1,6 @@
 import type { ChangeRequest, ProbeResponse, ChangeRejection, Target } from "./change.ts";
 import { type Configuration, type Member, type NodeId, type Stable, levelOf, findMember } from "./configuration.ts";
-import { rolesLevel } from "./level.ts";
+import { featureLevels, supports } from "./level.ts";
 import { validateRoleLayout, roleFields, roleOf } from "./roles.ts";
 
 /** The plan for one requested member. */
@@ -25,6 +25,8 @@ export type Plan =
   | { readonly kind: "unchanged"; readonly entries: readonly PlanEntry[] }
   | { readonly kind: "change"; readonly entries: readonly PlanEntry[] };
 
+type Rejected = Extract<Plan, { readonly kind: "refused" }>;
+
 /** Validates a request and plans each requested member, without contacting any node. */
 export function planChange(current: Configuration, request: ChangeRequest): Plan {
   if (current.kind === "joint") {
@@ -41,15 +43,19 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
   const problem = validateTargets(request);
   if (problem !== undefined) return rejected("INVALID_ARGUMENT", problem);
   const targets = request.target.map((target) => withRole(current.members, target));
-  const refusal = checkRoles(current, targets, request.replace);
-  if (refusal !== undefined) return { kind: "refused", refusal };
+  const rejection = checkRoles(current, targets, request.replace);
+  if (rejection !== undefined) return rejection;
   const entries = targets.map((target) => planEntry(current.members, target, request.replace));
   return { kind: keepsAllMembers(current.members, entries) ? "unchanged" : "change", entries };
 }
 
 /** Returns whether a plan leaves all members as they are. It never does while a voter is suspended (R12). */
 export function keepsAllMembers(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
-  if (members.some(({ role }) => role === "suspended")) return false;
+  return listsSameMembers(members, entries) && !members.some(({ role }) => role === "suspended");
+}
+
+/** Returns whether a plan keeps the store and address of every member, and adds none. */
+export function listsSameMembers(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
   return entries.length === members.length && entries.every(({ kind }) => kind === "keep");
 }
 
@@ -60,17 +66,12 @@ function withRole(members: readonly Member[], { node, address, role }: Target): 
 }
 
 /** Checks the requested roles against the format level, the supported layouts and the existing stores (R12, W3). */
-function checkRoles(
-  current: Stable,
-  targets: readonly Target[],
-  replace: readonly NodeId[],
-): ChangeRejection | undefined {
+function checkRoles(current: Stable, targets: readonly Target[], replace: readonly NodeId[]): Rejected | undefined {
   const problem = validateRoleLayout(targets);
-  if (problem !== undefined) return { reason: "INVALID_ARGUMENT", detail: problem };
-  const level = levelOf(current);
-  if (level < rolesLevel && targets.some(({ role }) => role !== undefined)) {
-    const detail = `a witness requires format level ${rolesLevel}, but the cluster is at level ${level}; run \`quorate upgrade\` first`;
-    return { reason: "MEMBER_OUTDATED", detail };
+  if (problem !== undefined) return rejected("INVALID_ARGUMENT", problem);
+  if (!supports(current, "roles") && targets.some(({ role }) => role !== undefined)) {
+    const detail = `a witness requires format level ${featureLevels.roles}, but the cluster is at level ${levelOf(current)}; run \`quorate upgrade\` first`;
+    return rejected("MEMBER_OUTDATED", detail);
   }
   for (const { node, role } of targets) {
     const present = current.members.find((member) => member.node === node);
@@ -78,7 +79,7 @@ function checkRoles(
       continue;
     const [from, to] = [roleOf(present), role ?? "voter"];
     const detail = `${node} needs a new store to change its role from ${from} to ${to}; restart it with an empty data directory, and replace it with the role ${to}`;
-    return { reason: "INVALID_ARGUMENT", detail };
+    return rejected("INVALID_ARGUMENT", detail);
   }
   return undefined;
 }
@@ -91,14 +92,8 @@ export function validateProbeResponse(
     current,
     cluster,
     version,
-  }: {
-    readonly current: Configuration;
-    readonly cluster: string;
-    readonly version: number;
-  },
-):
-  | { readonly kind: "member"; readonly member: Member }
-  | { readonly kind: "refused"; readonly refusal: ChangeRejection } {
+  }: { readonly current: Configuration; readonly cluster: string; readonly version: number },
+): { readonly kind: "member"; readonly member: Member } | Rejected {
   const label = `${target.node} at ${target.address}`;
   if (response.cluster !== undefined && response.cluster !== cluster) {
     return rejected("CLUSTER_ID_MISMATCH", `${label} belongs to cluster ${response.cluster}, not ${cluster}`);
@@ -113,12 +108,8 @@ export function validateProbeResponse(
   if (known < levelOf(current)) {
     return rejected("MEMBER_OUTDATED", `${label} ${outdatedReleaseMessage(known, levelOf(current))}`);
   }
-  const member: Member = {
-    node: target.node,
-    store: response.store,
-    address: target.address,
-    ...roleFields(target.role),
-  };
+  const { node, address, role } = target;
+  const member: Member = { node, store: response.store, address, ...roleFields(role) };
   const owner = findMember(current, response.store);
   if (owner !== undefined) {
     if (present?.store === owner.store && !replaced && response.node === target.node) return { kind: "member", member };
@@ -182,6 +173,6 @@ function validateTargets({ target }: ChangeRequest): string | undefined {
   return undefined;
 }
 
-function rejected(reason: ChangeRejection["reason"], detail: string): { kind: "refused"; refusal: ChangeRejection } {
+function rejected(reason: ChangeRejection["reason"], detail: string): Rejected {
   return { kind: "refused", refusal: { reason, detail } };
 }

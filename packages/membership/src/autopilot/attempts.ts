@@ -1,3 +1,4 @@
+import { backoffMs } from "@quorate/primitives";
 import { type Configuration, type NodeId, findMember } from "../configuration.ts";
 import type { AutopilotAttempt, AutopilotView } from "./types.ts";
 
@@ -37,5 +38,5 @@ function remainingBackoffMs(attempts: AutopilotView["attempts"], firstMs: number
   const failures = attempts.length - 1 - attempts.findLastIndex(({ outcome }) => outcome !== "failed");
   const last = attempts.at(-1);
   if (last === undefined || failures === 0) return 0;
-  return Math.max(0, Math.min(backoffMsMax, firstMs * 2 ** (failures - 1)) - last.ageMs);
+  return Math.max(0, backoffMs(firstMs, failures - 1, backoffMsMax) - last.ageMs);
 }

@@ -104,7 +104,7 @@ describe("autopilot decisions", () => {
       "no-standby leaving -n2",
     ],
     ["replaces a dead voter before a leaving one", viewOf(broken, ["s1"], { leaving: stores("n1") }), "dead -n3 +s1"],
-    ["grows", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
+    ["adds a voter if the cluster is below the target size", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
     ["does not grow to an even number of voters", viewOf(["n1"], ["s1"]), "too-few-standbys grow +s1"],
     ["keeps voters that an operator added beyond the target", viewOf([...three, "n4"], []), "above-target"],
     [
@@ -182,7 +182,7 @@ describe("autopilot decisions", () => {
 describe("autopilot on randomly generated clusters", () => {
   const node = fc.record({
     zone: fc.constantFrom("a", "a", "b", "c", undefined),
-    silentMs: fc.constantFrom(undefined, undefined, undefined, undefined, 1_000, replaceAfterMs),
+    unreachableMs: fc.constantFrom(undefined, undefined, undefined, undefined, 1_000, replaceAfterMs),
   });
   const arbitraryNodes = (prefix: string, minLength: number, maxLength: number) =>
     fc

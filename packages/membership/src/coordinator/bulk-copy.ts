@@ -1,6 +1,6 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { copyKeysMax } from "./catch-up.ts";
-import type { ChangeEvent, Copies, Effect } from "../change.ts";
+import type { EventOf, Copies, Effect } from "../change.ts";
 import {
   type CopyBatch,
   type ChangeState,
@@ -8,10 +8,12 @@ import {
   type InJoint,
   beginCommitting,
   requiredCopyTargets,
+  addProgress,
 } from "./change-state.ts";
 import { type Joint, type Member, findMember, storesIn } from "../configuration.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
 import { isValidScanPage, mergeScanPages } from "./merge.ts";
+import { lastResponseTimeMs } from "./failure-detector.ts";
 
 /** The maximum number of batches in flight. Those that arrive during a sync are committed together. */
 const batchesMax = 4;
@@ -41,10 +43,7 @@ export function beginBulkCopy({ nowMs }: ChangeState, stage: InJoint): InJoint {
 }
 
 /** Handles a page, an acknowledgement or a finished round. Events for other ranges and batches are ignored (R5). */
-export function stepBulkCopy(
-  stage: InJoint,
-  event: ChangeEvent & { readonly kind: "scanned" | "filled" | "copied" },
-): InJoint {
+export function stepBulkCopy(stage: InJoint, event: EventOf<"scanned" | "filled" | "copied">): InJoint {
   const { task } = stage;
   if (task.kind !== "fill") return stage;
   switch (event.kind) {
@@ -78,19 +77,15 @@ export function bulkCopyEffects(state: ChangeState, stage: InJoint, task: BulkCo
   const effects: Effect[] = [];
   for (const batch of task.batches) effects.push(...fillEffects(state, stage, batch));
   if (task.rounds.size > 0) {
-    effects.push({
-      kind: "copy",
-      epoch,
-      keys: takeFirst(task.rounds, copyKeysMax),
-      holders: requiredCopyTargets(state, stage),
-    });
+    const keys = [...task.rounds].slice(0, copyKeysMax);
+    effects.push({ kind: "copy", epoch, keys, holders: requiredCopyTargets(state, stage) });
   }
   if (task.pages !== undefined) effects.push(...scanEffects(state, stage, task));
   else if (!task.isScanned && canScanMore(task)) effects.push({ kind: "wake", atMs: task.notBeforeMs });
   return effects;
 }
 
-function handleScanned(stage: InJoint, task: BulkCopy, event: ChangeEvent & { readonly kind: "scanned" }): InJoint {
+function handleScanned(stage: InJoint, task: BulkCopy, event: EventOf<"scanned">): InJoint {
   const { store, after, page } = event;
   const { old, epoch } = stage.link.configuration;
   if (task.pages === undefined || after !== task.cursor || !storesIn(votersIn(old)).includes(store)) return stage;
@@ -205,7 +200,7 @@ function batchRecipients(state: ChangeState, stage: InJoint, batch: CopyBatch): 
   const kept = new Set(storesIn(votersIn(stage.link.configuration.old)));
   const ageMs = nowMs - batch.sinceMs;
   const isSpare = (store: StoreId) => kept.has(store) && batch.lacking.get(store) === batch.copies;
-  const isAlive = (store: StoreId) => nowMs - (stage.heardMs.get(store) ?? stage.sinceMs) < limits.graceMs;
+  const isAlive = (store: StoreId) => nowMs - lastResponseTimeMs(stage, store) < limits.graceMs;
   const required = new Set(storesIn(requiredCopyTargets(state, stage)));
   const selected = members.filter(({ store }) => batch.lacking.has(store) && !isSpare(store));
   const responsive = selected.filter(({ store }) => isAlive(store));
@@ -255,23 +250,4 @@ function selectStoresToScan({ self }: ChangeState, { link }: InJoint, task: Bulk
 
 function canScanMore({ batches, rounds }: BulkCopy): boolean {
   return batches.length < batchesMax && rounds.size < roundsMax;
-}
-
-function addProgress<Stage extends InJoint>(stage: Stage, keys: number, bytes: number): Stage {
-  const keysDone = stage.keysDone + keys;
-  return {
-    ...stage,
-    keysDone,
-    keysTotal: Math.max(stage.keysTotal, keysDone),
-    bytesDone: stage.bytesDone + bytes,
-  };
-}
-
-function takeFirst<Item>(items: Iterable<Item>, max: number): Item[] {
-  const first: Item[] = [];
-  for (const item of items) {
-    if (first.length === max) break;
-    first.push(item);
-  }
-  return first;
 }

@@ -1,8 +1,8 @@
 import { isQuorum } from "@quorate/synod";
-import type { ChangeEvent, Effect, Page } from "../change.ts";
-import { type ChangeState, type InJoint, type JointTask, beginCommitting } from "./change-state.ts";
-import { type Joint, type Member, findMember, storesIn } from "../configuration.ts";
-import { compareByCodePoint } from "../keys.ts";
+import type { EventOf, Effect, Page } from "../change.ts";
+import { type ChangeState, type InJoint, type JointTask, beginCommitting, addProgress } from "./change-state.ts";
+import { type Joint, type Member, findMember, storesIn, membersNotIn } from "../configuration.ts";
+import { compareByCodePoint, isAscending, isWithin } from "../keys.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
 
 /** The maximum number of keys in one `copy` effect. */
@@ -17,7 +17,7 @@ export function beginCatchUp(stage: InJoint): InJoint {
 }
 
 /** Handles a page or a copied key. Events for other ranges and stores are ignored (R5). */
-export function stepCatchUp(stage: InJoint, event: ChangeEvent & { readonly kind: "paged" | "copied" }): InJoint {
+export function stepCatchUp(stage: InJoint, event: EventOf<"paged" | "copied">): InJoint {
   const { task } = stage;
   if (event.kind === "paged") {
     if (task.kind !== "list" || event.after !== task.cursor || task.pages.has(event.store)) return stage;
@@ -40,9 +40,7 @@ export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
     return listed ? { ...stage, task: mergeKeyPages(task) } : stage;
   }
   if (task.kind !== "copy" || task.copying.size > 0) return stage;
-  const keysDone = stage.keysDone + task.batch;
-  const keysTotal = Math.max(stage.keysTotal, keysDone);
-  return { ...stage, keysDone, keysTotal, task: taskAfterBatch(state, task) };
+  return { ...addProgress(stage, task.batch, 0), task: taskAfterBatch(state, task) };
 }
 
 /** Returns the page requests to the old voters, or the identity rounds for the listed keys. */
@@ -53,17 +51,11 @@ export function catchUpEffects(
 ): readonly Effect[] {
   const { epoch } = configuration;
   if (task.kind === "copy") return [{ kind: "copy", epoch, keys: [...task.copying], holders }];
-  return votersIn(configuration.old)
-    .filter(({ store }) => !task.pages.has(store))
-    .map(
-      (member): Effect => ({
-        kind: "list",
-        epoch,
-        // A member whose address is changing is already at its new address.
-        member: findMember(configuration, member.store) ?? member,
-        after: task.cursor,
-      }),
-    );
+  return membersNotIn(votersIn(configuration.old), task.pages).map((old): Effect => {
+    // A member whose address is changing is already at its new address.
+    const member = findMember(configuration, old.store) ?? old;
+    return { kind: "list", epoch, member, after: task.cursor };
+  });
 }
 
 /**
@@ -74,7 +66,7 @@ function mergeKeyPages({ cursor, pages }: Listing): JointTask {
   const ends = [...pages.values()].flatMap(({ keys, last }) => (last ? [] : keys.slice(-1)));
   const bound = ends.toSorted(compareByCodePoint)[0];
   const named = new Set([...pages.values()].flatMap(({ keys }) => keys));
-  const keys = [...named].filter((key) => bound === undefined || compareByCodePoint(key, bound) <= 0);
+  const keys = [...named].filter((key) => isWithin(key, bound));
   return startNextBatch({
     kind: "copy",
     cursor,
@@ -102,7 +94,5 @@ function startListing(cursor: string | undefined): Listing {
 /** Validates a page: its keys must be sorted and above the cursor, and only the last page may be empty. */
 function isValidPage({ keys, last, total }: Page, cursor: string | undefined): boolean {
   if (!Number.isSafeInteger(total) || total < 0) return false;
-  const isAbove = (key: string, below: string | undefined): boolean =>
-    below === undefined || compareByCodePoint(key, below) > 0;
-  return (last || keys.length > 0) && keys.every((key, index) => isAbove(key, index === 0 ? cursor : keys[index - 1]));
+  return (last || keys.length > 0) && isAscending(keys, cursor);
 }

@@ -2,7 +2,7 @@ import { type StoreId, assert } from "@quorate/synod";
 import { isValidSuccessor } from "../history.ts";
 import type { ChangeStage, ChangeState, InJoint, JointTask } from "./change-state.ts";
 import { type Configuration, assertValidConfiguration, findMember } from "../configuration.ts";
-import { compareByCodePoint } from "../keys.ts";
+import { isAbove } from "../keys.ts";
 import { checkUpgrading } from "./upgrading.ts";
 
 /** Throws if a change violates an invariant, or if `after` is not a valid successor of `before`. Runs at every step. */
@@ -55,25 +55,14 @@ function checkCatchUp(before: InJoint, after: InJoint): void {
   assert(before.link === after.link, "a membership change must keep the same joint configuration");
   const commits = after.task.kind === "commit" && before.task.kind !== "commit";
   assert(!commits || isComplete(before.task), "catch-up must be complete before the commit (rule R9)");
-  const from = rangeOf(before.task);
-  const to = rangeOf(after.task);
-  if (from === undefined || to === undefined) return;
-  assert(!isBelow(to.cursor, from.cursor), "the catch-up cursor must not move backwards (rule R5)");
+  if (!("cursor" in before.task && "cursor" in after.task)) return;
+  const movesBack = before.task.cursor !== undefined && isAbove(before.task.cursor, after.task.cursor);
+  assert(!movesBack, "the catch-up cursor must not move backwards (rule R5)");
 }
 
 function isComplete(task: JointTask): boolean {
   if (task.kind === "fill") return task.isScanned && task.batches.length === 0 && task.rounds.size === 0;
   return task.kind === "copy" && task.bound === undefined && task.waiting.length === 0 && task.copying.size === 0;
-}
-
-/** Returns the start of the key range that is being caught up, if any. */
-function rangeOf(task: JointTask): { readonly cursor: string | undefined } | undefined {
-  return task.kind === "list" || task.kind === "copy" || task.kind === "fill" ? { cursor: task.cursor } : undefined;
-}
-
-/** Whether one cursor is below another; undefined is the lowest. */
-function isBelow(a: string | undefined, b: string | undefined): boolean {
-  return b !== undefined && (a === undefined || compareByCodePoint(a, b) < 0);
 }
 
 function assertAllMembers(configuration: Configuration, stores: Iterable<StoreId>, what: string): void {

@@ -18,6 +18,7 @@ import {
   type NodeId,
   type Stable,
   storesIn,
+  membersNotIn,
 } from "../configuration.ts";
 import { type PlanEntry, namesOf } from "../plan.ts";
 import { votersIn } from "../roles.ts";
@@ -326,13 +327,10 @@ export function progressOf({ stage }: ChangeState): Progress {
       return makeProgress("PROBING", stage.current.configuration.epoch, namesOf(stage.entries), zeroCounters);
     case "entering":
       return makeProgress("JOINT", stage.joint.epoch, nodeNamesOf(stage.joint.new), zeroCounters);
-    case "joint":
-      return makeProgress(
-        jointPhases[stage.task.kind],
-        stage.link.configuration.epoch,
-        nodeNamesOf(stage.link.configuration.new),
-        stage,
-      );
+    case "joint": {
+      const { configuration } = stage.link;
+      return makeProgress(jointPhases[stage.task.kind], configuration.epoch, nodeNamesOf(configuration.new), stage);
+    }
     case "leaving":
       return makeProgress("ADOPTING", stage.link.configuration.epoch, nodeNamesOf(stage.joint.new), stage);
     case "upgrading": {
@@ -360,15 +358,15 @@ export function requiredCopyTargets({ allowDegraded }: ChangeState, { link }: In
   return allowDegraded ? [] : votersIn(joiningMembersOf(link.configuration));
 }
 
-/** Returns the final stage of a change. */
-export function finishedStage(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
-  return { kind: "finished", result, progress, farewell };
+/** Returns the stage with more keys and bytes counted as done. */
+export function addProgress(stage: InJoint, keys: number, bytes: number): InJoint {
+  const keysDone = stage.keysDone + keys;
+  return { ...stage, keysDone, keysTotal: Math.max(stage.keysTotal, keysDone), bytesDone: stage.bytesDone + bytes };
 }
 
 /** The members of the joint configuration that its successor leaves out. */
 export function leavingMembersOf({ joint, link }: Leaving): readonly Member[] {
-  const staying = new Set(storesIn(link.configuration.members));
-  return [...joint.old, ...joint.new].filter(({ store }) => !staying.has(store));
+  return membersNotIn([...joint.old, ...joint.new], new Set(storesIn(link.configuration.members)));
 }
 
 const jointSteps = {

@@ -1,3 +1,4 @@
+import { backoffMs } from "@quorate/primitives";
 import { type StoreId, assert } from "@quorate/synod";
 import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, Progress } from "../change.ts";
@@ -9,26 +10,20 @@ import {
   type JointEntry,
   type StableEntry,
   inFlightBatchNumbers,
-  finishedStage,
   zeroCounters,
   progressOf,
 } from "./change-state.ts";
-import {
-  type Configuration,
-  type ConfigurationEntry,
-  assertValidConfiguration,
-  levelOf,
-  membersOf,
-} from "../configuration.ts";
+import { type ConfigurationEntry, assertValidConfiguration, levelOf, membersOf } from "../configuration.ts";
 import { advanceEntering, enteringEffects, stepEntering } from "./entering.ts";
 import { advanceJoint, beginJoint, jointEffects, stepJoint } from "./in-joint.ts";
 import { advanceLeaving, leavingEffects, stepLeaving } from "./leaving.ts";
 import { newestLevel } from "../level.ts";
 import { discountCoordinatorPause } from "./failure-detector.ts";
-import { type PlanEntry, planChange } from "../plan.ts";
+import { planChange, listsSameMembers } from "../plan.ts";
 import { suspendedIn } from "../roles.ts";
 import { advanceProbing, probingEffects, stepProbing } from "./probing.ts";
 import { advanceUpgrading, beginUpgrading, stepUpgrading, upgradingEffects } from "./upgrading.ts";
+import { finishedStage } from "./outcome.ts";
 
 /** The result of one step of the coordinator. */
 export interface ChangeStep {
@@ -87,36 +82,35 @@ export interface ResumeChange extends CoordinatorOptions {
  * requested, success is still reported only after a majority confirms that it has adopted the configuration (R11).
  */
 export function beginChange(options: BeginChange): ChangeStep {
+  return startCoordinator(options, firstStageOf(options));
+}
+
+function firstStageOf(options: BeginChange): ChangeStage {
   const { current: link, request, cluster, version, now } = options;
-  const { configuration } = assertValidEntry(link);
+  const configuration = assertValidConfiguration(link.configuration);
   const plan = planChange(configuration, request);
   const target = request.target.map(({ node }) => node);
   const progress: Progress = { phase: "PROBING", epoch: configuration.epoch, ...zeroCounters, target };
-  if (plan.kind === "refused") {
-    return startCoordinator(options, finishedStage({ kind: "refused", refusal: plan.refusal }, progress));
-  }
+  if (plan.kind === "refused") return finishedStage(plan, progress);
   // An upgrade keeps every role. Any other request for the same members restores a suspended voter (R12).
-  const onlyUpgrades = request.upgrade === true && listsCurrentMembers(configuration, plan.entries);
+  const onlyUpgrades = request.upgrade === true && listsSameMembers(membersOf(configuration), plan.entries);
   if (onlyUpgrades && levelOf(configuration) >= newestLevel && suspendedIn(configuration) !== undefined) {
-    return startCoordinator(options, finishedStage({ kind: "done", link }, { ...progress, phase: "DONE" }));
+    return finishedStage({ kind: "done", link }, progress);
   }
   const isUnchanged = plan.kind === "unchanged";
   if (request.upgrade === true && configuration.kind === "stable" && levelOf(configuration) < newestLevel) {
     if (onlyUpgrades) {
       const current: StableEntry = { configuration, ballot: link.ballot };
-      return startCoordinator(options, beginUpgrading(options, current, request.dryRun));
+      return beginUpgrading(options, current, request.dryRun);
     }
     const detail = "the format level and the members cannot change in the same request; change one, then the other";
-    return startCoordinator(
-      options,
-      finishedStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress),
-    );
+    return finishedStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress);
   }
   if ((isUnchanged && request.dryRun) || configuration.kind !== "stable") {
-    return startCoordinator(options, finishedStage({ kind: "done", link }, { ...progress, phase: "DONE" }));
+    return finishedStage({ kind: "done", link }, progress);
   }
   const current: StableEntry = { configuration, ballot: link.ballot };
-  return startCoordinator(options, {
+  return {
     kind: "probing",
     current,
     entries: plan.entries,
@@ -128,16 +122,12 @@ export function beginChange(options: BeginChange): ChangeStep {
     reached: new Set(),
     full: new Set(),
     silences: new Map(),
-  });
-}
-
-function listsCurrentMembers(configuration: Configuration, entries: readonly PlanEntry[]): boolean {
-  return entries.length === membersOf(configuration).length && entries.every(({ kind }) => kind === "keep");
+  };
 }
 
 /** Takes over a change that another coordinator left in a joint configuration, to finish or abort it (R9). */
 export function resumeChange(options: ResumeChange): ChangeStep {
-  const { configuration } = assertValidEntry(options.joint);
+  const configuration = assertValidConfiguration(options.joint.configuration);
   assert(configuration.kind === "joint", "only a change in a joint configuration can be resumed");
   const link: JointEntry = { configuration, ballot: options.joint.ballot };
   const abort = options.abort ? "on request" : undefined;
@@ -250,7 +240,7 @@ function emitEffects(state: ChangeState): ChangeStep {
 function retryIntervalMs(state: ChangeState, effect: Effect, last: RetryState | undefined): number {
   const { retryMs, reachMs } = state.limits;
   if (effect.kind !== "fill") return retryMs;
-  if (last !== undefined) return Math.min(2 * last.pauseMs, Math.max(retryMs, reachMs));
+  if (last !== undefined) return backoffMs(last.pauseMs, 1, Math.max(retryMs, reachMs));
   const pausesMs = inFlightBatchNumbers(state).map(
     (batch) => state.asked.get(fillEffectKey(effect.member.store, batch))?.pauseMs,
   );
@@ -339,9 +329,4 @@ function sameProgress(a: Progress | undefined, b: Progress): boolean {
     a.bytesDone === b.bytesDone &&
     a.keysTotal === b.keysTotal
   );
-}
-
-function assertValidEntry(link: ConfigurationEntry): ConfigurationEntry {
-  assertValidConfiguration(link.configuration);
-  return link;
 }

@@ -1,8 +1,9 @@
-import type { ChangeEvent, ChangeResult, Effect, ChangeRejection } from "../change.ts";
-import { type ChangeStage, type ChangeState, type Entering, finishedStage, progressOf } from "./change-state.ts";
+import type { ChangeEvent, Effect } from "../change.ts";
+import type { ChangeStage, ChangeState, Entering } from "./change-state.ts";
 import { type ConfigurationEntry, validateConfiguration } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
+import { concurrentChangeRejection, finishChange, finishOvertaken, rejectChange } from "./outcome.ts";
 
 /** Handles one event while the joint configuration is being proposed. */
 export function stepEntering(state: ChangeState, stage: Entering, event: ChangeEvent): ChangeStage {
@@ -57,30 +58,6 @@ function handleDecided(
   if (successor !== undefined) return beginLeaving(joint, successor, "by another coordinator");
   // If the members have not changed since `current`, no joint configuration was chosen, however many epochs have passed.
   const hasSameMembers = configuration.since !== undefined && configuration.since <= current.configuration.epoch;
-  if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) {
-    return finishChange(state, {
-      kind: "unknown",
-      detail: `the cluster has already advanced to epoch ${configuration.epoch}`,
-    });
-  }
+  if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) return finishOvertaken(state, configuration);
   return rejectChange(state, concurrentChangeRejection(configuration));
-}
-
-/** Returns the rejection for a change that lost to a concurrent one. */
-export function concurrentChangeRejection(configuration: ConfigurationEntry["configuration"]): ChangeRejection {
-  if (configuration.kind === "joint") {
-    const target = configuration.new.map(({ node }) => node).join(", ");
-    const detail = `a concurrent membership change to ${target} started first, at epoch ${configuration.epoch}`;
-    return { reason: "RECONFIG_IN_PROGRESS", detail };
-  }
-  const detail = `a concurrent configuration change was committed first; the current epoch is ${configuration.epoch}`;
-  return { reason: "EPOCH_MISMATCH", detail };
-}
-
-function rejectChange(state: ChangeState, refusal: ChangeRejection): ChangeStage {
-  return finishChange(state, { kind: "refused", refusal });
-}
-
-function finishChange(state: ChangeState, result: ChangeResult): ChangeStage {
-  return finishedStage(result, progressOf(state));
 }

@@ -3,6 +3,7 @@ import { type ChangeStage, type ChangeState, type InJoint, requiredCopyTargets }
 import { membersBlockingCommit, joiningMembersOf } from "../commit-rule.ts";
 import { type Member, findMember, storesIn } from "../configuration.ts";
 import { votersIn } from "../roles.ts";
+import { formatNodes } from "./outcome.ts";
 
 /** A new member that responds but stores no copies for this many times `reachMs` is considered stuck. */
 const stalledPeriods = 6;
@@ -42,11 +43,11 @@ export function findAbortReason(state: ChangeState, stage: InJoint): string | un
     state.nowMs - Math.min(majorityResponseTimeMs(stage, members), majorityResponseTimeMs(stage, votersIn(members)));
   const unresponsive = members.filter(({ store }) => state.nowMs - lastResponseTimeMs(stage, store) >= reachMs);
   if (unresponsiveMs >= reachMs) {
-    return `because no majority of the new members answered for ${unresponsiveMs} ms; unreachable: ${formatMembers(unresponsive)}`;
+    return `because no majority of the new members answered for ${unresponsiveMs} ms; unreachable: ${formatNodes(unresponsive)}`;
   }
   const required = state.allowDegraded ? [] : joiningMembersOf(stage.link.configuration);
   const lost = required.filter((member) => unresponsive.includes(member));
-  if (lost.length > 0) return `because ${formatMembers(lost)} did not answer for ${reachMs} ms`;
+  if (lost.length > 0) return `because ${formatNodes(lost)} did not answer for ${reachMs} ms`;
   return detectStalledCopy(state, stage, requiredCopyTargets(state, stage)) ?? detectLostFaultTolerance(state, stage);
 }
 
@@ -62,7 +63,7 @@ function detectStalledCopy(
   const without = required.filter(({ store }) => late?.holders.has(store) === false);
   return without.length === 0
     ? undefined
-    : `because ${formatMembers(without)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
+    : `because ${formatNodes(without)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
 }
 
 /** The reason to abort if members that the commit needs have not answered for `reachMs`. */
@@ -72,15 +73,11 @@ function detectLostFaultTolerance(state: ChangeState, stage: InJoint): string | 
   const missing = awaitedMembers(state, stage);
   return missing.length === 0
     ? undefined
-    : `because ${formatMembers(missing)} did not answer, and ${noFaultToleranceMessage}`;
+    : `because ${formatNodes(missing)} did not answer, and ${noFaultToleranceMessage}`;
 }
 
 /** Describes the condition that requires `allowDegraded` (R31). */
 export const noFaultToleranceMessage = "after the change, one more failure would cost the cluster its quorum";
-
-function formatMembers(members: readonly Member[]): string {
-  return members.map(({ node, address }) => `${node} at ${address}`).join(", ");
-}
 
 /** Returns the latest time since which a majority of `members` has responded. */
 function majorityResponseTimeMs(stage: InJoint, members: readonly Member[]): number {
@@ -89,6 +86,7 @@ function majorityResponseTimeMs(stage: InJoint, members: readonly Member[]): num
   return times[majority(stores.length) - 1] ?? stage.sinceMs;
 }
 
-function lastResponseTimeMs({ heardMs, sinceMs }: InJoint, store: StoreId): number {
+/** Returns when a store last responded or, if it has not, when the stage began. */
+export function lastResponseTimeMs({ heardMs, sinceMs }: InJoint, store: StoreId): number {
   return heardMs.get(store) ?? sinceMs;
 }

@@ -1,13 +1,12 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { advanceCatchUp, beginCatchUp, catchUpEffects, stepCatchUp } from "./catch-up.ts";
-import type { ChangeEvent, Effect } from "../change.ts";
+import type { ChangeEvent, EventOf, Effect } from "../change.ts";
 import {
   type ChangeStage,
   type ChangeState,
   type InJoint,
   type JointEntry,
   type JointTask,
-  finishedStage,
   jointPhases,
   zeroCounters,
   requiredCopyTargets,
@@ -24,6 +23,7 @@ import {
 } from "../configuration.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
 import { awaitedMembers, recordResponse, findAbortReason } from "./failure-detector.ts";
+import { finishOvertaken } from "./outcome.ts";
 
 /** Enters the joint stage. Once the joint configuration is chosen, only a successor can end the change. */
 export function beginJoint(nowMs: number, link: JointEntry, task: JointTask): InJoint {
@@ -130,10 +130,7 @@ function handleDecided(state: ChangeState, stage: InJoint, link: ConfigurationEn
     const reason = successor.configuration.id === state.ids.aborted ? abortReason(stage.task) : undefined;
     return beginLeaving(configuration, successor, reason ?? "by another coordinator", stage);
   }
-  if (link.configuration.epoch > configuration.epoch + 1) {
-    const detail = `the cluster has already advanced to epoch ${link.configuration.epoch}`;
-    return finishedStage({ kind: "unknown", detail }, progressOf(state));
-  }
+  if (link.configuration.epoch > configuration.epoch + 1) return finishOvertaken(state, link.configuration);
   if (stage.task.kind !== "consult" || link.configuration.id !== configuration.id) return stage;
   const { abort } = stage.task;
   return { ...stage, task: abort === undefined ? { kind: "adopt" } : { kind: "abort", reason: abort } };
@@ -152,10 +149,7 @@ function handleAdopted(stage: InJoint, store: StoreId, epoch: number): InJoint {
 /**
  * For the commit, a member counts as healthy only if it answers a heartbeat sent after the catch-up completed (R31).
  */
-function handleHeartbeatResponse(
-  stage: InJoint,
-  { store, phase }: ChangeEvent & { readonly kind: "reached" },
-): InJoint {
+function handleHeartbeatResponse(stage: InJoint, { store, phase }: EventOf<"reached">): InJoint {
   const { task } = stage;
   if (task.kind !== "commit" || (phase !== undefined && phase !== jointPhases.commit)) return stage;
   return { ...stage, task: { ...task, answered: new Set(task.answered).add(store) } };

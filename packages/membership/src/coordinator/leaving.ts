@@ -7,13 +7,21 @@ import {
   type ChangeState,
   type Leaving,
   type StableEntry,
-  finishedStage,
   leavingMembersOf,
   zeroCounters,
   progressOf,
 } from "./change-state.ts";
-import { type Joint, type ConfigurationEntry, findMember, membersOf, storesIn } from "../configuration.ts";
+import {
+  type Joint,
+  type ConfigurationEntry,
+  findMember,
+  membersOf,
+  storesIn,
+  type Member,
+  membersNotIn,
+} from "../configuration.ts";
 import { canFailOver, majorityOfVoters, votersIn } from "../roles.ts";
+import { finishAdopted, finishedStage } from "./outcome.ts";
 
 /** Returns the entry if it commits or aborts this joint configuration. */
 export function successorOf(joint: Joint, { configuration, ballot }: ConfigurationEntry): StableEntry | undefined {
@@ -52,14 +60,11 @@ export function beginLeaving(
 export function stepLeaving(stage: Leaving, event: ChangeEvent): Leaving {
   if (event.kind !== "installed" && event.kind !== "adopted") return stage;
   if (findMember(stage.joint, event.store) === undefined) return stage;
-  if (event.kind === "installed") return { ...stage, installed: new Set(stage.installed).add(event.store) };
+  const installed = new Set(stage.installed).add(event.store);
+  if (event.kind === "installed") return { ...stage, installed };
   if (event.epoch < stage.link.configuration.epoch) return stage;
   // Adoption writes the register too, in the same batch (R3).
-  return {
-    ...stage,
-    installed: new Set(stage.installed).add(event.store),
-    adopted: new Set(stage.adopted).add(event.store),
-  };
+  return { ...stage, installed, adopted: new Set(stage.adopted).add(event.store) };
 }
 
 /**
@@ -80,7 +85,7 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
     }
     case "retire": {
       const isNotified = otherLeavingMembers(state, stage).every(({ store }) => stage.adopted.has(store));
-      return isNotified || isGracePeriodOver(state, stage.sinceMs ?? state.nowMs) ? finishChange(state, stage) : stage;
+      return isNotified || isGracePeriodOver(state, stage.sinceMs ?? state.nowMs) ? finishLeaving(state, stage) : stage;
     }
   }
 }
@@ -88,41 +93,35 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
 /** Returns the current step's effects for the members that have not answered. */
 export function leavingEffects(state: ChangeState, stage: Leaving): readonly Effect[] {
   const { link } = stage;
-  const adopt = (member: (typeof link.configuration.members)[number]): Effect => ({ kind: "adopt", link, member });
+  const adopt = (member: Member): Effect => ({ kind: "adopt", link, member });
   switch (stage.step) {
     case "install": {
       const progress = progressOf(state);
-      const installs = link.configuration.members
-        .filter(({ store }) => !stage.installed.has(store))
-        .map((member): Effect => ({ kind: "install", link, member }));
+      const installs = membersNotIn(link.configuration.members, stage.installed).map(
+        (member): Effect => ({ kind: "install", link, member }),
+      );
       // The heartbeats keep other members from taking over the change.
       return [...installs, ...membersOf(stage.joint).map((member): Effect => ({ kind: "announce", member, progress }))];
     }
     case "adopt":
-      return link.configuration.members.filter(({ store }) => !stage.adopted.has(store)).map(adopt);
+      return membersNotIn(link.configuration.members, stage.adopted).map(adopt);
     case "retire":
-      return otherLeavingMembers(state, stage)
-        .filter(({ store }) => !stage.adopted.has(store))
-        .map(adopt);
+      return membersNotIn(otherLeavingMembers(state, stage), stage.adopted).map(adopt);
   }
 }
 
-function otherLeavingMembers({ self }: ChangeState, stage: Leaving): ReturnType<typeof leavingMembersOf> {
+function otherLeavingMembers({ self }: ChangeState, stage: Leaving): readonly Member[] {
   return leavingMembersOf(stage).filter(({ store }) => store !== self);
 }
 
-function finishChange(state: ChangeState, stage: Leaving): ChangeStage {
+function finishLeaving(state: ChangeState, stage: Leaving): ChangeStage {
   const { link, aborted } = stage;
   const own = leavingMembersOf(stage).find(({ store }) => store === state.self);
   const farewell: Effect | undefined = own && { kind: "adopt", link, member: own };
-  const progress = progressOf(state);
-  if (aborted === undefined) {
-    const late = link.configuration.members.filter(({ store }) => !stage.adopted.has(store));
-    const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
-    return finishedStage({ kind: "done", link }, { ...progress, ...silent, phase: "DONE" }, farewell);
-  }
+  const late = membersNotIn(link.configuration.members, stage.adopted);
+  if (aborted === undefined) return finishAdopted(state, link, late, farewell);
   const detail = `the membership change was aborted ${aborted}; the cluster keeps its previous members`;
-  return finishedStage({ kind: "aborted", link, detail }, { ...progress, phase: "ABORTED" }, farewell);
+  return finishedStage({ kind: "aborted", link, detail }, { ...progressOf(state), phase: "ABORTED" }, farewell);
 }
 
 /**

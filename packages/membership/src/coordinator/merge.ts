@@ -1,6 +1,6 @@
 import { type Ballot, type StoreId, compareBallots, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Copies, ScanPage } from "../change.ts";
-import { compareByCodePoint } from "../keys.ts";
+import { compareByCodePoint, isAbove, isAscending, isWithin } from "../keys.ts";
 
 /** The merged pages of a majority of the old members, up to the lowest end of any page (R5). */
 export interface MergedRange {
@@ -70,13 +70,9 @@ export function isValidScanPage(page: ScanPage, after: string | undefined, epoch
   const { keys, ballots, values, end, total } = page;
   const hasMatchingLengths = ballots.length === keys.length && (values === undefined || values.length === keys.length);
   if (!hasMatchingLengths || !Number.isSafeInteger(total) || total < 0) return false;
-  let below = after;
-  for (const key of keys) {
-    if (!isAbove(key, below)) return false;
-    below = key;
-  }
+  if (!isAscending(keys, after)) return false;
   // A page that makes no progress would be requested forever.
-  if (end !== undefined && !(keys.length === 0 ? isAbove(end, after) : isWithin(below ?? "", end))) return false;
+  if (end !== undefined && !(keys.length === 0 ? isAbove(end, after) : isWithin(keys.at(-1) ?? "", end))) return false;
   return ballots.every((ballot) => ballot.epoch > 0 && ballot.epoch <= epoch);
 }
 
@@ -114,14 +110,6 @@ function highestAccepted(
     if (order > 0 || (order === 0 && value === undefined)) value = page.values?.[at];
   }
   return { ballot, value };
-}
-
-function isWithin(key: string, bound: string | undefined): boolean {
-  return bound === undefined || key === bound || compareByCodePoint(key, bound) <= 0;
-}
-
-function isAbove(key: string, below: string | undefined): boolean {
-  return below === undefined || compareByCodePoint(key, below) > 0;
 }
 
 function emptyColumns(): Columns {

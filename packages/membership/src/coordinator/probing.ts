@@ -1,17 +1,17 @@
 import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
-import type { ChangeEvent, ChangeResult, Effect, ChangeRejection } from "../change.ts";
-import { type ChangeStage, type ChangeState, type Probing, finishedStage, progressOf } from "./change-state.ts";
+import type { Target, ChangeEvent, EventOf, Effect, ChangeRejection } from "../change.ts";
+import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./change-state.ts";
 import {
   type HeartbeatResponses,
   type MemberSets,
   missingForFaultTolerance,
   joiningMembersOf,
 } from "../commit-rule.ts";
-import { type Member, enterJoint, validateMembers, storesIn } from "../configuration.ts";
+import { type Member, enterJoint, validateMembers, storesIn, membersNotIn } from "../configuration.ts";
 import { noFaultToleranceMessage } from "./failure-detector.ts";
 import { validateProbeResponse, keepsAllMembers } from "../plan.ts";
 import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
-import { concurrentChangeRejection } from "./entering.ts";
+import { concurrentChangeRejection, finishChange, formatNodes, rejectChange } from "./outcome.ts";
 
 /** Handles one event in the probing stage. */
 export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
@@ -64,21 +64,15 @@ export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage 
 
 /** Returns the probes for targets that have not responded, and the heartbeats for current members. */
 export function probingEffects(state: ChangeState, stage: Probing): readonly Effect[] {
-  const probes = stage.entries.flatMap((entry): readonly Effect[] =>
-    entry.kind === "probe" && !stage.joining.has(entry.target.address) ? [{ kind: "probe", target: entry.target }] : [],
-  );
+  const probes = unansweredTargets(stage).map((target): Effect => ({ kind: "probe", target }));
   const progress = progressOf(state);
-  const announcements = stage.current.configuration.members
-    .filter(({ store }) => !stage.reached.has(store))
-    .map((member): Effect => ({ kind: "announce", member: withProbedAddress(stage, member), progress }));
+  const announcements = membersNotIn(stage.current.configuration.members, stage.reached).map(
+    (member): Effect => ({ kind: "announce", member: withProbedAddress(stage, member), progress }),
+  );
   return [...probes, ...announcements];
 }
 
-function handleProbed(
-  state: ChangeState,
-  stage: Probing,
-  { address, answer }: ChangeEvent & { readonly kind: "probed" },
-): ChangeStage {
+function handleProbed(state: ChangeState, stage: Probing, { address, answer }: EventOf<"probed">): ChangeStage {
   const entry = stage.entries.find((each) => each.kind === "probe" && each.target.address === address);
   if (entry?.kind !== "probe") return stage;
   const { cluster, version } = stage;
@@ -102,39 +96,33 @@ function checkJoiningDiskSpace(stage: Probing, members: readonly Member[]): Chan
   const newcomers = joiningMembersOf({ old: stage.current.configuration.members, new: members });
   const full = newcomers.filter(({ store }) => stage.full?.has(store));
   if (full.length === 0) return undefined;
-  const detail = `the disk of ${formatNodes(stage, full)} is full; free space there, or leave it out of the new members`;
+  const detail = `the disk of ${formatNodes(full, stage.silences)} is full; free space there, or leave it out of the new members`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
 /** Returns a rejection if a required response is missing, or undefined if the change may start. */
 function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
   const old = stage.current.configuration.members;
-  const reached = [...stage.reached];
-  if (!isQuorum(quorumOf(storesIn(old)), reached) || !isQuorum(majorityOfVoters(votersIn(old)), reached)) {
-    const unresponsive = old.filter(({ store }) => !stage.reached.has(store));
-    const detail = `no majority of the current members answered; unreachable: ${formatNodes(stage, unresponsive)}`;
+  if (!hasBothQuorums(old, [...stage.reached])) {
+    const unresponsive = membersNotIn(old, stage.reached);
+    const detail = `no majority of the current members answered; unreachable: ${formatNodes(unresponsive, stage.silences)}`;
     return { reason: "NO_QUORUM", detail: isUnchanged(stage) ? `${unconfirmedMessage(stage)}: ${detail}` : detail };
   }
-  const unresponsive = stage.entries.flatMap((entry) =>
-    entry.kind === "probe" && !stage.joining.has(entry.target.address) ? [entry.target] : [],
-  );
+  const unresponsive = unansweredTargets(stage);
   if (unresponsive.length > 0)
-    return { reason: "MEMBER_UNREACHABLE", detail: `no answer from ${formatNodes(stage, unresponsive)}` };
+    return { reason: "MEMBER_UNREACHABLE", detail: `no answer from ${formatNodes(unresponsive, stage.silences)}` };
   const members = targetMembers(stage);
   const present = new Set<StoreId>(storesIn(old));
   // A new member is alive if it answered the probe. A current member must answer as a voter.
   const alive = members.filter(({ store }) => stage.reached.has(store) || !present.has(store));
   const returning = joiningMembersOf({ old, new: members }).filter((member) => !alive.includes(member));
   if (returning.length > 0) {
-    const detail = `a membership change must restore or remove the suspended voter, but ${formatNodes(stage, returning)} does not answer; start it, or remove or replace it in the same change`;
+    const detail = `a membership change must restore or remove the suspended voter, but ${formatNodes(returning, stage.silences)} does not answer; start it, or remove or replace it in the same change`;
     return { reason: "MEMBER_UNREACHABLE", detail };
   }
-  const needed = storesIn(members);
-  const hasQuorum = (): boolean =>
-    isQuorum(quorumOf(needed), storesIn(alive)) && isQuorum(majorityOfVoters(votersIn(members)), storesIn(alive));
-  if (new Set(needed).size === needed.length && !hasQuorum()) {
+  if (new Set(storesIn(members)).size === members.length && !hasBothQuorums(members, storesIn(alive))) {
     const absent = members.filter((member) => !alive.includes(member));
-    const detail = `the new member list would have no quorum: no answer from ${formatNodes(stage, absent)}`;
+    const detail = `the new member list would have no quorum: no answer from ${formatNodes(absent, stage.silences)}`;
     return { reason: "UNSAFE_RECONFIG", detail };
   }
   return undefined;
@@ -149,7 +137,7 @@ function checkFaultTolerance(stage: Probing, hasTimedOut: boolean): ChangeReject
   const responded = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
   const missed = missingForFaultTolerance(sets, { responded, hasTimedOut });
   if (missed.length === 0) return checkWritableFaultTolerance(stage, sets, { responded, hasTimedOut });
-  const detail = `${noFaultToleranceMessage}: no answer from ${formatNodes(stage, missed)}; remove or replace the unreachable members first`;
+  const detail = `${noFaultToleranceMessage}: no answer from ${formatNodes(missed, stage.silences)}; remove or replace the unreachable members first`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
@@ -168,8 +156,13 @@ function checkWritableFaultTolerance(
   const writers = sets.new.filter(canWrite).length;
   if (full.length === 0 || writers > majority(sets.new.length) || writers >= sets.old.filter(canWrite).length)
     return undefined;
-  const detail = `${noFaultToleranceMessage}: the disk of ${formatNodes(stage, full)} is full; free space there, or replace it first`;
+  const detail = `${noFaultToleranceMessage}: the disk of ${formatNodes(full, stage.silences)} is full; free space there, or replace it first`;
   return { reason: "UNSAFE_RECONFIG", detail };
+}
+
+/** Whether the stores include a majority of the members and a majority of the voters among them. */
+function hasBothQuorums(members: readonly Member[], stores: readonly StoreId[]): boolean {
+  return isQuorum(quorumOf(storesIn(members)), stores) && isQuorum(majorityOfVoters(votersIn(members)), stores);
 }
 
 /** Whether the members are already as requested. */
@@ -181,6 +174,12 @@ function isUnchanged({ entries, current }: Probing): boolean {
 function unconfirmedMessage({ current }: Probing): string {
   const { epoch } = current.configuration;
   return `the requested members are already configured at epoch ${epoch}, but no majority of them has confirmed it; try again`;
+}
+
+function unansweredTargets({ entries, joining }: Probing): readonly Target[] {
+  return entries.flatMap((entry) =>
+    entry.kind === "probe" && !joining.has(entry.target.address) ? [entry.target] : [],
+  );
 }
 
 function targetMembers(stage: Probing): readonly Member[] {
@@ -200,22 +199,4 @@ function isProbedAddress(stage: Probing, address: string): boolean {
     stage.current.configuration.members.some((member) => member.address === address) ||
     stage.entries.some((entry) => entry.kind === "probe" && entry.target.address === address)
   );
-}
-
-function formatNodes(stage: Probing, nodes: readonly { readonly node: string; readonly address: string }[]): string {
-  return nodes
-    .map(({ node, address }) => {
-      const lastError = stage.silences.get(address);
-      return `${node} at ${address}${lastError === undefined ? "" : ` (${lastError})`}`;
-    })
-    .join(", ");
-}
-
-function rejectChange(state: ChangeState, refusal: ChangeRejection): ChangeStage {
-  return finishChange(state, { kind: "refused", refusal });
-}
-
-function finishChange(state: ChangeState, result: ChangeResult): ChangeStage {
-  const progress = progressOf(state);
-  return finishedStage(result, result.kind === "done" ? { ...progress, phase: "DONE" } : progress);
 }

@@ -1,26 +1,26 @@
-import { type StoreId, assert, isQuorum, quorumOf } from "@quorate/synod";
-import type { ChangeEvent, ChangeResult, Effect, ChangeRejection } from "../change.ts";
+import { assert, isQuorum, quorumOf } from "@quorate/synod";
+import type { ChangeEvent, EventOf, Effect, ChangeRejection } from "../change.ts";
 import {
   type ChangeStage,
   type ChangeState,
   type StableEntry,
   type UpgradeTask,
   type Upgrading,
-  finishedStage,
   progressOf,
 } from "./change-state.ts";
 import { isValidSuccessor } from "../history.ts";
-import {
-  type Configuration,
-  type ConfigurationEntry,
-  type Member,
-  levelOf,
-  storesIn,
-  withLevel,
-} from "../configuration.ts";
-import { concurrentChangeRejection } from "./entering.ts";
+import { type ConfigurationEntry, type Member, levelOf, storesIn, withLevel, membersNotIn } from "../configuration.ts";
 import { newestLevel } from "../level.ts";
 import { outdatedReleaseMessage } from "../plan.ts";
+import {
+  concurrentChangeRejection,
+  finishAdopted,
+  finishChange,
+  finishOvertaken,
+  finishedStage,
+  formatNodes,
+  rejectChange,
+} from "./outcome.ts";
 
 type Task<Kind extends UpgradeTask["kind"]> = Extract<UpgradeTask, { readonly kind: Kind }>;
 
@@ -43,7 +43,7 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
       // A round for the new epoch may already have been sent. It is harmless, so the upgrade continues.
       if (task.kind === "decide" || task.kind === "adopt") return stage;
       const detail = `aborted on request; the format level stays ${levelOf(current.configuration)}`;
-      return finishUpgrade(state, { kind: "aborted", link: current, detail });
+      return finishedStage({ kind: "aborted", link: current, detail }, { ...progressOf(state), phase: "ABORTED" });
     }
     case "probed":
       return task.kind === "ask" ? { ...stage, task: handleProbed(stage, task, event) } : stage;
@@ -78,21 +78,19 @@ export function advanceUpgrading(state: ChangeState, stage: Upgrading): ChangeSt
       const isAnswered = members.every(({ store }) => task.known.has(store));
       if (!isAnswered && waitedMs < probeMs) return stage;
       const refusal = checkLevelSupport(stage, task);
-      if (refusal !== undefined) return finishUpgrade(state, { kind: "refused", refusal });
-      if (stage.asksOnly) return finishUpgrade(state, { kind: "done", link: current });
+      if (refusal !== undefined) return rejectChange(state, refusal);
+      if (stage.asksOnly) return finishChange(state, { kind: "done", link: current });
       return { ...stage, task: { kind: "note", noted: new Set() }, sinceMs: state.nowMs };
     }
     case "note": {
-      const missing = members.filter(({ store }) => !task.noted.has(store));
+      const missing = membersNotIn(members, task.noted);
       if (missing.length === 0) return { ...stage, task: { kind: "decide" }, sinceMs: state.nowMs };
-      return waitedMs < reachMs
-        ? stage
-        : finishUpgrade(state, { kind: "refused", refusal: levelNotRecordedRejection(stage, missing) });
+      return waitedMs < reachMs ? stage : rejectChange(state, levelNotRecordedRejection(stage, missing));
     }
     case "decide": {
       if (waitedMs < reachMs) return stage;
       const detail = `no majority of the members accepted the new format level within ${reachMs} ms; retry the upgrade`;
-      return finishUpgrade(state, { kind: "unknown", detail });
+      return finishChange(state, { kind: "unknown", detail });
     }
     case "adopt":
       return advanceAdoption(state, stage, task);
@@ -124,11 +122,7 @@ export function checkUpgrading(before: Upgrading, after: Upgrading): void {
   assert(isRecorded, "every member must record the new format level before it is proposed (rule R26)");
 }
 
-function handleProbed(
-  { current }: Upgrading,
-  task: Task<"ask">,
-  { address, answer }: ChangeEvent & { readonly kind: "probed" },
-): Task<"ask"> {
+function handleProbed({ current }: Upgrading, task: Task<"ask">, { address, answer }: EventOf<"probed">): Task<"ask"> {
   const member = current.configuration.members.find((each) => each.address === address);
   if (member === undefined) return task;
   if (answer.store === member.store) {
@@ -160,9 +154,8 @@ function checkLevelSupport(
 }
 
 function levelNotRecordedRejection({ current, next }: Upgrading, missing: readonly Member[]): ChangeRejection {
-  const names = missing.map(({ node, address }) => `${node} at ${address}`).join(", ");
   const detail =
-    `${names} did not record format level ${levelOf(next)} in time, so the cluster stays at level ` +
+    `${formatNodes(missing)} did not record format level ${levelOf(next)} in time, so the cluster stays at level ` +
     `${levelOf(current.configuration)}; retry when all members are reachable. Members that recorded the new level can no ` +
     "longer start with an older release";
   return { reason: "MEMBER_UNREACHABLE", detail };
@@ -176,27 +169,13 @@ function handleDecided(
   const { current, next, task } = stage;
   if (task.kind === "adopt" || configuration.epoch <= current.configuration.epoch) return stage;
   // Our own configuration, or the same upgrade by another coordinator.
-  if (
-    configuration.kind === "stable" &&
-    isValidSuccessor(current.configuration, configuration) &&
-    hasTargetLevel(stage, configuration)
-  ) {
-    return {
-      ...stage,
-      task: { kind: "adopt", link: { configuration, ballot }, adopted: new Set(), majorityAtMs: undefined },
-    };
+  const hasTargetLevel = levelOf(configuration) >= levelOf(next);
+  if (configuration.kind === "stable" && isValidSuccessor(current.configuration, configuration) && hasTargetLevel) {
+    const link = { configuration, ballot };
+    return { ...stage, task: { kind: "adopt", link, adopted: new Set(), majorityAtMs: undefined } };
   }
-  if (task.kind === "decide" && configuration.epoch > next.epoch) {
-    return finishUpgrade(state, {
-      kind: "unknown",
-      detail: `the cluster has already advanced to epoch ${configuration.epoch}`,
-    });
-  }
-  return finishUpgrade(state, { kind: "refused", refusal: concurrentChangeRejection(configuration) });
-}
-
-function hasTargetLevel({ next }: Upgrading, configuration: Configuration): boolean {
-  return levelOf(configuration) >= levelOf(next);
+  if (task.kind === "decide" && configuration.epoch > next.epoch) return finishOvertaken(state, configuration);
+  return rejectChange(state, concurrentChangeRejection(configuration));
 }
 
 /** Waits for a majority to adopt the new epoch, then briefly for the remaining members (R11). */
@@ -206,16 +185,5 @@ function advanceAdoption(state: ChangeState, stage: Upgrading, task: Task<"adopt
   if (!isQuorum(quorumOf(storesIn(members)), [...task.adopted])) return stage;
   if (task.majorityAtMs === undefined) return { ...stage, task: { ...task, majorityAtMs: state.nowMs } };
   if (late.length > 0 && state.nowMs - task.majorityAtMs < state.limits.graceMs) return stage;
-  const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
-  return finishedStage({ kind: "done", link: task.link }, { ...progressOf(state), ...silent, phase: "DONE" });
-}
-
-function membersNotIn(members: readonly Member[], done: { has(store: StoreId): boolean }): readonly Member[] {
-  return members.filter(({ store }) => !done.has(store));
-}
-
-function finishUpgrade(state: ChangeState, result: ChangeResult): ChangeStage {
-  const progress = progressOf(state);
-  if (result.kind === "done") return finishedStage(result, { ...progress, phase: "DONE" });
-  return finishedStage(result, result.kind === "aborted" ? { ...progress, phase: "ABORTED" } : progress);
+  return finishAdopted(state, task.link, late);
 }
