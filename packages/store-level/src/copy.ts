@@ -8,10 +8,11 @@ import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
 import { toStoreError } from "./failure.ts";
 import { checkDatabaseFiles } from "./files/check.ts";
-import { type Database, type OpenedStore, decodeOrThrow, keyRangeOfKind } from "./records/head.ts";
+import { type Database, type OpenedStore, keyRangeOfKind, decodeRegisterOrThrow } from "./records/head.ts";
 import { rangeAbove, readPage } from "./records/page.ts";
-import { type RecordCodec, kinds, textOf } from "./records/record.ts";
+import { kinds, textOf } from "./records/record.ts";
 import { tryDecode, salvageHead } from "./records/salvage.ts";
+import { dataFilePattern } from "./files/names.ts";
 
 const mebibyte = 1024 * 1024;
 const plan = { writeBufferBytes: 4 * mebibyte, tableBytesMax: 16 * mebibyte, workBytesMax: 0 };
@@ -60,20 +61,14 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
     const what = found === undefined ? "The directory does not exist" : "The path is a file, not a directory";
     throw new StoreError(directory, { code: "FOREIGN", what });
   }
-  const directoryLock = await lockDirectory(directory, await realpath(directory));
-  const removeScratch = async (): Promise<void> => {
-    await rm(scratch, { recursive: true, force: true });
-  };
+  const lock = await lockDirectory(directory, await realpath(directory));
+  const removeScratch = (): Promise<void> => rm(scratch, { recursive: true, force: true });
   try {
-    if (await isHeldByProcess(directoryLock.path)) throw lockedError(directory, undefined);
-    if (
-      !(await readdir(directoryLock.path)).some((name) =>
-        /^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst))$/.test(name),
-      )
-    ) {
+    if (await isHeldByProcess(lock.path)) throw lockedError(directory, undefined);
+    if (!(await readdir(lock.path)).some((name) => name === "CURRENT" || dataFilePattern.test(name))) {
       throw new StoreError(directory, { code: "FOREIGN", what: "The directory does not contain a store" });
     }
-    const source = { directory, path: directoryLock.path, scratch };
+    const source = { directory, path: lock.path, scratch };
     const opened = await openIntact(source).catch(async (error: unknown) => {
       if (!(error instanceof StoreError) || !["CORRUPT", "INCOMPLETE"].includes(error.code)) throw error;
       await removeScratch();
@@ -82,12 +77,12 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
     return toStoreCopy(directory, opened, async () => {
       await opened.close();
       await removeScratch();
-      directoryLock.release();
+      lock.release();
     });
   } catch (error) {
     await removeScratch().catch(() => undefined);
-    directoryLock.release();
-    throw error instanceof StoreError ? error : toStoreError(directory, error);
+    lock.release();
+    throw toStoreError(directory, error);
   }
 }
 
@@ -101,7 +96,7 @@ async function openIntact({ directory, path, scratch }: Source): Promise<Scratch
   try {
     // Intact files can contain records that were corrupted before they were written.
     for await (const [key, record] of database.iterator(keyRangeOfKind(kinds.register))) {
-      decodeRegister(directory, codec, textOf(key), record);
+      decodeRegisterOrThrow(directory, codec, textOf(key), record);
     }
   } catch (error) {
     await engine.close();
@@ -110,22 +105,10 @@ async function openIntact({ directory, path, scratch }: Source): Promise<Scratch
   return { database, codec, head, close: () => engine.close() };
 }
 
-function decodeRegister(directory: string, codec: RecordCodec, key: string, record: Buffer): Register {
-  return decodeOrThrow(
-    directory,
-    () => `register ${JSON.stringify(key)}`,
-    () => codec.decodeRegister(key, record),
-  );
-}
-
 /** Lets LevelDB recover what it can read. Each record's checksum then decides whether it is valid. */
 async function openDamaged({ directory, path, scratch }: Source, damage: StoreError): Promise<ScratchDatabase> {
-  const names = await readdir(path);
-  await populateScratch(
-    path,
-    scratch,
-    names.filter((name) => /\.(ldb|sst)$/.test(name)),
-  );
+  const tables = (await readdir(path)).filter((name) => /\.(ldb|sst)$/.test(name));
+  await populateScratch(path, scratch, tables);
   await (Level as unknown as { repair(location: string): Promise<void> }).repair(scratch);
   const database: Database = new Level(scratch, { keyEncoding: "buffer", valueEncoding: "buffer", compression: false });
   await database.open();
@@ -143,7 +126,7 @@ function toStoreCopy(
   close: () => Promise<void>,
 ): StoreCopy {
   const decode = (key: string, record: Buffer): Register => {
-    if (damage === undefined) return decodeRegister(directory, codec, key, record);
+    if (damage === undefined) return decodeRegisterOrThrow(directory, codec, key, record);
     return tryDecode(() => codec.decodeRegister(key, record)) ?? unreadableRegister;
   };
   return {
@@ -173,9 +156,9 @@ async function populateScratch(path: string, scratch: string, tables: readonly s
  * Whether a process holds LevelDB's lock. On Linux an open attempt, which writes to LevelDB's LOG file, is rarely needed.
  */
 async function isHeldByProcess(path: string): Promise<boolean> {
-  const lock = await stat(join(path, "LOCK")).catch(() => undefined);
-  if (lock === undefined) return false;
+  const file = await stat(join(path, "LOCK")).catch(() => undefined);
+  if (file === undefined) return false;
   const locks = await readFile("/proc/locks", "utf8").catch(() => undefined);
   // A file on another disk can have the same inode number, and the listed device is not always the one that stat reports.
-  return (locks === undefined || locks.includes(`:${lock.ino} `)) && (await isLocked(path));
+  return (locks === undefined || locks.includes(`:${file.ino} `)) && (await isLocked(path));
 }

@@ -33,8 +33,7 @@ export class DirectoryMonitor {
   /** Records the current files. Call it while LevelDB has the directory open and locked. */
   static async create(directory: string, path: string): Promise<DirectoryMonitor> {
     const identities = new Map<string, string>();
-    for (const monitoredPath of monitoredPathsOf(directory, path))
-      identities.set(monitoredPath, (await fileIdentityOf(monitoredPath)) ?? "");
+    for (const entry of monitoredPathsOf(directory, path)) identities.set(entry, (await fileIdentityOf(entry)) ?? "");
     return new DirectoryMonitor(directory, path, identities, await readFile(join(path, "CURRENT"), "latin1"));
   }
 
@@ -50,18 +49,18 @@ export class DirectoryMonitor {
 
   /** Checks all monitored files. Rejects with a {@link StoreError} if any was removed or replaced. */
   async check(): Promise<void> {
-    for (const [monitoredPath, identity] of this.#identities) {
-      const now = await fileIdentityOf(monitoredPath);
+    for (const [entry, identity] of this.#identities) {
+      const now = await fileIdentityOf(entry);
       if (now !== identity)
-        throw this.#displacedError(monitoredPath === this.#directory ? undefined : monitoredPath, now === undefined);
+        throw this.#displacedError(entry === this.#directory ? undefined : entry, now === undefined);
     }
     // Copying over the file changes its content but keeps its inode.
     const current = await readFile(join(this.#path, "CURRENT"), "latin1");
     if (current !== this.#current) throw this.#displacedError("CURRENT", false);
   }
 
-  #displacedError(monitoredPath: string | undefined, isGone: boolean): StoreError {
-    const name = monitoredPath?.split("/").at(-1);
+  #displacedError(entry: string | undefined, isGone: boolean): StoreError {
+    const name = entry?.split("/").at(-1);
     const isFile = fixedFiles.some((file) => file === name);
     const what = `${isFile ? `The file ${name}` : "The directory"} of the open store`;
     const how = isGone ? "was moved or deleted" : "was replaced by a different one";
@@ -75,9 +74,9 @@ function monitoredPathsOf(directory: string, path: string): readonly string[] {
 }
 
 /** Returns the device and inode, or undefined if the path does not exist. */
-async function fileIdentityOf(monitoredPath: string): Promise<string | undefined> {
+async function fileIdentityOf(entry: string): Promise<string | undefined> {
   try {
-    const { dev, ino } = await stat(monitoredPath, { bigint: true });
+    const { dev, ino } = await stat(entry, { bigint: true });
     return `${dev}:${ino}`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

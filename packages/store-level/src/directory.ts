@@ -4,6 +4,7 @@ import { Level } from "level";
 import { StoreError } from "./error.ts";
 import { checkDatabaseFiles } from "./files/check.ts";
 import { FileDamage, ForeignDatabase } from "./files/damage.ts";
+import { dataFilePattern, tableFilePattern } from "./files/names.ts";
 
 /** Syncs a directory, which makes file creations and renames in it durable. */
 export async function syncDirectory(path: string): Promise<void> {
@@ -52,7 +53,7 @@ export function toFileCheckError(path: string, error: unknown): unknown {
  */
 async function removeOrphanedTables(path: string, tables: readonly string[]): Promise<void> {
   for (const name of await readdir(path)) {
-    if (/^\d{6,}\.(ldb|sst)$/.test(name) && !tables.includes(name)) await rm(join(path, name));
+    if (tableFilePattern.test(name) && !tables.includes(name)) await rm(join(path, name));
   }
 }
 
@@ -134,7 +135,7 @@ const allowedEntryPattern = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a
 export function refuseLeftovers(path: string, names: readonly string[]): void {
   const unfinished = /^(LOCK|LOG|LOG\.old|MANIFEST-000001|\d{6,}\.dbtmp)$/;
   const leftovers = names.filter((name) => !unfinished.test(name) && !allowedEntryPattern.test(name)).toSorted();
-  const data = leftovers.find((name) => /^(\d{6,}\.(log|ldb|sst)|MANIFEST-\d{6,})$/.test(name));
+  const data = leftovers.find((name) => dataFilePattern.test(name));
   if (data !== undefined) {
     const what = `The file CURRENT is missing, but the data file ${data} exists`;
     throw new StoreError(path, { code: "INCOMPLETE", what, item: "file CURRENT" });

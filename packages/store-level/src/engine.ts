@@ -26,6 +26,8 @@ export interface EngineOptions {
  */
 const openFilesMax = 256;
 
+type EngineParts = Pick<Engine, "database" | "monitor" | "head" | "codec">;
+
 /** An open LevelDB instance on a store's files. */
 export class Engine {
   readonly database: Database;
@@ -36,11 +38,7 @@ export class Engine {
   /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;
 
-  private constructor(
-    path: string,
-    parts: Pick<Engine, "database" | "monitor" | "head" | "codec">,
-    drive: FileHandle | undefined,
-  ) {
+  private constructor(path: string, parts: EngineParts, drive: FileHandle | undefined) {
     this.#path = path;
     this.database = parts.database;
     this.monitor = parts.monitor;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "@quorate/primitives";
 import { StoreError } from "./error.ts";
 
 /** How long a read waits for a file descriptor, and the retry interval. */
@@ -19,30 +20,24 @@ export async function retryWhileOutOfDescriptors<Result>(read: () => Promise<Res
   }
 }
 
-/** Wraps a LevelDB or file system error in a {@link StoreError}. */
+/** Wraps a LevelDB or file system error in a {@link StoreError}, unless it is one. */
 export function toStoreError(directory: string, cause: unknown): StoreError {
+  if (cause instanceof StoreError) return cause;
   const codes = errorCodesOf(cause);
+  const message = rootMessageOf(cause);
   if (codes.includes("LEVEL_CORRUPTION")) {
-    return new StoreError(directory, {
-      code: "CORRUPT",
-      what: `LevelDB reported corruption: ${rootMessageOf(cause)}`,
-      cause,
-    });
+    return new StoreError(directory, { code: "CORRUPT", what: `LevelDB reported corruption: ${message}`, cause });
   }
-  const table = /(\d{6,}\.(ldb|sst)): No such file or directory/.exec(rootMessageOf(cause))?.[1];
+  const table = /(\d{6,}\.(ldb|sst)): No such file or directory/.exec(message)?.[1];
   if (table !== undefined) {
-    return new StoreError(directory, {
-      code: "INCOMPLETE",
-      what: "A LevelDB table file is missing",
-      item: `file ${table}`,
-      cause,
-    });
+    const what = "A LevelDB table file is missing";
+    return new StoreError(directory, { code: "INCOMPLETE", what, item: `file ${table}`, cause });
   }
   if (isDiskFullError(cause)) return diskFullError(directory, cause);
-  const isReadOnly = codes.includes("EROFS") || /Read-only file system/.test(rootMessageOf(cause));
+  const isReadOnly = codes.includes("EROFS") || /Read-only file system/.test(message);
   const what = isReadOnly
     ? "The file system is mounted read-only; mount it writable, or use another directory"
-    : `A storage operation failed: ${rootMessageOf(cause)}`;
+    : `A storage operation failed: ${message}`;
   return new StoreError(directory, { code: "FAILED", what, cause });
 }
 
@@ -62,6 +57,5 @@ function errorCodesOf(error: unknown): readonly unknown[] {
 }
 
 function rootMessageOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? rootMessageOf(error.cause) : error.message;
+  return error instanceof Error && error.cause instanceof Error ? rootMessageOf(error.cause) : messageOf(error);
 }

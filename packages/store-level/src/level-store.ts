@@ -17,7 +17,7 @@ import { StoreError } from "./error.ts";
 import { toStoreError, diskFullError, isDiskFullError, retryWhileOutOfDescriptors } from "./failure.ts";
 import { FileDamage } from "./files/damage.ts";
 import { Scrubber } from "./files/scrubber.ts";
-import { decodeOrThrow, generateBindingId, eraseAll, eraseBatchMax } from "./records/head.ts";
+import { generateBindingId, eraseAll, eraseBatchMax, decodeRegisterOrThrow } from "./records/head.ts";
 import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
 import { checkIntervalMs } from "./directory-monitor.ts";
 import { kinds, RecordCodec, textKey } from "./records/record.ts";
@@ -52,7 +52,7 @@ export function openLevelStore({ directory, ...options }: LevelStoreOptions): Ac
 }
 
 interface OpenState {
-  readonly directoryLock: DirectoryLock;
+  readonly lock: DirectoryLock;
   readonly reserve: DiskReserve;
   readonly reclaimer: SpaceReclaimer;
   /** Replaced when LevelDB is reopened. */
@@ -103,7 +103,7 @@ class LevelStore implements AcceptorStore {
       const records = await engine.database.getMany(encoded);
       return keys.map((key, index) => {
         const record = records[index];
-        return record === undefined ? undefined : this.#decode(codec, key, record);
+        return record === undefined ? undefined : decodeRegisterOrThrow(this.#directory, codec, key, record);
       });
     });
   }
@@ -125,7 +125,9 @@ class LevelStore implements AcceptorStore {
     range: PageRange,
     limits: PageLimits,
   ): Promise<StorePage> {
-    return readPage(engine.database, range, limits, (key, record) => this.#decode(codec, key, record));
+    return readPage(engine.database, range, limits, (key, record) =>
+      decodeRegisterOrThrow(this.#directory, codec, key, record),
+    );
   }
 
   async lastKeys(from: string, end: string | undefined, entriesMax: number): Promise<readonly string[]> {
@@ -164,7 +166,7 @@ class LevelStore implements AcceptorStore {
       [aboveAllKeys, undefined],
     ]);
     // The next batch reports any error.
-    await compactRecentWrites(opened.engine.database, opened.directoryLock.path).catch(() => undefined);
+    await compactRecentWrites(opened.engine.database, opened.lock.path).catch(() => undefined);
   }
 
   async #writeWithRecovery(opened: OpenState, changes: readonly Change[]): Promise<void> {
@@ -201,32 +203,24 @@ class LevelStore implements AcceptorStore {
   }
 
   async #openOnce(): Promise<StoreHead> {
-    let directoryLock: DirectoryLock | undefined;
+    let lock: DirectoryLock | undefined;
     try {
-      directoryLock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
-      const tables = await inspectDirectory(directoryLock.path);
-      const reserve = new DiskReserve(directoryLock.path);
+      lock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
+      const tables = await inspectDirectory(lock.path);
+      const reserve = new DiskReserve(lock.path);
       // Opening needs disk space. Only an open store can serve reads, so the ballast may be released for this too.
       if (!(await reserve.recover(0, false))) throw diskFullError(this.#directory, undefined);
-      const engine = await this.#openEngine(directoryLock, reserve);
+      const engine = await this.#openEngine(lock, reserve);
       reserve.onBatchWritten();
       const { codec, head } = engine;
-      const scrubber = new Scrubber(directoryLock.path, tables);
+      const scrubber = new Scrubber(lock.path, tables);
       const reclaimer = new SpaceReclaimer();
-      this.#opened = {
-        directoryLock,
-        reserve,
-        reclaimer,
-        engine,
-        scrubber,
-        codec,
-        sequence: head.sequence,
-        written: head.sequence,
-      };
+      const { sequence } = head;
+      this.#opened = { lock, reserve, reclaimer, engine, scrubber, codec, sequence, written: sequence };
       this.#scheduleCheck(this.#opened);
       return head;
     } catch (error) {
-      directoryLock?.release();
+      lock?.release();
       throw this.#fail(error);
     }
   }
@@ -241,12 +235,12 @@ class LevelStore implements AcceptorStore {
    * rewrites and syncs the data in the logs, so nothing depends on a failed sync (R18). Reads wait meanwhile.
    */
   async #reopenEngine(opened: OpenState, isRetry: boolean): Promise<void> {
-    const { directoryLock, reserve, engine, scrubber, written } = opened;
+    const { lock, reserve, engine, scrubber, written } = opened;
     const opening = async (): Promise<void> => {
       await engine.close();
-      opened.scrubber = new Scrubber(directoryLock.path, await inspectDirectory(directoryLock.path, scrubber.verified));
+      opened.scrubber = new Scrubber(lock.path, await inspectDirectory(lock.path, scrubber.verified));
       if (!(await reserve.recover(recoveryMs, isRetry))) throw diskFullError(this.#directory, undefined);
-      opened.engine = await this.#openEngine(directoryLock, reserve);
+      opened.engine = await this.#openEngine(lock, reserve);
       const found = opened.engine.head.sequence;
       if (found >= written) return;
       const what = `Write batch ${written} was synced but is missing: the last batch on disk is ${found}`;
@@ -266,7 +260,7 @@ class LevelStore implements AcceptorStore {
   #scheduleCheck(opened: OpenState): void {
     const everyMs = opened.reserve.spaceState === "none" ? spacePollMs : checkIntervalMs;
     const timer = setTimeout(() => {
-      if (this.#closing !== undefined || this.#failure !== undefined) return;
+      if (!this.#isRunning) return;
       const { engine, scrubber, reserve } = opened;
       const runChecks = async (): Promise<void> => {
         await engine.monitor.check();
@@ -285,7 +279,7 @@ class LevelStore implements AcceptorStore {
         () => this.#scheduleCheck(opened),
         async (error: unknown) => {
           await this.#readable;
-          if (this.#closing !== undefined || this.#failure !== undefined) return;
+          if (!this.#isRunning) return;
           // Running out of file descriptors does not indicate damage. Errors from a replaced engine are ignored too.
           if (error instanceof StoreError && engine === opened.engine) this.#options.onFailure?.(this.#fail(error));
           else this.#scheduleCheck(opened);
@@ -315,14 +309,13 @@ class LevelStore implements AcceptorStore {
     this.#options.onRoom?.(room);
   }
 
-  #reclaimInBackground({ directoryLock, engine, reserve, reclaimer }: OpenState): void {
+  #reclaimInBackground({ lock, engine, reserve, reclaimer }: OpenState): void {
     if (reserve.spaceState !== "low") return;
-    const isWanted = (): boolean =>
-      this.#closing === undefined && this.#failure === undefined && reserve.spaceState === "low";
+    const isWanted = (): boolean => this.#isRunning && reserve.spaceState === "low";
     // The next batch reports any error.
     reclaimer
       .run(engine.database, isWanted)
-      .then(() => reclaimer.deleteObsoleteTables(engine.database, directoryLock.path))
+      .then(() => reclaimer.deleteObsoleteTables(engine.database, lock.path))
       .catch(() => undefined);
   }
 
@@ -336,16 +329,8 @@ class LevelStore implements AcceptorStore {
     } catch (error) {
       throw this.#fail(error);
     } finally {
-      opened.directoryLock.release();
+      opened.lock.release();
     }
-  }
-
-  #decode(codec: RecordCodec, key: string, record: Buffer): Register {
-    return decodeOrThrow(
-      this.#directory,
-      () => `register ${JSON.stringify(key)}`,
-      () => codec.decodeRegister(key, record),
-    );
   }
 
   /** Runs a read. Its result is withheld if anything failed meanwhile. */
@@ -395,6 +380,10 @@ class LevelStore implements AcceptorStore {
     }
   }
 
+  get #isRunning(): boolean {
+    return this.#closing === undefined && this.#failure === undefined;
+  }
+
   #assertNotFailed(): void {
     if (this.#failure !== undefined) throw this.#failure;
   }
@@ -408,7 +397,7 @@ class LevelStore implements AcceptorStore {
 
   /** Keeps the first error permanently: after a failed sync, a later one may succeed without the data (R18). */
   #fail(error: unknown): StoreError {
-    this.#failure ??= error instanceof StoreError ? error : toStoreError(this.#directory, error);
+    this.#failure ??= toStoreError(this.#directory, error);
     return this.#failure;
   }
 

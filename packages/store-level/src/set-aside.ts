@@ -1,5 +1,6 @@
 import { mkdir, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
+import { messageOf } from "@quorate/primitives";
 import { lockDirectory } from "./directory-lock.ts";
 import { createDirectory, isLocked, lockedError, syncDirectory } from "./directory.ts";
 import { StoreError } from "./error.ts";
@@ -17,9 +18,9 @@ const storeFilePattern = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(l
  */
 export async function setAsideStore(directory: string, folder: string): Promise<void> {
   if (!folder.startsWith(asidePrefix)) throw new TypeError(`folder name must start with ${asidePrefix}, got ${folder}`);
-  const directoryLock = await lockDirectory(directory, await createDirectory(directory));
+  const lock = await lockDirectory(directory, await createDirectory(directory));
   try {
-    const { path } = directoryLock;
+    const { path } = lock;
     if ((await readdir(path)).includes("CURRENT") && (await isLocked(path))) throw lockedError(directory, undefined);
     const names = (await readdir(path)).filter((name) => storeFilePattern.test(name));
     await mkdir(join(path, folder), { recursive: true });
@@ -28,9 +29,9 @@ export async function setAsideStore(directory: string, folder: string): Promise<
     await syncDirectory(path);
   } catch (error) {
     if (error instanceof StoreError) throw error;
-    const what = `Cannot move the store aside: ${error instanceof Error ? error.message : String(error)}`;
+    const what = `Cannot move the store aside: ${messageOf(error)}`;
     throw new StoreError(directory, { code: "FAILED", what, cause: error });
   } finally {
-    directoryLock.release();
+    lock.release();
   }
 }

@@ -3,6 +3,7 @@ import { fstatSync, readdirSync, statSync, statfsSync, truncateSync } from "node
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Timers, withTimeout } from "@quorate/primitives";
 import type { FreeSpace } from "@quorate/replica";
 
 const mebibyte = 1024 * 1024;
@@ -53,6 +54,13 @@ export const spacePollMs = 100;
 /** The maximum age of a measurement when a store that is low on space admits a batch. */
 const measurementMaxAgeMs = 5;
 
+const systemTimers: Pick<Timers, "after"> = {
+  after(delayMs, task) {
+    const timer = setTimeout(task, delayMs);
+    return () => clearTimeout(timer);
+  },
+};
+
 function planFor(diskBytes: number): DiskPlan {
   const share = Math.max(mebibyte, Math.floor(diskBytes / 64));
   const tableBytesMax = Math.min(16 * mebibyte, share);
@@ -73,7 +81,7 @@ export class DiskReserve {
   readonly plan: DiskPlan;
   readonly #path: string;
   readonly #ballast: string;
-  #currentBallastBytes: number;
+  #ballastBytes: number;
   #storeBytes = 0;
   #freeBytes = 0;
   /** When free space last decreased and, in the next field, since when it has been exhausted. */
@@ -98,7 +106,7 @@ export class DiskReserve {
   constructor(path: string) {
     this.#path = path;
     this.#ballast = join(path, ballastName);
-    this.#currentBallastBytes = statSync(this.#ballast, { throwIfNoEntry: false })?.size ?? 0;
+    this.#ballastBytes = statSync(this.#ballast, { throwIfNoEntry: false })?.size ?? 0;
     const { blocks, bsize } = statfsSync(path);
     this.plan = planFor(blocks * bsize);
     this.checkSpace();
@@ -114,7 +122,7 @@ export class DiskReserve {
   get isReady(): boolean {
     if (this.#isExhausted) return false;
     return (
-      this.#currentBallastBytes > 0 ||
+      this.#ballastBytes > 0 ||
       (this.#isFreeSpaceStable && performance.now() - this.#releasedAtMs >= contentionWindowMs)
     );
   }
@@ -134,7 +142,7 @@ export class DiskReserve {
   }
 
   /** The target size of the ballast, with a margin because the store grows until it detects low space. */
-  get #ballastBytes(): number {
+  get #ballastTarget(): number {
     return Math.min(this.plan.workBytesMax, 1.25 * this.#workBytes);
   }
 
@@ -167,15 +175,7 @@ export class DiskReserve {
     const [filling, endMs] = [this.#filling, performance.now() + timeoutMs];
     // The last measurement may predate the batches that made the ballast grow.
     if (filling !== undefined) this.#measure();
-    if (filling !== undefined && this.#isAtRisk) {
-      await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, timeoutMs);
-        void filling.then(() => {
-          clearTimeout(timer);
-          resolve();
-        });
-      });
-    }
+    if (filling !== undefined && this.#isAtRisk) await withTimeout(systemTimers, timeoutMs, filling);
     while (this.#isWriteBlocked && !this.isReady && performance.now() < endMs) {
       await sleep(spacePollMs);
       this.checkSpace();
@@ -202,8 +202,7 @@ export class DiskReserve {
    */
   growBallast(): void {
     if (this.#filling !== undefined || this.#isWriteBlocked || this.#freeBytes > safeFreeBytes) return;
-    const isHeld =
-      this.#currentBallastBytes >= Math.min(this.#workBytes, this.#ballastBytesMax - this.plan.tableBytesMax);
+    const isHeld = this.#ballastBytes >= Math.min(this.#workBytes, this.#ballastBytesMax - this.plan.tableBytesMax);
     if (isHeld) return;
     this.#filling = this.#extendBallast()
       .catch(() => undefined)
@@ -214,7 +213,7 @@ export class DiskReserve {
 
   /** Whether other programs could fill the disk before the ballast has grown, leaving the store unable to delete. */
   get #isAtRisk(): boolean {
-    return this.#currentBallastBytes < this.#workBytes && this.#freeBytes < safeWorkSpaceFactor * this.#workBytes;
+    return this.#ballastBytes < this.#workBytes && this.#freeBytes < safeWorkSpaceFactor * this.#workBytes;
   }
 
   /**
@@ -222,9 +221,7 @@ export class DiskReserve {
    * added.
    */
   get #ballastBytesMax(): number {
-    return (
-      this.#currentBallastBytes + this.#freeBytes - (this.#isBallastReleased ? hysteresisFactor : 1) * this.#workBytes
-    );
+    return this.#ballastBytes + this.#freeBytes - (this.#isBallastReleased ? hysteresisFactor : 1) * this.#workBytes;
   }
 
   async #extendBallast(): Promise<void> {
@@ -232,19 +229,19 @@ export class DiskReserve {
     try {
       // Some file systems do not allocate space for zeros.
       const chunk = randomBytes(mebibyte / 4);
-      const times = this.#releaseCount;
+      const releaseCount = this.#releaseCount;
       // If the ballast was released meanwhile, the space is needed elsewhere.
       while (
-        this.#currentBallastBytes < Math.min(this.#ballastBytes, this.#ballastBytesMax) &&
-        times === this.#releaseCount
+        this.#ballastBytes < Math.min(this.#ballastTarget, this.#ballastBytesMax) &&
+        releaseCount === this.#releaseCount
       ) {
         await file.write(chunk);
-        this.#currentBallastBytes = fstatSync(file.fd).size;
+        this.#ballastBytes = fstatSync(file.fd).size;
         this.#measure();
       }
       await file.sync();
     } finally {
-      this.#currentBallastBytes = fstatSync(file.fd).size;
+      this.#ballastBytes = fstatSync(file.fd).size;
       await file.close();
     }
   }
@@ -260,24 +257,27 @@ export class DiskReserve {
   }
 
   #releaseBallast(): void {
-    if (this.#currentBallastBytes === 0) return;
+    if (this.#ballastBytes === 0) return;
     this.#releaseCount++;
     this.#isBallastReleased = true;
     truncateSync(this.#ballast);
-    this.#currentBallastBytes = 0;
+    this.#ballastBytes = 0;
     this.#releasedAtMs = performance.now();
     this.#measure();
   }
 
   #measure(): void {
-    const { bytes, hasInodes } = freeSpaceOn(this.#path);
+    const { bavail, blocks, bsize, files, ffree } = statfsSync(this.#path);
+    // Some file systems report neither blocks nor inodes.
+    const bytes = blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
+    const hasInodes = files === 0 || ffree >= inodesMin;
     this.#measuredAtMs = performance.now();
     if (bytes < this.#freeBytes) this.#fellAtMs = this.#measuredAtMs;
     this.#freeBytes = bytes;
     // Count the ballast at its full size, because it will be written or recreated later.
     const neededBytes =
-      this.#spaceState === "ample" ? this.#workBytes + this.#ballastBytes : 2 * hysteresisFactor * this.#workBytes;
-    const spareBytes = bytes + this.#currentBallastBytes - neededBytes;
+      this.#spaceState === "ample" ? this.#workBytes + this.#ballastTarget : 2 * hysteresisFactor * this.#workBytes;
+    const spareBytes = bytes + this.#ballastBytes - neededBytes;
     // Free space can drop briefly during a compaction, but a batch needs no more than this.
     this.#isExhausted = !hasInodes || bytes < this.plan.tableBytesMax;
     if (this.#isExhausted && !this.#isWriteBlocked) this.#exhaustedSinceMs = this.#measuredAtMs;
@@ -286,20 +286,6 @@ export class DiskReserve {
     if (this.#spaceState === "ample") this.#isBallastReleased = false;
     this.#bytesUntilMeasure = Math.max(0, spareBytes / 4);
   }
-}
-
-interface FreeSpaceSample {
-  readonly bytes: number;
-  readonly hasInodes: boolean;
-}
-
-function freeSpaceOn(path: string): FreeSpaceSample {
-  const { bavail, blocks, bsize, files, ffree } = statfsSync(path);
-  // Some file systems report neither blocks nor inodes.
-  return {
-    bytes: blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize,
-    hasInodes: files === 0 || ffree >= inodesMin,
-  };
 }
 
 /** Returns the size of a store's files, counting only as far as `bytesMax` requires. */

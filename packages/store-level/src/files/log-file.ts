@@ -45,7 +45,7 @@ export function readLogFile(file: string, bytes: Buffer): LogContent {
       }
       return { records, tornAt: open === undefined ? at : openedAt };
     }
-    const starts = fragment.type === full || fragment.type === first;
+    const starts = isStart(fragment);
     if (starts !== (open === undefined)) throw new FileDamage(file, `a record fragment is missing at byte ${at}`);
     if (starts) openedAt = at;
     const parts: Buffer[] = [...(open ?? []), fragment.payload];

@@ -1,6 +1,7 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { checkTableInSteps } from "./table.ts";
+import { tableFilePattern } from "./names.ts";
 
 /** The interval between tables. A large store is scrubbed at about a gigabyte per hour. */
 const everyMs = 60_000;
@@ -37,7 +38,7 @@ export class Scrubber {
   async checkNext(): Promise<void> {
     const numbers = new Map<number, string>();
     for (const name of await readdir(this.#path)) {
-      if (/^\d{6,}\.(ldb|sst)$/.test(name)) numbers.set(Number.parseInt(name, 10), name);
+      if (tableFilePattern.test(name)) numbers.set(Number.parseInt(name, 10), name);
     }
     const present = new Set(numbers.values());
     for (const name of this.#verified) if (!present.has(name)) this.#verified.delete(name);

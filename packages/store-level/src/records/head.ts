@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { type StoreHead, levelFields } from "@quorate/replica";
+import { type StoreHead, levelFields, type Register } from "@quorate/replica";
 import type { Level } from "level";
 import { DecodeError } from "./bytes.ts";
 import { StoreError, type StoreProblem } from "../error.ts";
@@ -14,6 +14,7 @@ import {
   ringSize,
   textOf,
   UnknownVersion,
+  type FormatRecord,
 } from "./record.ts";
 
 /** A LevelDB database of binary keys and values. */
@@ -25,6 +26,9 @@ export interface OpenedStore {
   readonly codec: RecordCodec;
 }
 
+/** The counts of a store to which no batch has been written. */
+export const noBatch: RingRecord = { sequence: 0, registers: 0, counter: 0 };
+
 /** Records removed in one batch when a store is erased. */
 export const eraseBatchMax = 1000;
 
@@ -35,18 +39,14 @@ export async function readHead(database: Database, directory: string): Promise<O
     await assertEmptyIfUnformatted(database, directory);
     return await formatDatabase(database, generateBindingId());
   }
-  const { binding, erasing, level } = decodeOrThrow(
-    directory,
-    () => "the format record",
-    () => decodeFormat(record),
-  );
+  const { binding, erasing, level } = decodeFormatOrThrow(directory, record);
   // A crash interrupted an erase. Finish it, so that the erase is atomic.
   if (erasing) return await eraseAll(database, generateBindingId());
   const codec = new RecordCodec(binding);
   const last = await readRing(database, directory, codec);
   if (last === undefined) await assertEmptyIfNoBatches(database, directory);
   const meta = await readMeta(database, directory, codec);
-  return { codec, head: { ...(last ?? { sequence: 0, registers: 0, counter: 0 }), meta, ...levelFields(level) } };
+  return { codec, head: { ...(last ?? noBatch), meta, ...levelFields(level) } };
 }
 
 /** Generates the random binding id that is mixed into a store's checksums, and so ties its records to it. */
@@ -59,8 +59,7 @@ export function generateBindingId(): Buffer {
  * erased, which makes the operation atomic across crashes.
  */
 export async function eraseAll(database: Database, binding: Buffer): Promise<OpenedStore> {
-  const marked = encodeFormat({ binding, erasing: true, level: 1 });
-  await database.batch([{ type: "put", key: formatKey, value: marked }], { sync: true });
+  await writeFormat(database, binding, true);
   for (;;) {
     const keys = await database.keys({ gt: formatKey, limit: eraseBatchMax }).all();
     if (keys.length === 0) break;
@@ -72,21 +71,56 @@ export async function eraseAll(database: Database, binding: Buffer): Promise<Ope
   return await formatDatabase(database, binding);
 }
 
-/** Runs a decoder, and converts its errors to a {@link StoreError} that names the record. */
-export function decodeOrThrow<Content>(directory: string, itemOf: () => string, decode: () => Content): Content {
+/** Decodes a register. Throws a {@link StoreError} that names it. */
+export function decodeRegisterOrThrow(directory: string, codec: RecordCodec, key: string, record: Buffer): Register {
+  try {
+    return codec.decodeRegister(key, record);
+  } catch (error) {
+    throw toRecordError(directory, `register ${JSON.stringify(key)}`, error);
+  }
+}
+
+/** Decodes the format record. Throws a {@link StoreError} that names it. */
+export function decodeFormatOrThrow(directory: string, record: Buffer): FormatRecord {
+  return decodeOrThrow(directory, "the format record", () => decodeFormat(record));
+}
+
+function decodeOrThrow<Content>(directory: string, item: string, decode: () => Content): Content {
   try {
     return decode();
   } catch (error) {
-    if (error instanceof UnknownVersion) {
-      const what = `A record has an unknown format: ${error.message}`;
-      throw new StoreError(directory, { code: "UNSUPPORTED", what, item: itemOf(), cause: error });
-    }
-    if (error instanceof DecodeError) {
-      const what = `A record is damaged, or belongs to another key or store: ${error.message}`;
-      throw new StoreError(directory, { code: "CORRUPT", what, item: itemOf(), cause: error });
-    }
-    throw error;
+    throw toRecordError(directory, item, error);
   }
+}
+
+/** Converts a decoder's error to a {@link StoreError} that names the record. Returns other errors unchanged. */
+function toRecordError(directory: string, item: string, cause: unknown): unknown {
+  if (cause instanceof UnknownVersion) {
+    const what = `A record has an unknown format: ${cause.message}`;
+    return new StoreError(directory, { code: "UNSUPPORTED", what, item, cause });
+  }
+  if (!(cause instanceof DecodeError)) return cause;
+  const what = `A record is damaged, or belongs to another key or store: ${cause.message}`;
+  return new StoreError(directory, { code: "CORRUPT", what, item, cause });
+}
+
+/** Decodes all records of one kind, in key order. A record for which `decode` returns undefined is omitted. */
+export async function readRecords<Content>(
+  database: Database,
+  kind: number,
+  decode: (key: Buffer, record: Buffer) => Content | undefined,
+): Promise<readonly Content[]> {
+  const found: Content[] = [];
+  for await (const [key, record] of database.iterator(keyRangeOfKind(kind))) {
+    const content = decode(key, record);
+    if (content !== undefined) found.push(content);
+  }
+  return found;
+}
+
+/** Returns the record of the last batch, if there is any. */
+export function lastBatchIn(ring: readonly RingRecord[]): RingRecord | undefined {
+  return ring.toSorted((a, b) => a.sequence - b.sequence).at(-1);
 }
 
 /** Returns the LevelDB key range of one record kind. */
@@ -95,9 +129,13 @@ export function keyRangeOfKind(kind: number): { readonly gte: Buffer; readonly l
 }
 
 async function formatDatabase(database: Database, binding: Buffer): Promise<OpenedStore> {
-  const value = encodeFormat({ binding, erasing: false, level: 1 });
+  await writeFormat(database, binding, false);
+  return { codec: new RecordCodec(binding), head: { ...noBatch, meta: new Map() } };
+}
+
+async function writeFormat(database: Database, binding: Buffer, erasing: boolean): Promise<void> {
+  const value = encodeFormat({ binding, erasing, level: 1 });
   await database.batch([{ type: "put", key: formatKey, value }], { sync: true });
-  return { codec: new RecordCodec(binding), head: { sequence: 0, registers: 0, counter: 0, meta: new Map() } };
 }
 
 async function assertEmptyIfUnformatted(database: Database, directory: string): Promise<void> {
@@ -123,15 +161,10 @@ async function assertEmptyIfNoBatches(database: Database, directory: string): Pr
  * Undefined if no batch has been written.
  */
 async function readRing(database: Database, directory: string, codec: RecordCodec): Promise<RingRecord | undefined> {
-  const entries = await database.iterator(keyRangeOfKind(kinds.ring)).all();
-  const ring = entries.map(([key, value]) =>
-    decodeOrThrow(
-      directory,
-      () => `batch sequence record ${key[1]}`,
-      () => codec.decodeRing(key, value),
-    ),
+  const ring = await readRecords(database, kinds.ring, (key, record) =>
+    decodeOrThrow(directory, `batch sequence record ${key[1]}`, () => codec.decodeRing(key, record)),
   );
-  const last = ring.toSorted((a, b) => a.sequence - b.sequence).at(-1);
+  const last = lastBatchIn(ring);
   if (last === undefined) return undefined;
   const present = new Set(ring.map(({ sequence }) => sequence));
   for (let sequence = Math.max(1, last.sequence - ringSize + 1); sequence < last.sequence; sequence++) {
@@ -143,22 +176,10 @@ async function readRing(database: Database, directory: string, codec: RecordCode
   return last;
 }
 
-async function readMeta(
-  database: Database,
-  directory: string,
-  codec: RecordCodec,
-): Promise<ReadonlyMap<string, Uint8Array>> {
-  const meta = new Map<string, Uint8Array>();
-  for await (const [key, value] of database.iterator(keyRangeOfKind(kinds.meta))) {
-    const name = textOf(key);
-    meta.set(
-      name,
-      decodeOrThrow(
-        directory,
-        () => `meta record ${JSON.stringify(name)}`,
-        () => codec.decodeMeta(key, value),
-      ),
-    );
-  }
-  return meta;
+async function readMeta(database: Database, directory: string, codec: RecordCodec): Promise<StoreHead["meta"]> {
+  const entries = await readRecords(database, kinds.meta, (key, record) => {
+    const item = `meta record ${JSON.stringify(textOf(key))}`;
+    return [textOf(key), decodeOrThrow(directory, item, () => codec.decodeMeta(key, record))] as const;
+  });
+  return new Map(entries);
 }
