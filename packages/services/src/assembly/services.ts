@@ -1,4 +1,4 @@
-import { levelOf, findMember } from "@quorate/membership";
+import { findMember, supports } from "@quorate/membership";
 import type { WriteSubscription, Clock, Commands, Random, PeerChannelHandler, Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
@@ -7,7 +7,7 @@ import { Access } from "../auth/access.ts";
 import { system } from "../auth/caller.ts";
 import { accessRegister } from "../auth/content.ts";
 import { withCaller } from "../auth/context.ts";
-import { decodePeerKeys, peerKeysLevel } from "../auth/peer-keys.ts";
+import { decodePeerKeys } from "../auth/peer-keys.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { autopilotRegister } from "../cluster/autopilot/content.ts";
 import { isSurvey, serveSurvey } from "../cluster/autopilot/survey.ts";
@@ -284,7 +284,7 @@ function createMembershipServices(
     },
     arePeersUnchecked: () => {
       const configuration = hasPeerCa !== true && isAttached() ? replica().status().configuration : undefined;
-      return configuration !== undefined && levelOf(configuration) < peerKeysLevel;
+      return configuration !== undefined && !supports(configuration, "peerKeys");
     },
   });
   return { role, directory, relay, access };

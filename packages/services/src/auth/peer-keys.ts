@@ -1,11 +1,9 @@
+import { supports } from "@quorate/membership";
 import type { BackupEntry } from "@quorate/replica";
 import { hashOf } from "./caller.ts";
 import { type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 
 // The life cycle and the wire form of peer keys (R27). Pure.
-
-/** From this format level on, every member presents the peer key, so members can require it. */
-export const peerKeysLevel = 4;
 
 /** A member can miss this many new keys and still recognize the others. */
 const previousMax = 64;
@@ -29,7 +27,7 @@ export function peerKeysOfCluster(keys: PeerKeys | undefined, cluster: string | 
  */
 export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, freshKey: string): Users {
   const { current, previous = [] } = peerKeysOfCluster(users.peerKeys, cluster) ?? {};
-  if (users.isEnabled && current === undefined && level >= peerKeysLevel) {
+  if (users.isEnabled && current === undefined && supports({ level }, "peerKeys")) {
     return { ...users, peerKeys: { cluster, current: freshKey, previous } };
   }
   if (!users.isEnabled && current !== undefined) {

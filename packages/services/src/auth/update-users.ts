@@ -1,4 +1,4 @@
-import { levelOf, transactionsLevel } from "@quorate/membership";
+import { levelOf, supports } from "@quorate/membership";
 import { type Author, type UsersChange, changeUsers, type operator } from "./change.ts";
 import { accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 import type { BaseContext } from "../base/context.ts";
@@ -16,7 +16,7 @@ export async function updateUsers(
 ): Promise<void> {
   const replica = node.replica();
   const { cluster = "", configuration } = replica.status();
-  if (change.kind === "enable" && configuration !== undefined && levelOf(configuration) < transactionsLevel) {
+  if (change.kind === "enable" && configuration !== undefined && !supports(configuration, "transactions")) {
     const detail =
       "a member may be running a release without authentication; update all members, then run `quorate upgrade`";
     throw new ServiceError("MEMBER_OUTDATED", detail);

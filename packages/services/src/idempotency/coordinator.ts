@@ -1,4 +1,4 @@
-import { levelOf } from "@quorate/membership";
+import { featureLevels } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { withCaller } from "../auth/context.ts";
@@ -9,7 +9,7 @@ import { type Plan, type TxnContext, planTransaction, registersOf } from "../txn
 import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/forwarding-messages.ts";
 import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
 import { type TxnResult, type Recorder, runLocally } from "../txn/txn.ts";
-import { isFinalError, recordsLevel, withRecorder } from "./record.ts";
+import { isFinalError, withRecorder } from "./record.ts";
 
 /** A larger result is not sent. It belongs to a transaction that wrote nothing, which the sender can repeat. */
 const resultBytesMax = 256 * 1024;
@@ -52,10 +52,8 @@ async function runAndEncode(
   // A transaction is forwarded only once.
   const routed = { ...plan, shouldYield: () => false };
   const run = (inner?: Recorder) => runLocally(node, routed, slot && createSessionRecorder(slot, inner), deadline);
-  // Nodes forward transactions only from `recordsLevel` on, so that level applies even if this node has not adopted it
-  // yet.
-  const { configuration } = node.replica().status();
-  const level = Math.max(recordsLevel, configuration === undefined ? 1 : levelOf(configuration));
+  // Only nodes that support idempotency records forward transactions, even if this node has not adopted that level yet.
+  const level = Math.max(featureLevels.idempotencyRecords, node.replica().status().configuration?.level ?? 1);
   const options = { level, checkLimit: () => checkCountdownLimit(node) };
   try {
     return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));

@@ -1,4 +1,3 @@
-import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
@@ -97,8 +96,7 @@ function withPrecondition({ success }: Plan, condition: Condition): Plan {
 
 function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<TxnResult> {
   const once = (run: (recorder: Recorder) => Promise<TxnResult>): Promise<TxnResult> => {
-    const { configuration } = node.replica().status();
-    const level = configuration === undefined ? 1 : levelOf(configuration);
+    const { level = 1 } = node.replica().status().configuration ?? {};
     return withRecorder(record, { level, checkLimit: () => checkCountdownLimit(node) }, run);
   };
   return planning.then(

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { supports } from "@quorate/membership";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
@@ -14,12 +15,6 @@ import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefi
 const recordTtlMs = 10 * 60_000;
 
 const responseBytesMax = 64 * 1024;
-
-/** The first format level at which every member can read a recorded rejection and finds the records of each user. */
-export const recordsLevel = 4;
-
-/** The first format level at which every member compares the canonical digest of a request too. */
-const canonicalLevel = 5;
 
 /** Rejections that a client does not retry. Any other error leaves the key unused. */
 const finalReasons: ReadonlySet<ErrorReason> = new Set([
@@ -39,7 +34,7 @@ type Result = { readonly answer: string } | { readonly rejection: Rejection };
 
 type Stored = Lease &
   Result & {
-    /** A digest of the request; from {@link canonicalLevel}, the canonical one. */
+    /** A digest of the request; the canonical one if the format level supports that. */
     readonly request: string;
     /** Absent if authentication was disabled, or if release 0.2.0 wrote the record: it then counts for every user. */
     readonly user?: string | undefined;
@@ -103,7 +98,8 @@ export async function withRecorder<Output>(
 
 function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, hasCollided: boolean): Recorder {
   const { key, user } = name;
-  const request = (level >= canonicalLevel ? name.canonical : undefined) ?? name.request;
+  const isUpgraded = supports({ level }, "idempotencyRecords");
+  const request = (supports({ level }, "canonicalDigests") ? name.canonical : undefined) ?? name.request;
   // No lease id that a user can choose starts with "~".
   const shared = `${leasePrefix}~done.${key}`;
   const own = hasCollided && user !== undefined ? `${shared}.${digestOf(user)}` : undefined;
@@ -128,7 +124,7 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
     }
     const writes = new Map([[own, encodeContent(record)]]);
     // A 0.2.0 node would apply a retry again once the shared record has expired, so that record is renewed.
-    if (level < recordsLevel) writes.set(shared, taken.payload);
+    if (!isUpgraded) writes.set(shared, taken.payload);
     // The record is not renewed, because one user must not extend the retention of another user's record.
     else if (first.successor === undefined)
       writes.set(shared, encodeWithoutRenewal(taken, { ...first, successor: marker }));
@@ -155,7 +151,7 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
       };
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error;
-      if (!finalReasons.has(error.reason) || level < recordsLevel) return { writes: new Map(), output: () => error };
+      if (!finalReasons.has(error.reason) || !isUpgraded) return { writes: new Map(), output: () => error };
       // Without the record, a delayed copy of this request could be applied after its sender received `not-applied`.
       const rejection = { reason: error.reason, message: error.message, metadata: error.metadata };
       return { writes: recordWrites(contents, { rejection }), output: toRecordedRejection(rejection) };

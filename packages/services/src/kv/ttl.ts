@@ -3,9 +3,6 @@ import { commandKind, encodeCommand } from "../base/commands.ts";
 
 // How a key's TTL is stored in its own register (R24). Pure.
 
-/** The first format level at which every member expires a register by its tag. */
-export const ttlTagLevel = 4;
-
 /**
  * No lease id contains a colon. Clients of release 0.2.0 recognize a key with a TTL by the leading tilde of its tag.
  */

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { levelOf } from "@quorate/membership";
 import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
+import { clusterSupports } from "../base/features.ts";
 import { registerOfKey } from "../kv/kv.ts";
-import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
+import { ttlTag } from "../kv/ttl.ts";
 import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix, withRegister } from "./content.ts";
 import { checkCountdownLimit } from "./countdown-limit.ts";
 import { selectKeyBatch } from "./ending.ts";
@@ -47,14 +47,13 @@ export function resolveExpiry(node: LeaseContext, key: string, expiry: Expiry): 
 export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): number | undefined {
   if ("lease" in expiry) return undefined;
   checkTtl(expiry.ttlMs);
-  const { configuration } = node.replica().status();
-  const isTagged = configuration !== undefined && levelOf(configuration) >= ttlTagLevel;
+  const isTagged = clusterSupports(node, "ttlTags");
   const register = isTagged ? registerOfKey(key) : leasePrefix + leaseFor(key, expiry).id;
   if (!node.leaseExpiry.tracks(register)) checkCountdownLimit(node);
   return isTagged ? expiry.ttlMs : undefined;
 }
 
-/** Validates the expiry of a key, and returns its lease. A TTL needs one only below {@link ttlTagLevel}. */
+/** Validates the expiry of a key, and returns its lease. A TTL needs one only if the format level does not support TTL tags. */
 export function leaseFor(key: string, expiry: Expiry): LeaseTarget {
   if ("lease" in expiry) {
     registerOfLease(expiry.lease);

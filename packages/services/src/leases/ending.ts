@@ -1,6 +1,6 @@
-import { levelOf } from "@quorate/membership";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
+import { clusterSupports } from "../base/features.ts";
 import { type Lease, encodeContent, parseLease, leasePrefix } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 import { readInBatches } from "./read-each.ts";
@@ -14,9 +14,6 @@ import { readInBatches } from "./read-each.ts";
  */
 const atomicBytesMax = 16 * 1024 * 1024;
 const partBytesMax = 4 * 1024 * 1024;
-
-/** Below this format level, a member may ignore the `isEnding` flag and renew a lease that has already lost keys. */
-const partsLevel = 5;
 
 /** The highest value limit that any node may have had. */
 const valueBytesMax = 2 * 1024 * 1024;
@@ -71,9 +68,8 @@ export async function endLeaseIf(
 /** The size of the values up to which the next transaction deletes all remaining keys. */
 function stepBytesMax(node: LeaseContext, { isEnding }: Lease): number {
   if (isEnding === true) return partBytesMax;
-  const { configuration } = node.replica().status();
-  const allowsParts = configuration !== undefined && levelOf(configuration) >= partsLevel;
-  return allowsParts ? atomicBytesMax : Number.POSITIVE_INFINITY;
+  // An older member ignores the `isEnding` flag, and may renew a lease that has already lost keys.
+  return clusterSupports(node, "leaseEndInParts") ? atomicBytesMax : Number.POSITIVE_INFINITY;
 }
 
 /**

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { levelOf, roleIn, votersOf } from "@quorate/membership";
+import { roleIn, votersOf } from "@quorate/membership";
 import { keyAfter, withPrefix } from "@quorate/replica";
 import { requirePermission } from "../auth/context.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
+import { clusterSupports } from "../base/features.ts";
 import { type Lease, encodeContent, parseLease, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
 import { type Ending, endLeaseIf } from "./ending.ts";
@@ -18,15 +19,6 @@ const idsMax = 10_000;
 /** The id prefix of the lease that implements a key's own TTL. Users cannot name such a lease. */
 export const ttlLeasePrefix = "~";
 
-/** From this format level on, no member runs release 0.2.0, which records neither grants nor requests in a lock. */
-const recordingLevel = 4;
-
-/** Whether every member records grants and requests in the lock queue entries that it creates. */
-export function allMembersRecordGrants(node: LeaseContext): boolean {
-  const { configuration } = node.replica().status();
-  return configuration !== undefined && levelOf(configuration) >= recordingLevel;
-}
-
 /** Returns a random id for a grant or a request. It is short because a lock stores up to a thousand entries. */
 export function shortId({ random }: LeaseContext): string {
   return randomId(random, 9);
@@ -40,7 +32,7 @@ export async function grantLease(
 ): Promise<{ readonly id: string; readonly ttlMs: number }> {
   checkTtl(ttlMs);
   const granted = id === "" ? randomUuid(node.random) : id;
-  const strict = allMembersRecordGrants(node) || undefined;
+  const strict = clusterSupports(node, "lockRecords") || undefined;
   const lease: Lease = { ttlMs, registers: [], grant: shortId(node), strict, owner: ownerFor(node) };
   const register = registerOfLease(granted);
   if (!node.leaseExpiry.tracks(register)) checkLeaseLimit(node);

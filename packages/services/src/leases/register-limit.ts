@@ -1,13 +1,12 @@
-import { levelOf } from "@quorate/membership";
+import { clusterSupports } from "../base/features.ts";
 import { internalBytesMax } from "../base/limits.ts";
 import type { KvContext } from "../kv/kv.ts";
 
-/** Below this format level, a member may apply its value limit to leases and locks, and could not rewrite a larger one. */
-const internalLimitLevel = 5;
-
 /** The size up to which the register of a lease or lock may grow. */
-export function registerBytesMax({ replica, valueBytesMax }: KvContext): number {
-  if (valueBytesMax >= internalBytesMax) return valueBytesMax;
-  const { configuration } = replica().status();
-  return configuration !== undefined && levelOf(configuration) >= internalLimitLevel ? internalBytesMax : valueBytesMax;
+export function registerBytesMax(node: KvContext): number {
+  const { valueBytesMax } = node;
+  // An older member applies its value limit to leases and locks, and could not rewrite a larger one.
+  return valueBytesMax < internalBytesMax && clusterSupports(node, "internalValueLimit")
+    ? internalBytesMax
+    : valueBytesMax;
 }

@@ -1,8 +1,9 @@
 import type { Clock } from "@quorate/replica";
+import { clusterSupports } from "../base/features.ts";
 import { Scheduler } from "../base/scheduler.ts";
 import type { Lock } from "../leases/content.ts";
 import { raiseTokenFloor } from "../leases/fencing-tokens.ts";
-import { allMembersRecordGrants, rankOf, shortId } from "../leases/lease.ts";
+import { rankOf, shortId } from "../leases/lease.ts";
 import { HolderIndex } from "./lock-holders.ts";
 import { deletePage, pagePrefix, readPage, writePage } from "./lock-pages.ts";
 import { readLiveLock, readLock, applyLockStep, stepDeadline } from "./lock-register.ts";
@@ -135,7 +136,7 @@ export class LockMaintenance {
     const [node, deferred] = [this.#node, this.#deferred];
     if (node === undefined || deferred === undefined || deferred.size === 0 || this.#cancelLevelCheck !== undefined)
       return;
-    if (allMembersRecordGrants(node)) {
+    if (clusterSupports(node, "lockRecords")) {
       this.#deferred = undefined;
       for (const register of deferred) this.#schedule(register, this.#needsPaging.has(register) ? 0 : idleMs);
       return;

@@ -1,6 +1,7 @@
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
 import { ServiceError } from "../base/error.ts";
+import { clusterSupports } from "../base/features.ts";
 import { checkText } from "../kv/kv.ts";
 import {
   type Lease,
@@ -10,14 +11,7 @@ import {
   parseLease,
   lockPrefix,
 } from "../leases/content.ts";
-import {
-  allMembersRecordGrants,
-  leaseNotFoundError,
-  readLease,
-  registerOfLease,
-  renewLease,
-  shortId,
-} from "../leases/lease.ts";
+import { leaseNotFoundError, readLease, registerOfLease, renewLease, shortId } from "../leases/lease.ts";
 import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep, stepDeadline } from "./lock-register.ts";
 import type { LockWaiters, Wait } from "./lock-waiters.ts";
 import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "../leases/permissions.ts";
@@ -64,7 +58,7 @@ export async function acquireLock(
     return position;
   } finally {
     // A retry through a node of release 0.2.0 leaves no record in the entry, and may hold the lock by now.
-    if (cancelled?.aborted === true && allMembersRecordGrants(node)) await withdraw(node, claim, false);
+    if (cancelled?.aborted === true && clusterSupports(node, "lockRecords")) await withdraw(node, claim, false);
   }
 }
 

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import type { AlarmChanges, SentMessage, TransitionRun } from "@quorate/machine";
-import { levelOf } from "@quorate/membership";
 import type { Current, Decision } from "@quorate/replica";
 import { keyBytesMax } from "../../base/context.ts";
+import { clusterSupports } from "../../base/features.ts";
 import { randomId } from "../../base/random.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
@@ -17,14 +17,7 @@ import {
   parseTag,
 } from "./tag.ts";
 import { type TransitionResult, type RunnerResult, levelTooLow } from "./transition-result.ts";
-import {
-  describeAlarmExcess,
-  hasWork,
-  instanceBytes,
-  describeSizeExcess,
-  describeWorkExcess,
-  workLevel,
-} from "./work-limits.ts";
+import { describeAlarmExcess, hasWork, instanceBytes, describeSizeExcess, describeWorkExcess } from "./work-limits.ts";
 
 type Applied = TransitionRun & { readonly kind: "applied" };
 type Stored = Pick<Current, "payload" | "tag">;
@@ -88,12 +81,11 @@ function hostOf({ host }: Writer): TransitionHost {
 }
 
 /** Whether the cluster's format level allows messages, effects and deletion by a transition. */
-export function supportsPendingWork({ replica }: Pick<TransitionHost, "replica">): boolean {
-  if (upgraded.has(replica())) return true;
-  const { configuration } = replica().status();
-  if (configuration === undefined || levelOf(configuration) < workLevel) return false;
-  upgraded.add(replica());
-  return true;
+export function supportsPendingWork(node: Pick<TransitionHost, "replica">): boolean {
+  if (upgraded.has(node.replica())) return true;
+  const isSupported = clusterSupports(node, "pendingWork");
+  if (isSupported) upgraded.add(node.replica());
+  return isSupported;
 }
 
 /**

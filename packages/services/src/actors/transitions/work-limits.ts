@@ -2,9 +2,6 @@ import type { Tag } from "./tag.ts";
 
 // The limits of the alarms, messages and effects of one instance. Pure.
 
-/** The first format level at which every member preserves messages and effects, and honours `delete`. */
-export const workLevel = 4;
-
 const alarmsMax = 100;
 /** The alarms are sent in every message that carries the state, and must fit in the same frame. */
 const alarmCharactersMax = 64 * 1024;

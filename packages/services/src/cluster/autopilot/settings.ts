@@ -1,14 +1,7 @@
-import {
-  type AutopilotSettings,
-  type Configuration,
-  hasWitness,
-  levelOf,
-  rolesLevel,
-  voterCountOf,
-  votersOf,
-} from "@quorate/membership";
+import { type AutopilotSettings, type Configuration, hasWitness, voterCountOf, votersOf } from "@quorate/membership";
 import type { BaseContext } from "../../base/context.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { requireRoles } from "../../base/features.ts";
 import { formatDurationMs } from "../../base/units.ts";
 import { type AutopilotState, autopilotRegister, decodeState, encodeState } from "./content.ts";
 
@@ -102,10 +95,7 @@ function checkSettings(
     const message = `replace-after must be between 1s and 24h, got ${formatDurationMs(replaceAfterMs)}`;
     throw invalidArgument("replace_after_ms", message);
   }
-  if (levelOf(configuration) < rolesLevel) {
-    const requirement = `autopilot requires format level ${rolesLevel}, got ${levelOf(configuration)}`;
-    throw new ServiceError("MEMBER_OUTDATED", `${requirement}; update all members, then run \`quorate upgrade\``);
-  }
+  requireRoles(configuration, "autopilot requires");
   if (voters !== undefined && voters !== 2 && hasWitness(configuration)) {
     const requirement = `voters must be 2 in a cluster with a witness, got ${voters}`;
     throw invalidArgument("voters", `${requirement}; replace the witness with a voter first`);

@@ -1,7 +1,8 @@
-import { type Configuration, type Member, levelOf, findMember, rolesLevel } from "@quorate/membership";
+import { type Configuration, type Member, findMember, supports } from "@quorate/membership";
 import type { Access } from "../../auth/access.ts";
 import type { BaseContext } from "../../base/context.ts";
 import { ServiceError } from "../../base/error.ts";
+import { requireRoles } from "../../base/features.ts";
 import {
   type Claim,
   type DirectoryEntry,
@@ -197,7 +198,7 @@ export class Directory {
   async #read(): Promise<void> {
     const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
     const { cluster, configuration } = replica().status();
-    if (this.#isStopped || !isVoter() || configuration === undefined || levelOf(configuration) < rolesLevel) return;
+    if (this.#isStopped || !isVoter() || !supports(configuration, "roles")) return;
     const current = await replica().read(directoryRegister, clock.now() + requestTimeoutMs);
     if (this.#nextRead === undefined) this.#isOutdated = false;
     this.learn(decodeDirectory(current?.payload, cluster), current?.version ?? 0);
@@ -211,10 +212,7 @@ export class Directory {
     const replica = this.#node.replica();
     const { cluster = "", configuration: first } = replica.status();
     if (first === undefined) throw new ServiceError("NOT_READY", `${this.#node.name} has not joined a cluster yet`);
-    if (levelOf(first) < rolesLevel) {
-      const requirement = `standbys and zones require format level ${rolesLevel}, got ${levelOf(first)}`;
-      throw new ServiceError("MEMBER_OUTDATED", `${requirement}; update all members, then run \`quorate upgrade\``);
-    }
+    requireRoles(first, "standbys and zones require");
     const { output, version } = await replica.change<ServiceError | { entries: Entries; isChanged: boolean }>(
       directoryRegister,
       (current) => {
