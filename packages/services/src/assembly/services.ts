@@ -8,9 +8,10 @@ import { system } from "../auth/caller.ts";
 import { accessRegister } from "../auth/content.ts";
 import { withCaller } from "../auth/context.ts";
 import { decodePeerKeys } from "../auth/peer-keys.ts";
+import { type PeerProtocol, peerProtocol } from "../base/peer-protocols.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { autopilotRegister } from "../cluster/autopilot/content.ts";
-import { isSurvey, serveSurvey } from "../cluster/autopilot/survey.ts";
+import { serveSurvey } from "../cluster/autopilot/survey.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
 import type { Logger, BaseContext } from "../base/context.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
@@ -25,7 +26,7 @@ import type { StatusContext } from "../cluster/status.ts";
 import { directoryRegister } from "../cluster/directory/content.ts";
 import { Directory } from "../cluster/directory/directory.ts";
 import { LocalRole } from "../cluster/directory/local-role.ts";
-import { isAnnouncement, serveAnnouncement } from "../actors/effects/announcements.ts";
+import { serveAnnouncement } from "../actors/effects/announcements.ts";
 import { createEffectTasks } from "../actors/effects/background.ts";
 import { EffectIndex } from "../actors/effects/effect-index.ts";
 import { failurePrefix } from "../actors/failures/failure-id.ts";
@@ -44,7 +45,7 @@ import { LockMaintenance } from "../locks/lock-maintenance.ts";
 import { LockWaiters } from "../locks/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { deleteStateCommands } from "../actors/instances/delete-state.ts";
-import { MessageDispatcher, isDeliveryRequest } from "../actors/messages/dispatcher.ts";
+import { MessageDispatcher } from "../actors/messages/dispatcher.ts";
 import type { Connect } from "../cluster/standby/port.ts";
 import { VoterProxy } from "../cluster/standby/voter-proxy.ts";
 import { transitionCommands } from "../actors/transitions/commands.ts";
@@ -184,7 +185,9 @@ export function createServices(options: ServicesOptions): Services {
     replicaOptions: {
       attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
       commands: createCommandHandler(machines, { ...base, machines, valueBytesMax }),
-      onRelay: (request, origin, deadline) => servePeerRequest(services, request, origin, deadline),
+      // An unknown protocol is rejected as a transaction in an unknown format.
+      onRelay: (request, origin, deadline) =>
+        (peerHandlers[request[0] ?? 0] ?? runForwardedTxn)(services, request, origin, deadline),
     },
     start(opened) {
       attached = opened;
@@ -296,15 +299,16 @@ export function createCommandHandler(machines: Machines, host?: TransitionHost):
   return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
 }
 
-/** Dispatches a request from another member to the service that handles it. */
-function servePeerRequest(
-  services: Services,
-  ...[request, origin, deadline]: Parameters<PeerChannelHandler>
-): Promise<Uint8Array> {
-  if (isAnnouncement(request)) return serveAnnouncement(withCaller(services, system), request);
-  if (isDeliveryRequest(request)) return services.messages.serve(request);
-  return isSurvey(request) ? serveSurvey(services, request) : runForwardedTxn(services, request, origin, deadline);
-}
+type PeerHandler = (services: Services, ...request: Parameters<PeerChannelHandler>) => Promise<Uint8Array>;
+
+/** The service that handles each request on the peer channel, by its first byte. */
+const peerHandlers: Readonly<Record<number, PeerHandler>> = {
+  [peerProtocol.transaction]: runForwardedTxn,
+  [peerProtocol.survey]: serveSurvey,
+  [peerProtocol.announcement]: (services, request) => serveAnnouncement(withCaller(services, system), request),
+  [peerProtocol.handover]: ({ messages }, request) => messages.serve(request),
+  [peerProtocol.inquiry]: ({ messages }, request) => messages.serve(request),
+} satisfies Record<PeerProtocol, PeerHandler>;
 
 /** Creates the subscription that routes writes of the local store to the services that track them. */
 function createWriteSubscription(

@@ -42,10 +42,17 @@ export function encodeCommand(kind: number, ...parts: readonly Uint8Array[]): Ui
   return Buffer.concat([Uint8Array.of(kind), ...parts]);
 }
 
+/** Encodes a command or peer request whose first byte is followed by JSON. */
+export function encodeTagged(kind: number, content: unknown): Uint8Array {
+  return encodeCommand(kind, encodeJson(content));
+}
+
 export function encodeJson(content: unknown): Uint8Array {
   return Buffer.from(JSON.stringify(content));
 }
 
+const decoder = new TextDecoder();
+
 export function decodeJson<Content>(bytes: Uint8Array): Content {
-  return JSON.parse(new TextDecoder().decode(bytes)) as Content;
+  return JSON.parse(decoder.decode(bytes)) as Content;
 }

@@ -12,8 +12,8 @@ import {
   commandKind,
   decodeJson,
   encodeCommand,
-  encodeJson,
   withEncodedOutput,
+  encodeTagged,
 } from "../base/commands.ts";
 import { changeWithTtl } from "./ttl.ts";
 
@@ -24,7 +24,7 @@ export function putCommand(value: Uint8Array): Command<{ readonly created: boole
 
 /** {@link deleteChange} as a command that can be forwarded. */
 export function deleteCommand(ifRevision: string | undefined): Command<DeleteResult> {
-  return { encode: () => encodeCommand(commandKind.delete, encodeJson(ifRevision ?? null)), decode: decodeJson };
+  return { encode: () => encodeTagged(commandKind.delete, ifRevision ?? null), decode: decodeJson };
 }
 
 /** {@link compareAndSetChange} as a command that can be forwarded. */

@@ -1,12 +1,5 @@
 import type { Command } from "@quorate/replica";
-import {
-  type CommandHandlers,
-  commandKind,
-  decodeJson,
-  encodeCommand,
-  encodeJson,
-  withEncodedOutput,
-} from "../base/commands.ts";
+import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput, encodeTagged } from "../base/commands.ts";
 import type { Pages } from "./queue-pages.ts";
 import { type LockStep, type LockStepResult, lockChange } from "./queue.ts";
 
@@ -14,8 +7,8 @@ import { type LockStep, type LockStepResult, lockChange } from "./queue.ts";
 export function lockCommand(step: LockStep, pages?: Pages): Command<LockStepResult> {
   const encode = (): Uint8Array =>
     step[0] === "leave" && pages === undefined
-      ? encodeCommand(commandKind.lock, encodeJson(step))
-      : encodeCommand(commandKind.lockQueue, encodeJson({ step, pages }));
+      ? encodeTagged(commandKind.lock, step)
+      : encodeTagged(commandKind.lockQueue, { step, pages });
   return { encode, decode: decodeJson };
 }
 

@@ -9,6 +9,7 @@ import {
   writeResponse,
 } from "@quorate/protos/codecs";
 import { decodeJson, encodeJson } from "../base/commands.ts";
+import { peerProtocol } from "../base/peer-protocols.ts";
 import type { Slot } from "./forwarding-session.ts";
 
 // The messages between a node and the coordinator of its transactions. They reuse the client session's encoding. Pure.
@@ -35,8 +36,7 @@ export interface ForwardingHeader {
   readonly machines: readonly (readonly [name: string, fingerprint: string])[];
 }
 
-/** The first byte of a request. A change of the format needs another value. */
-const format = 1;
+const format = peerProtocol.transaction;
 
 /** The first byte of a response. `declined` and `unavailable` guarantee that the transaction had no effect, and never will. */
 export const forwardingStatus = {

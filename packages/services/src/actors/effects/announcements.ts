@@ -1,5 +1,5 @@
-import { votersOf } from "@quorate/membership";
-import { decodeJson, encodeCommand, encodeJson } from "../../base/commands.ts";
+import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
+import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
 import type { EffectContext } from "./context.ts";
 import type { Offer } from "./ready-queues.ts";
 import { readEffects } from "./store.ts";
@@ -7,29 +7,21 @@ import { readEffects } from "./store.ts";
 // A node whose store missed a write does not know its effects, and may be the only one with a worker. The nodes that
 // know them therefore announce the effects that stay unclaimed (R34). An announcement only prompts a read.
 
-/** The first byte of an announcement request. */
-const announcementFormat = 0x88;
 const timeoutMs = 2_000;
 
 type Announced = readonly (readonly [register: string, topic: string])[];
 
 /** Whether a peer request is an announcement of effects. */
 export function isAnnouncement(request: Uint8Array): boolean {
-  return request[0] === announcementFormat;
+  return request[0] === peerProtocol.announcement;
 }
 
 /** Announces unclaimed effects to the other voters, and rereads the instances that those report as stale. */
 export async function announce(node: EffectContext, offers: readonly Offer[]): Promise<void> {
-  const { relay } = node.replica();
-  const { configuration, store: self, stage } = node.replica().status();
-  if (configuration === undefined || stage.kind !== "member") return;
+  if (node.replica().status().stage.kind !== "member") return;
   const announced: Announced = offers.map(({ register, topic }) => [register, topic]);
-  const request = encodeCommand(announcementFormat, encodeJson(announced));
-  const others = votersOf(configuration).filter(({ store }) => store !== self);
-  const responses = await Promise.all(
-    others.map(async ({ store }) => await relay?.ask?.(store, request, node.clock.now() + timeoutMs)),
-  );
-  const stale = responses.flatMap((response) => (response?.length ? decodeJson<readonly string[]>(response) : []));
+  const responses = await askOtherVoters(node, encodeTagged(peerProtocol.announcement, announced), timeoutMs);
+  const stale = responses.flatMap((response) => (response.length > 0 ? decodeJson<readonly string[]>(response) : []));
   await readAll(node, stale, node.clock.now() + timeoutMs);
 }
 

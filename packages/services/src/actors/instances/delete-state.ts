@@ -1,13 +1,6 @@
 import type { DeleteResult } from "@quorate/machine";
 import type { Change, Command } from "@quorate/replica";
-import {
-  type CommandHandlers,
-  commandKind,
-  decodeJson,
-  encodeCommand,
-  encodeJson,
-  withEncodedOutput,
-} from "../../base/commands.ts";
+import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput, encodeTagged } from "../../base/commands.ts";
 import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
@@ -40,7 +33,7 @@ export const deleteStateCommands: CommandHandlers = {
 };
 
 function deletionCommand(ifRevision: string | undefined): Command<DeleteResult> {
-  return { encode: () => encodeCommand(commandKind.deleteState, encodeJson(ifRevision ?? null)), decode: decodeJson };
+  return { encode: () => encodeTagged(commandKind.deleteState, ifRevision ?? null), decode: decodeJson };
 }
 
 function revisionCondition(ifRevision: string | undefined): Condition {

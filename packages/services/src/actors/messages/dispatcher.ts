@@ -1,13 +1,14 @@
 import { type Clock, type Current, OperationError } from "@quorate/replica";
 import { ServiceError } from "../../base/error.ts";
+import { peerProtocol } from "../../base/peer-protocols.ts";
 import { Scheduler } from "../../base/scheduler.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { parseTag } from "../transitions/tag.ts";
 import { BlockedRoutes } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
-import { Handovers, handoverResponse, isHandover } from "./handover.ts";
-import { Inquiries, serveInquiry, isInquiry } from "./inquiry.ts";
+import { Handovers, handoverResponse } from "./handover.ts";
+import { Inquiries, serveInquiry } from "./inquiry.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { type Route, Routes } from "./routes.ts";
 
@@ -41,7 +42,7 @@ const takenOverFlow = -1;
 
 /** Whether a peer request comes from the dispatcher of another node. */
 export function isDeliveryRequest(request: Uint8Array): boolean {
-  return isHandover(request) || isInquiry(request);
+  return request[0] === peerProtocol.handover || request[0] === peerProtocol.inquiry;
 }
 
 /**
@@ -113,7 +114,7 @@ export class MessageDispatcher {
   /** Serves a request for which {@link isDeliveryRequest} is true. */
   async serve(request: Uint8Array): Promise<Uint8Array> {
     const isServing = !this.#isStopped && this.#isVoter();
-    if (isInquiry(request))
+    if (request[0] === peerProtocol.inquiry)
       return serveInquiry(request, (name) => isServing && isDelivering(this.#routes.findByName(name)));
     if (!isServing || this.#node?.machines.size === 0) return handoverResponse(false);
     for (const route of this.#handovers.adopt(request, this.#clock.now())) {

@@ -1,10 +1,8 @@
 import { encodeCommand } from "../../base/commands.ts";
 import { contentionWindowMs } from "../../base/contention-window.ts";
 import type { BaseContext } from "../../base/context.ts";
+import { peerProtocol } from "../../base/peer-protocols.ts";
 import type { Route, Routes } from "./routes.ts";
-
-/** The first byte of a handover request. Forwarded transactions use the low values. */
-const handoverFormat = 0x90;
 
 /**
  * How long a node leaves a register to the coordinator, how long the coordinator delivers for it (which must be
@@ -21,11 +19,6 @@ const samplesMax = 16;
 
 /** The number of registers that are tracked. The least recently renewed ones are evicted. */
 const registersMax = 1_024;
-
-/** Whether a peer request is a handover. */
-export function isHandover(request: Uint8Array): boolean {
-  return request[0] === handoverFormat;
-}
 
 /**
  * Hands the routes of a contended register over to the coordinator of contended transactions (R23), which can deliver
@@ -75,10 +68,10 @@ export class Handovers {
     if (!isHandedOver && !this.#isDeliveredElsewhere(register) && !relay.isContended(register, sinceMs)) return false;
     const entry = { atMs: nowMs, isRefused: false };
     setWithEviction(this.#requested, register, entry);
-    const request = encodeCommand(handoverFormat, Buffer.from(register));
+    const request = encodeCommand(peerProtocol.handover, Buffer.from(register));
     // If the coordinator does not accept, the routes that were left to it meanwhile are taken over like any others.
     void relay.send(coordinator, request, nowMs + requestTimeoutMs).then((response) => {
-      entry.isRefused = response?.[0] !== handoverFormat;
+      entry.isRefused = response?.[0] !== peerProtocol.handover;
     });
     return true;
   }
@@ -96,7 +89,7 @@ export class Handovers {
 
 /** The response to a handover. */
 export function handoverResponse(isAccepted: boolean): Uint8Array {
-  return Uint8Array.of(isAccepted ? handoverFormat : 0);
+  return Uint8Array.of(isAccepted ? peerProtocol.handover : 0);
 }
 
 function setWithEviction<Value>(map: Map<string, Value>, register: string, value: Value): void {

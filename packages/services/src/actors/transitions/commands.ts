@@ -1,12 +1,5 @@
 import type { Change, Command } from "@quorate/replica";
-import {
-  type CommandHandlers,
-  commandKind,
-  decodeJson,
-  encodeCommand,
-  encodeJson,
-  withEncodedOutput,
-} from "../../base/commands.ts";
+import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput, encodeTagged } from "../../base/commands.ts";
 import { type AlarmDue, unlessAlarmDue } from "./due-alarm.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
@@ -24,8 +17,8 @@ export function transitionCommand(
   return {
     encode: () =>
       dueBy === undefined
-        ? encodeCommand(commandKind.transition, encodeJson([fingerprint, name, id, ...step]))
-        : encodeCommand(commandKind.transitionAfterAlarms, encodeJson([dueBy, fingerprint, name, id, ...step])),
+        ? encodeTagged(commandKind.transition, [fingerprint, name, id, ...step])
+        : encodeTagged(commandKind.transitionAfterAlarms, [dueBy, fingerprint, name, id, ...step]),
     decode: decodeJson,
   };
 }

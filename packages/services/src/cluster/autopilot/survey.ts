@@ -1,11 +1,10 @@
 import { type Candidate, type Member, type SurveyReport, membersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
+import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
 import type { BaseContext } from "../../base/context.ts";
+import { peerProtocol } from "../../base/peer-protocols.ts";
 
 // A survey asks every member to probe the members and some standbys. Observers keep no state, so a witness can be one.
-
-/** The first byte of a survey request. Forwarded transactions use the low values. */
-const surveyFormat = 0x80;
 
 /** A survey probes at most this many standbys, which bounds its cost and the connections of each member. */
 const probedStandbysMax = 16;
@@ -20,13 +19,12 @@ type SurveyResponse = (Pick<SurveyReport, "process" | "full"> & { readonly reach
 
 /** Whether a peer request is a survey. */
 export function isSurvey(request: Uint8Array): boolean {
-  return request[0] === surveyFormat;
+  return request[0] === peerProtocol.survey;
 }
 
 /** Serves a survey request from a voter. */
 export async function serveSurvey(node: BaseContext, request: Uint8Array): Promise<Uint8Array> {
-  const survey = JSON.parse(Buffer.from(request.subarray(1)).toString()) as SurveyRequest;
-  return Buffer.from(JSON.stringify(await probeAll(node, survey)));
+  return encodeJson(await probeAll(node, decodeJson<SurveyRequest>(request.subarray(1))));
 }
 
 /** Runs one survey, and resolves with the reports of the members that responded, including this one. */
@@ -44,7 +42,7 @@ export async function runSurvey(
     ...others.map(({ store, address, neverPromote }) => ({ store, address, isStandby: neverPromote !== true })),
   ];
   const request = { timeoutMs, targets };
-  const encoded = Buffer.concat([Uint8Array.of(surveyFormat), Buffer.from(JSON.stringify(request))]);
+  const encoded = encodeTagged(peerProtocol.survey, request);
   const deadline = node.clock.now() + 2 * timeoutMs;
   const own = probeAll(node, request);
   const requestReport = async ({ store }: Member, index: number): Promise<SurveyResponse> => {
@@ -55,7 +53,7 @@ export async function runSurvey(
       pending,
       own.then((ownReport) => (ownReport?.reached[index] ? pending : undefined)),
     ]);
-    return response === undefined ? null : (JSON.parse(Buffer.from(response).toString()) as SurveyResponse);
+    return response === undefined ? null : decodeJson<SurveyResponse>(response);
   };
   const responses = await Promise.all(members.map(requestReport));
   return members.flatMap(({ store: observer }, index) => {
