@@ -1,3 +1,4 @@
+import { withTimeout } from "@quorate/primitives";
 import type { Clock, Current } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
@@ -168,8 +169,8 @@ export class Access {
 
   /** Reads the users from a quorum. Concurrent callers share one read. */
   refresh(): Promise<void> {
-    const { clock, askMs: readTimeoutMs } = this.#options;
-    this.#pendingRefresh ??= this.ask(clock.now() + readTimeoutMs).finally(() => {
+    const { clock, askMs } = this.#options;
+    this.#pendingRefresh ??= this.ask(clock.now() + askMs).finally(() => {
       this.#pendingRefresh = undefined;
     });
     return this.#pendingRefresh;
@@ -177,16 +178,8 @@ export class Access {
 
   /** Like {@link refreshIfStale}, for requests that need no quorum. After a short wait it falls back to the last known users. */
   refreshIfPossible(evenIfFresh = false): Promise<void> | undefined {
-    const refresh = evenIfFresh ? this.refresh() : this.refreshIfStale();
-    if (refresh === undefined) return undefined;
-    return new Promise((resolve) => {
-      const cancel = this.#options.clock.after(localMsMax, resolve);
-      const settle = (): void => {
-        cancel();
-        resolve();
-      };
-      refresh.then(settle, settle);
-    });
+    const refresh = (evenIfFresh ? this.refresh() : this.refreshIfStale())?.catch(() => undefined);
+    return refresh && withTimeout(this.#options.clock, localMsMax, refresh);
   }
 
   /** Throws UNAUTHENTICATED or PERMISSION_DENIED unless the caller has the required permission. */

@@ -1,4 +1,5 @@
 import type { Moment } from "@quorate/machine";
+import { sleep } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 
@@ -15,7 +16,7 @@ export async function sampleMoment({ clock, replica, random }: BaseContext, dead
   const time = (): number | undefined => replica().timeAtMost?.();
   const willLearnTime = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
   while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {
-    await new Promise<void>((resolve) => void clock.after(checkMs, resolve));
+    await sleep(clock, checkMs);
   }
   const now = suppressSmallRegression(clock, Math.floor(time() ?? clock.wall?.() ?? clock.now()));
   return { now, seed: random.uint32() };

@@ -1,3 +1,4 @@
+import { mapConcurrently } from "@quorate/primitives";
 import type { ListedKey } from "@quorate/protos/codecs";
 import { invalidArgument } from "../base/error.ts";
 import { type Page, type PageQuery, toListedKey, keyPrefix, listPage } from "../kv/list.ts";
@@ -18,14 +19,9 @@ export async function listKeysWithTtl(
     throw invalidArgument("withTtl", "`with_ttl` cannot be combined with `keys` or `keys_only`");
   }
   return await listPage(node, { ...query, namespace: keyPrefix }, deadline, async (entries) => {
-    const ids = [
-      ...new Set(entries.flatMap(({ current }) => (parseTtlTag(current.tag) === undefined ? (current.tag ?? []) : []))),
-    ];
-    const remaining = new Map<string | undefined, number>();
-    for (let from = 0; from < ids.length; from += readsMax) {
-      const batch = ids.slice(from, from + readsMax);
-      await Promise.all(batch.map(async (id) => remaining.set(id, await readRemainingLeaseMs(node, id, deadline))));
-    }
+    const leases = entries.flatMap(({ current: { tag } }) => (parseTtlTag(tag) === undefined ? (tag ?? []) : []));
+    const read = async (id: string) => [id, await readRemainingLeaseMs(node, id, deadline)] as const;
+    const remaining = new Map<string | undefined, number>(await mapConcurrently(new Set(leases), readsMax, read));
     return entries.map((entry) => {
       const { tag, revision } = entry.current;
       const ownMs = parseTtlTag(tag);

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@quorate/primitives";
 import type { PeerChannel } from "@quorate/replica";
 import { contentionWindowMs } from "../base/contention-window.ts";
 
@@ -19,8 +20,8 @@ export function isAnyContended(registers: readonly string[], peers: Observations
 
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
 export class HotRegisters {
-  readonly #sharedAtMs = new Map<string, number>();
-  readonly #candidates = new Map<string, true>();
+  readonly #sharedAtMs = new BoundedMap<string, number>(registersMax);
+  readonly #candidates = new BoundedMap<string, true>(candidatesMax);
   #lastHotAtMs = Number.NEGATIVE_INFINITY;
 
   /** Whether this node, or the coordinator, has recently seen contention on any of the registers. */
@@ -40,8 +41,8 @@ export class HotRegisters {
   renew(registers: readonly string[], peers: Observations, nowMs: number): void {
     for (const register of registers) {
       if (this.#candidates.delete(register) || this.#isHot(register, peers, nowMs))
-        setWithEviction(this.#sharedAtMs, register, nowMs);
-      else setWithEviction(this.#candidates, register, true, candidatesMax);
+        this.#sharedAtMs.set(register, nowMs);
+      else this.#candidates.set(register, true);
     }
   }
 
@@ -55,7 +56,7 @@ export class HotRegisters {
 
 /** The coordinator's view: which nodes have recently used the registers of forwarded transactions. */
 export class RegisterUsers {
-  readonly #last = new Map<string, { readonly user: string; readonly atMs: number; readonly otherAtMs: number }>();
+  readonly #last = new BoundedMap<string, Readonly<{ user: string; atMs: number; otherAtMs: number }>>(registersMax);
 
   /** Records a forwarded transaction, and returns whether another node used one of its registers within the window. */
   relayed(registers: readonly string[], origin: string, nowMs: number, windowMs: number): boolean {
@@ -73,13 +74,7 @@ export class RegisterUsers {
   #recordUse(register: string, user: string, atMs: number): number {
     const last = this.#last.get(register);
     const otherAtMs = (last?.user === user ? last.otherAtMs : last?.atMs) ?? Number.NEGATIVE_INFINITY;
-    setWithEviction(this.#last, register, { user, atMs, otherAtMs });
+    this.#last.set(register, { user, atMs, otherAtMs });
     return otherAtMs;
   }
-}
-
-function setWithEviction<Value>(map: Map<string, Value>, register: string, value: Value, sizeMax = registersMax): void {
-  map.delete(register);
-  map.set(register, value);
-  if (map.size > sizeMax) map.delete(map.keys().next().value as string);
 }

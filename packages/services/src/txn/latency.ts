@@ -1,3 +1,5 @@
+import { backoffMs } from "@quorate/primitives";
+
 // Detects that forwarded transactions are much slower than local ones, whatever the cause: a throttled or overloaded
 // coordinator, or a slow transaction that delays the others in its group. This is a hint only. Pure.
 
@@ -26,7 +28,7 @@ export class ForwardingLatency {
   #localMs: number | undefined;
   #window: { startedAtMs: number; totalMs: number; count: number } | undefined;
   #forwardedAtMs = Number.NEGATIVE_INFINITY;
-  #backoff = backoffMin;
+  #slowWindows = 0;
   #suspendedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** Records a transaction that ran on this node. */
@@ -53,8 +55,8 @@ export class ForwardingLatency {
     if (lengthMs < windowMs) return;
     this.#window = undefined;
     const isSlow = window.totalMs / window.count > slowFactor * (this.#localMs ?? 0) + marginMs;
-    if (isSlow) this.#suspendedUntilMs = nowMs + Math.min(suspendedMsMax, this.#backoff * lengthMs);
-    this.#backoff = isSlow ? 2 * this.#backoff : backoffMin;
+    if (isSlow) this.#suspendedUntilMs = nowMs + backoffMs(backoffMin * lengthMs, this.#slowWindows, suspendedMsMax);
+    this.#slowWindows = isSlow ? this.#slowWindows + 1 : 0;
   }
 
   /** Whether uncontended transactions should stay on this node. */

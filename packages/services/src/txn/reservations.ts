@@ -1,3 +1,4 @@
+import { waitForCallback } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import type { Clock } from "@quorate/replica";
 
@@ -17,7 +18,7 @@ interface Reservation {
   registers: readonly string[];
   /** Stops the expiry timer, which runs only between attempts. */
   cancelExpiry: () => void;
-  readonly waiters: Set<() => void>;
+  readonly waiters: Set<(isReleased: true) => void>;
 }
 
 /** The limit on a reservation between two attempts, and on the total delay of one transaction. */
@@ -129,17 +130,11 @@ export class Reservations {
     return last;
   }
 
-  #waitForRelease({ waiters }: Reservation, untilMs: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        cancel();
-        resolve(true);
-      };
-      const cancel = this.#clock.after(Math.max(0, untilMs - this.#clock.now()), () => {
-        waiters.delete(wake);
-        resolve(false);
-      });
+  /** Resolves with undefined if the reservation still exists at `untilMs`. */
+  #waitForRelease({ waiters }: Reservation, untilMs: number): Promise<true | undefined> {
+    return waitForCallback<true>(this.#clock, untilMs - this.#clock.now(), (wake) => {
       waiters.add(wake);
+      return () => void waiters.delete(wake);
     });
   }
 
@@ -155,6 +150,6 @@ export class Reservations {
     reservation.cancelExpiry();
     this.#byId.delete(reservation.id);
     this.#index(reservation, []);
-    for (const wake of reservation.waiters) wake();
+    for (const wake of reservation.waiters) wake(true);
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs, withJitter } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
 import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
 
@@ -74,8 +75,8 @@ function withoutClaim(effect: PendingEffect): PendingEffect {
 }
 
 /** The delay after a failed attempt. It doubles with each attempt, and `jitter`, from 0 to 1, removes up to a quarter. */
-export function backoffMs({ attempt, delayMs, maxDelayMs }: PendingEffect, jitter: number): number {
-  return Math.round(Math.min(maxDelayMs, delayMs * 2 ** Math.min(attempt - 1, 32)) * (1 - jitter / 4));
+export function retryDelayMs({ attempt, delayMs, maxDelayMs }: PendingEffect, jitter: number): number {
+  return Math.round(withJitter(backoffMs(delayMs, attempt - 1, maxDelayMs), 1 / 4, 1 - jitter));
 }
 
 /** A claim consists of the key of the worker's lease, if it has one, and a random part. */

@@ -1,3 +1,4 @@
+import { MultiMap } from "@quorate/primitives";
 import type { Clock, Current, Random } from "@quorate/replica";
 import { instanceOf } from "../../base/instance-register.ts";
 import { Scheduler, type SchedulerOptions } from "../../base/scheduler.ts";
@@ -69,7 +70,7 @@ export class EffectIndex {
   readonly #options: EffectIndexOptions;
   readonly #entries = new Map<string, Entry>();
   /** The instances on which each worker has a claim. */
-  readonly #claimed = new Map<string, Set<string>>();
+  readonly #claimed = new MultiMap<string, string>();
   readonly #deadlines: Scheduler;
   #tasks: EffectTasks | undefined;
   /** The offset of the cluster time from the monotonic clock, with which the timers were set. */
@@ -135,7 +136,7 @@ export class EffectIndex {
 
   /** The instances on which a worker has a claim. */
   claimedBy(worker: string): Iterable<string> {
-    return this.#claimed.get(worker) ?? [];
+    return this.#claimed.get(worker);
   }
 
   /** The claims on the effects of an instance. */
@@ -160,13 +161,8 @@ export class EffectIndex {
     this.#options.workCounters.effectsPending += effects.length - (old?.effects.length ?? 0);
     for (const offer of old?.offers ?? []) if (!offers.includes(offer)) this.ready.remove(offer);
     for (const offer of offers) if (old?.offers.includes(offer) !== true) this.ready.add(offer);
-    for (const worker of workersOf(old?.effects ?? [])) {
-      const registers = this.#claimed.get(worker);
-      if (registers?.delete(register) === true && registers.size === 0) this.#claimed.delete(worker);
-    }
-    for (const worker of workersOf(effects)) {
-      this.#claimed.set(worker, (this.#claimed.get(worker) ?? new Set<string>()).add(register));
-    }
+    for (const worker of workersOf(old?.effects ?? [])) this.#claimed.delete(worker, register);
+    for (const worker of workersOf(effects)) this.#claimed.add(worker, register);
     const signatureOf = (all: readonly Summary[]): string =>
       deadlineSignature(this.#effectsWithDeadline(register, all));
     if (isRetimed || signatureOf(effects) !== signatureOf(old?.effects ?? [])) this.#schedule(register, 0);

@@ -1,3 +1,4 @@
+import { MultiMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Rights } from "../../auth/rights.ts";
 import { ServiceError } from "../../base/error.ts";
@@ -58,7 +59,7 @@ export function topicOf(machine: string, type: string, isSuspect: boolean): stri
  */
 export class ReadyQueues {
   readonly #clock: Clock;
-  readonly #offers = new Map<string, Set<Offer>>();
+  readonly #offers = new MultiMap<string, Offer>();
   /** By topic, then by the version of the workers and the instances that they may write. */
   readonly #queues = new Map<string, Map<string, ReadyQueue>>();
   #queueCount = 0;
@@ -69,7 +70,7 @@ export class ReadyQueues {
   }
 
   add(offer: Offer): void {
-    this.#offers.set(offer.topic, (this.#offers.get(offer.topic) ?? new Set<Offer>()).add(offer));
+    this.#offers.add(offer.topic, offer);
     for (const queue of this.#queues.get(offer.topic)?.values() ?? []) {
       enqueue(queue, offer);
       this.dispatch(queue);
@@ -77,8 +78,7 @@ export class ReadyQueues {
   }
 
   remove(offer: Offer): void {
-    const offers = this.#offers.get(offer.topic);
-    if (offers?.delete(offer) === true && offers.size === 0) this.#offers.delete(offer.topic);
+    this.#offers.delete(offer.topic, offer);
     for (const { heap, items } of this.#queues.get(offer.topic)?.values() ?? []) {
       const item = items.get(offer);
       if (item !== undefined) heap.remove(item);
@@ -154,7 +154,7 @@ export class ReadyQueues {
       wakesAtMs: Number.POSITIVE_INFINITY,
       cancelTimer: () => {},
     };
-    for (const offer of this.#offers.get(topic) ?? []) enqueue(queue, offer);
+    for (const offer of this.#offers.get(topic)) enqueue(queue, offer);
     this.#queues.set(topic, (this.#queues.get(topic) ?? new Map<string, ReadyQueue>()).set(scope, queue));
     this.#queueCount++;
     return queue;

@@ -15,7 +15,7 @@ import { preview } from "../transitions/preview.ts";
 import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
-import { backoffMs, lostMessage, withRetryScheduled, withResult, workerKeyOf } from "./attempts.ts";
+import { retryDelayMs, lostMessage, withRetryScheduled, withResult, workerKeyOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import { type Output, invalidOutputCode } from "./output.ts";
 import { readEffects, updateEffects } from "./store.ts";
@@ -175,7 +175,7 @@ async function endAttempt(
   const counts = node.workCounters.effects;
   if (!isPermanent && effect.attempt < effect.attempts) {
     // The lease of a lost worker has already delayed the retry.
-    const at = clusterTime(node) + (error.code === lostCode ? 0 : backoffMs(effect, node.random.uint32() / 2 ** 32));
+    const at = clusterTime(node) + (error.code === lostCode ? 0 : retryDelayMs(effect, node.random.uint32() / 2 ** 32));
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isCurrent).map((each) => withRetryScheduled(each, error.message, at));
     const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;

@@ -1,3 +1,4 @@
+import { MultiMap } from "@quorate/primitives";
 import { ServiceError } from "../../base/error.ts";
 
 /** A poll in progress. */
@@ -14,7 +15,7 @@ const pollsMax = 10_000;
 /** The polls in progress on a node, indexed by the instances whose effects their workers are running. */
 export class WaitingPolls {
   readonly #all = new Set<WaitingPoll>();
-  readonly #byRegister = new Map<string, Set<WaitingPoll>>();
+  readonly #byRegister = new MultiMap<string, WaitingPoll>();
   #stopped: ServiceError | undefined;
 
   /** Registers a poll until the returned function is called. Throws DRAINING or OVERLOADED. */
@@ -25,26 +26,21 @@ export class WaitingPolls {
     }
     const registers = new Set(poll.running.values());
     this.#all.add(poll);
-    for (const each of registers) {
-      this.#byRegister.set(each, (this.#byRegister.get(each) ?? new Set<WaitingPoll>()).add(poll));
-    }
+    for (const each of registers) this.#byRegister.add(each, poll);
     return () => {
       this.#all.delete(poll);
-      for (const each of registers) {
-        const polls = this.#byRegister.get(each);
-        if (polls?.delete(poll) === true && polls.size === 0) this.#byRegister.delete(each);
-      }
+      for (const each of registers) this.#byRegister.delete(each, poll);
     };
   }
 
   /** Wakes the polls that check a claim on this instance. */
   changed(register: string): void {
-    for (const poll of this.#byRegister.get(register) ?? []) poll.wake();
+    for (const poll of this.#byRegister.get(register)) poll.wake();
   }
 
   /** Stops checking a claim whose result has arrived, which saves the read that would confirm its end. */
   finished(register: string, claim: string): void {
-    for (const poll of this.#byRegister.get(register) ?? []) poll.running.delete(claim);
+    for (const poll of this.#byRegister.get(register)) poll.running.delete(claim);
   }
 
   /** Ends the current polls, so that their workers move to another node. */

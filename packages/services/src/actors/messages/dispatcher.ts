@@ -1,3 +1,4 @@
+import { MultiMap, backoffMs } from "@quorate/primitives";
 import { type Clock, type Current, OperationError } from "@quorate/replica";
 import { ServiceError } from "../../base/error.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
@@ -5,7 +6,7 @@ import { Scheduler } from "../../base/scheduler.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { parseTag } from "../transitions/tag.ts";
-import { BlockedRoutes } from "./deadlock.ts";
+import { isDeadlocked } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
 import { Handovers, handoverResponse } from "./handover.ts";
 import { Inquiries, serveInquiry } from "./inquiry.ts";
@@ -53,7 +54,8 @@ export class MessageDispatcher {
   readonly #clock: Clock;
   readonly #timers: Scheduler;
   readonly #ready = new ReadyQueue();
-  readonly #blocked = new BlockedRoutes();
+  /** For each sender, the receivers in which its messages wait for space. */
+  readonly #blocked = new MultiMap<string, string>();
   readonly #routes = new Routes({
     advanced: (route, isOwn) => this.#onRouteAdvanced(route, isOwn),
     removed: (route) => this.#onRouteRemoved(route),
@@ -269,7 +271,7 @@ export class MessageDispatcher {
   }
 
   #backOff(route: Route): void {
-    this.#retryAfter(route, Math.min(retryMsMax, retryMsMin * 2 ** route.attempts++));
+    this.#retryAfter(route, backoffMs(retryMsMin, route.attempts++, retryMsMax));
   }
 
   /**
@@ -283,8 +285,8 @@ export class MessageDispatcher {
     }
     const nowMs = this.#clock.now();
     route.blockedSinceMs ??= nowMs;
-    this.#blocked.add(route);
-    if (!this.#blocked.isDeadlocked(route)) return this.#backOff(route);
+    this.#blocked.add(route.sender, route.receiver);
+    if (!isDeadlocked(this.#blocked, route)) return this.#backOff(route);
     if (!route.mayOverfill) {
       route.mayOverfill = true;
       return this.#enqueue(route);
@@ -302,7 +304,7 @@ export class MessageDispatcher {
     if (route.blockedSinceMs === undefined) return;
     route.blockedSinceMs = undefined;
     route.mayOverfill = false;
-    this.#blocked.delete(route);
+    this.#blocked.delete(route.sender, route.receiver);
   }
 
   #updateGauge(): void {

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@quorate/primitives";
 import { encodeCommand } from "../../base/commands.ts";
 import { contentionWindowMs } from "../../base/contention-window.ts";
 import type { BaseContext } from "../../base/context.ts";
@@ -26,9 +27,9 @@ const registersMax = 1_024;
  */
 export class Handovers {
   /** The registers for which this node has requested a handover. */
-  readonly #requested = new Map<string, { readonly atMs: number; isRefused: boolean }>();
+  readonly #requested = new BoundedMap<string, { readonly atMs: number; isRefused: boolean }>(registersMax);
   /** Until when this node, as the coordinator, delivers the routes of each register. */
-  readonly #adoptedUntilMs = new Map<string, number>();
+  readonly #adoptedUntilMs = new BoundedMap<string, number>(registersMax);
 
   readonly #routes: Routes;
 
@@ -51,7 +52,7 @@ export class Handovers {
   adopt(request: Uint8Array, nowMs: number): Iterable<Route> {
     const register = Buffer.from(request.subarray(1)).toString();
     const isNew = (this.#adoptedUntilMs.get(register) ?? 0) <= nowMs;
-    setWithEviction(this.#adoptedUntilMs, register, nowMs + adoptMs);
+    this.#adoptedUntilMs.set(register, nowMs + adoptMs);
     return isNew ? this.#routes.involving(register) : [];
   }
 
@@ -67,7 +68,7 @@ export class Handovers {
     const sinceMs = nowMs - contentionWindowMs(relay);
     if (!isHandedOver && !this.#isDeliveredElsewhere(register) && !relay.isContended(register, sinceMs)) return false;
     const entry = { atMs: nowMs, isRefused: false };
-    setWithEviction(this.#requested, register, entry);
+    this.#requested.set(register, entry);
     const request = encodeCommand(peerProtocol.handover, Buffer.from(register));
     // If the coordinator does not accept, the routes that were left to it meanwhile are taken over like any others.
     void relay.send(coordinator, request, nowMs + requestTimeoutMs).then((response) => {
@@ -90,10 +91,4 @@ export class Handovers {
 /** The response to a handover. */
 export function handoverResponse(isAccepted: boolean): Uint8Array {
   return Uint8Array.of(isAccepted ? peerProtocol.handover : 0);
-}
-
-function setWithEviction<Value>(map: Map<string, Value>, register: string, value: Value): void {
-  map.delete(register);
-  map.set(register, value);
-  if (map.size > registersMax) map.delete(map.keys().next().value as string);
 }

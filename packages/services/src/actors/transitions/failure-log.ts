@@ -1,4 +1,5 @@
 import type { Rejection } from "@quorate/machine";
+import { BoundedMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../../base/context.ts";
 
@@ -23,7 +24,7 @@ export class FailureLog {
   readonly #clock: Clock;
   readonly #log: Logger;
   /** When each failure was last logged. */
-  readonly #loggedAt = new Map<string, number>();
+  readonly #loggedAt = new BoundedMap<string, number>(failuresMax);
   readonly #throwing = new Set<string>();
 
   constructor(clock: Clock, log: Logger) {
@@ -54,10 +55,7 @@ export class FailureLog {
   error(fields: object, message: string): void {
     const now = this.#clock.now();
     if (now - (this.#loggedAt.get(message) ?? -repeatIntervalMs) < repeatIntervalMs) return;
-    this.#loggedAt.delete(message);
     this.#loggedAt.set(message, now);
-    const [oldest] = this.#loggedAt.keys();
-    if (this.#loggedAt.size > failuresMax && oldest !== undefined) this.#loggedAt.delete(oldest);
     this.#log.error(fields, message);
   }
 }

@@ -1,3 +1,4 @@
+import { sleep } from "@quorate/primitives";
 import type { BackupPart } from "@quorate/protos/codecs";
 import { type BackupSnapshotEntry, BackupResolver } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
@@ -63,7 +64,7 @@ function createThrottle({ inFlight, clock }: RequestContext): () => Promise<void
   let [requests, since] = [inFlight.total, clock.now()];
   return async () => {
     const pauseMs = Math.min(pauseMsMax, clock.now() - since);
-    if (inFlight.total !== requests) await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
+    if (inFlight.total !== requests) await sleep(clock, pauseMs);
     [requests, since] = [inFlight.total, clock.now()];
   };
 }

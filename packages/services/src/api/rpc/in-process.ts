@@ -1,3 +1,4 @@
+import { messageOf } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Credentials } from "../../auth/caller.ts";
 import type { CallEvents, ClientCall, Ending } from "../../cluster/standby/port.ts";
@@ -224,7 +225,7 @@ class InProcessCall implements RpcCall {
         this.#events.message(response.encode());
       } catch (error) {
         this.#ending = undefined;
-        this.abort(transportFailure(13, `the response cannot be read: ${(error as Error).message}`));
+        this.abort(transportFailure(13, `the response cannot be read: ${messageOf(error)}`));
       }
       response.onSent?.();
     }

@@ -18,6 +18,7 @@ import {
   surveyIntervalMs,
   votersOf,
 } from "@quorate/membership";
+import { BoundedMap, sleep } from "@quorate/primitives";
 import { type Current, OperationError } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../../base/context.ts";
@@ -75,8 +76,8 @@ export class Autopilot {
   /** The stores whose disks were full in the latest survey. */
   #full: readonly StoreId[] = [];
   #rejectedAtMs = new Map<StoreId, number>();
-  /** When this process first saw each attempt with its current outcome. */
-  #seenAtMs = new Map<string, number>();
+  /** When this process first saw each attempt with its current outcome. The register holds far fewer than the limit. */
+  readonly #seenAtMs = new BoundedMap<string, number>(64);
   #settled = { stores: "", sinceMs: 0 };
   #phase: "new" | "sleeping" | "running" | "woken" | "stopped" = "new";
   #cancel: (() => void) | undefined;
@@ -140,7 +141,7 @@ export class Autopilot {
       const canProgress = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
       if (isChanging || (canProgress && this.#hasPromotableStandby())) leaving.giveUpAtMs = clock.now() + giveUpMs;
       if (this.#phase === "stopped" || clock.now() >= Math.min(deadline, leaving.giveUpAtMs)) return false;
-      await new Promise<void>((resolve) => void clock.after(leavingMs / 4, resolve));
+      await sleep(clock, leavingMs / 4);
     }
   }
 
@@ -275,8 +276,6 @@ export class Autopilot {
     const nowMs = this.#node.clock.now();
     const key = `${id} ${outcome}`;
     if (!this.#seenAtMs.has(key)) this.#seenAtMs.set(key, nowMs);
-    // The limit is safe because the register holds far fewer attempts.
-    if (this.#seenAtMs.size > 64) this.#seenAtMs = new Map([...this.#seenAtMs].slice(1));
     return nowMs - (this.#seenAtMs.get(key) ?? nowMs);
   }
 

@@ -1,4 +1,5 @@
 import { findMember } from "@quorate/membership";
+import { backoffMs } from "@quorate/primitives";
 import { type RegisterRequest, services } from "@quorate/protos/codecs";
 import { hashOf } from "../../auth/caller.ts";
 import { ServiceError } from "../../base/error.ts";
@@ -54,7 +55,8 @@ export class Registration {
   /** Whether another attempt must follow. */
   #isDue = false;
   readonly #cancels = new Set<() => void>();
-  #connectMs: number = connectMsMin;
+  /** The number of consecutive attempts that failed. */
+  #failures = 0;
   #isStopped = false;
 
   constructor(node: RegistrationContext, voters: Voters) {
@@ -115,7 +117,7 @@ export class Registration {
     const { clock, connect, access, token, requestTimeoutMs } = this.#node;
     const attempt = connect(url);
     this.#cancels.add(attempt.cancel);
-    const connection = await connectWithin(clock, attempt, this.#connectMs);
+    const connection = await connectWithin(clock, attempt, backoffMs(connectMsMin, this.#failures, connectMsMax));
     this.#cancels.delete(attempt.cancel);
     if (connection === undefined) throw new ServiceError("MEMBER_UNREACHABLE", `${url} cannot be reached`);
     const close = (): void => connection.destroy();
@@ -172,7 +174,7 @@ export class Registration {
     void this.#register().then((isDone) => {
       // A request that arrived meanwhile may predate this attempt. If not, the next heartbeat repeats it.
       this.#isDue = !isDone;
-      this.#connectMs = isDone ? connectMsMin : Math.min(2 * this.#connectMs, connectMsMax);
+      this.#failures = isDone ? 0 : this.#failures + 1;
       if (this.#isStopped) return;
       this.#cancelPause = this.#node.clock.after(retryMs, () => {
         this.#isBusy = false;

@@ -1,4 +1,5 @@
 import type { Member } from "@quorate/membership";
+import { waitForCallback } from "@quorate/primitives";
 import { type HeartbeatRequest, type HeartbeatResponseReceived, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { Access } from "../../auth/access.ts";
@@ -206,14 +207,9 @@ export class Voters {
   /** Resolves at `until`, or after the next heartbeat. */
   #pause(until: number): Promise<void> {
     const { clock } = this.#node;
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        cancelTimer();
-        this.#waiters.delete(wake);
-        resolve();
-      };
-      const cancelTimer = clock.after(Math.max(1, until - clock.now()), wake);
+    return waitForCallback<void>(clock, Math.max(1, until - clock.now()), (wake) => {
       this.#waiters.add(wake);
+      return () => void this.#waiters.delete(wake);
     });
   }
 
