@@ -9,7 +9,7 @@ export function toClientError({ log, random }: Reporter, method: string, thrown:
   return toServiceError(thrown, random, (errorId, err) => log.error({ err, errorId, method }, "internal error"));
 }
 
-/** Like {@link clientErrorOf}, in the form that gRPC, sessions and embedded calls send. */
+/** Like {@link toClientError}, in the form that gRPC, sessions and embedded calls send. */
 export function toWireError(services: Reporter, method: string, thrown: unknown): SessionFailure {
   const { reason, message, outcome, metadata } = toClientError(services, method, thrown);
   return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };

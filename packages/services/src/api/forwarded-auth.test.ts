@@ -1,11 +1,11 @@
 import { defineMachine } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
+import { readPendingWork } from "../actors/instances/pending-work.ts";
 import { expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { updateUsers } from "../auth/update-users.ts";
-import { readPendingAlarms } from "../actors/instances/execute.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { txn } from "./operations/kv.ts";
 import { Pipeline } from "./pipeline.ts";
@@ -78,9 +78,9 @@ it("records the user in an alarm that a forwarded transition sets", async () => 
   const { clock, sender, send, ranThere } = await setUp();
   await send(sender, "bob", [put, start]);
   expect(ranThere).toHaveBeenCalledOnce();
-  expect(JSON.stringify(await clock.run(readPendingAlarms(sender, "timer", "t", clock.now() + 5_000)))).toContain(
-    "id of bob",
-  );
+  expect(
+    JSON.stringify((await clock.run(readPendingWork(sender, "timer", "t", clock.now() + 5_000))).alarms),
+  ).toContain("id of bob");
 });
 
 it("runs a transition locally if the coordinator has a different version of the machine", async () => {

@@ -264,14 +264,8 @@ function createMembershipServices(
   const role = new LocalRole(() => (isAttached() ? replica().status() : undefined), zone);
   const shared = { ...base, role, access: () => access };
   const directory: Directory = new Directory({ ...shared, isVoter: () => role.current === "voter" });
-  const relay: VoterProxy = new VoterProxy({
-    ...shared,
-    directory,
-    connect,
-    token,
-    peerKeys,
-    machines: [...(machines?.keys() ?? [])],
-  });
+  const names = [...(machines?.keys() ?? [])];
+  const relay: VoterProxy = new VoterProxy({ ...shared, directory, connect, token, peerKeys, machines: names });
   const access: Access = new Access({
     clock,
     log,
@@ -310,24 +304,14 @@ const peerHandlers: Readonly<Record<number, PeerHandler>> = {
   [peerProtocol.inquiry]: ({ messages }, request) => messages.serve(request),
 } satisfies Record<PeerProtocol, PeerHandler>;
 
+type Followers = Pick<
+  Services,
+  "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages" | "effects"
+>;
+
 /** Creates the subscription that routes writes of the local store to the services that track them. */
-function createWriteSubscription(
-  {
-    access,
-    autopilot,
-    directory,
-    failureIndex,
-    leaseExpiry,
-    alarms,
-    messages,
-    effects,
-  }: Pick<
-    Services,
-    "access" | "autopilot" | "directory" | "failureIndex" | "leaseExpiry" | "alarms" | "messages" | "effects"
-  >,
-  locks: LockFollowers,
-  log: Logger,
-): WriteSubscription {
+function createWriteSubscription(followers: Followers, locks: LockFollowers, log: Logger): WriteSubscription {
+  const { access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages, effects } = followers;
   return {
     prefix: timePrefix,
     key: accessRegister,

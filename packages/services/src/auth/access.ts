@@ -2,7 +2,7 @@ import { withTimeout } from "@quorate/primitives";
 import type { Clock, Current } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
-import { Audit } from "./audit.ts";
+import { Audit, type AuditEntry } from "./audit.ts";
 import { Caller, type Credentials, hashOf, noCredentials } from "./caller.ts";
 import { decodeUsers } from "./content.ts";
 import { type RequiredPermission, type PermissionCheck, denialReasonFor } from "./rights.ts";
@@ -200,7 +200,7 @@ export class Access {
     }
     const { rights, known } = caller;
     const reason = denialReasonFor(rights, required);
-    const auditEntry = (): { user: string | undefined; from: string; call: string; on: string | undefined } => {
+    const auditEntry = (): AuditEntry => {
       const on = required.kind === "each" ? firstMissingPermission(caller, required.wanted)?.on : subject;
       return { user: known?.name, from: caller.from(), call, on };
     };
@@ -253,16 +253,13 @@ function unauthenticatedError(caller: Caller): ServiceError {
 
 /** The message names what was requested and reveals nothing about the stored data. */
 function permissionDeniedError(caller: Caller, required: RequiredPermission): ServiceError {
-  const name = JSON.stringify(caller.known?.name ?? "");
-  if (required.kind === "administrator")
-    return new ServiceError("PERMISSION_DENIED", `user ${name} is not an administrator`);
+  const denied = (why: string): ServiceError =>
+    new ServiceError("PERMISSION_DENIED", `user ${JSON.stringify(caller.known?.name ?? "")} ${why}`);
+  if (required.kind === "administrator") return denied("is not an administrator");
   const wanted = required.kind === "each" ? firstMissingPermission(caller, required.wanted) : undefined;
   const [right, on] =
     required.kind === "some" ? [required.right, required.within] : [wanted?.right ?? "", wanted?.on ?? ""];
-  return new ServiceError(
-    "PERMISSION_DENIED",
-    `user ${name} does not have ${right} permission on ${JSON.stringify(on)}`,
-  );
+  return denied(`does not have ${right} permission on ${JSON.stringify(on)}`);
 }
 
 function firstMissingPermission(caller: Caller, wanted: readonly PermissionCheck[]): PermissionCheck | undefined {

@@ -1,4 +1,4 @@
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import {
   type MemberToken,
@@ -52,10 +52,11 @@ const growing: ReadonlySet<UsersChange["kind"]> = new Set(["addUser", "giveRole"
 /** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
   const author = by === operator ? undefined : findAuthor(before, by);
-  if (by !== operator && before.isEnabled && (author === undefined || !isAdministrator(before, author))) {
+  const isPrivileged = by === operator || (author !== undefined && isAdministrator(before, author));
+  if (before.isEnabled && !isPrivileged) {
     throw new ServiceError("PERMISSION_DENIED", "only an administrator can change users, roles and tokens");
   }
-  if (change.kind === "enable" && by !== operator && (author === undefined || !isAdministrator(before, author))) {
+  if (change.kind === "enable" && !isPrivileged) {
     const how =
       "create one with `quorate user add NAME --role admin --out FILE`, then enable authentication with --token-file FILE";
     throw new ServiceError(
@@ -66,11 +67,8 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
   const after = applyChange(before, change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
   const isAboutUsers = change.kind !== "peerKeys" && change.kind !== "addNode";
-  if (
-    isAboutUsers &&
-    after.isEnabled &&
-    !after.users.some((user) => isAdministrator(after, user) && canAuthenticate(user, by))
-  ) {
+  const canAdminister = (user: User): boolean => isAdministrator(after, user) && canAuthenticate(user, by);
+  if (isAboutUsers && after.isEnabled && !after.users.some(canAdminister)) {
     const detail =
       "this change would leave no administrator who can authenticate; first give another user the admin role and a token";
     throw new ServiceError("NO_ADMINISTRATOR", detail);
@@ -112,13 +110,13 @@ function applyChange(before: Users, change: UsersChange): Users {
       return { ...before, users: [...before.users, { name, id: change.id, roles: [], tokens: [] }] };
     }
     case "deleteUser": {
-      const { name } = requireUser(before, change.user);
+      const { name } = requireNamed("user", before.users, change.user);
       const deleted = [...new Set([name, ...(before.deleted ?? [])])].slice(0, deletedMax);
       return { ...before, users: before.users.filter((user) => user.name !== name), deleted };
     }
     case "giveRole":
     case "takeRole": {
-      const role = requireRole(before, change.role).name;
+      const role = requireNamed("role", [adminRole, ...before.roles], change.role).name;
       return updateUser(before, change.user, (user) => {
         const others = user.roles.filter((each) => each !== role);
         return { ...user, roles: change.kind === "giveRole" ? [...others, role] : others };
@@ -169,28 +167,21 @@ function applyChange(before: Users, change: UsersChange): Users {
 }
 
 function updateUser(before: Users, name: string, change: (user: User) => User): Users {
-  const found = requireUser(before, name);
+  const found = requireNamed("user", before.users, name);
   return { ...before, users: before.users.map((user) => (user === found ? change(user) : user)) };
 }
 
-function requireUser({ users }: Users, given: string): User {
-  const name = validateName("user", given);
-  const found = users.find((user) => user.name === name);
-  if (found === undefined) throw nameNotFoundError("user", name);
-  return found;
-}
-
-function requireRole({ roles }: Users, given: string): Role {
-  const name = validateName("role", given);
-  const found = [adminRole, ...roles].find((role) => role.name === name);
-  if (found === undefined) throw nameNotFoundError("role", name);
+function requireNamed<Item extends User | Role>(what: string, items: readonly Item[], given: string): Item {
+  const name = validateName(what, given);
+  const found = items.find((item) => item.name === name);
+  if (found === undefined) throw nameNotFoundError(what, name);
   return found;
 }
 
 function requireCustomRole(before: Users, name: string): Role {
-  const role = requireRole(before, name);
+  const role = requireNamed("role", [adminRole, ...before.roles], name);
   if (role !== adminRole) return role;
-  throw new ServiceError("INVALID_ARGUMENT", "the built-in role admin cannot be changed or deleted", { field: "role" });
+  throw invalidArgument("role", "the built-in role admin cannot be changed or deleted");
 }
 
 /** Normalizes a name to NFC. Throws INVALID_ARGUMENT for a name that could be mistaken for another. */
@@ -199,12 +190,11 @@ function validateName(what: string, given: string): string {
   const isFine = name !== "" && name === name.trim() && !/\p{C}/u.test(name) && Buffer.byteLength(name) <= nameBytesMax;
   if (isFine && given.isWellFormed()) return name;
   const form = `${what} name must be 1 to ${nameBytesMax} bytes without control characters or surrounding spaces, got ${JSON.stringify(given.slice(0, 80))}`;
-  throw new ServiceError("INVALID_ARGUMENT", form, { field: what });
+  throw invalidArgument(what, form);
 }
 
 function validateGrant({ right, on, isPrefix }: Grant): Grant {
-  const invalid = (detail: string): ServiceError =>
-    new ServiceError("INVALID_ARGUMENT", detail, { field: "permission" });
+  const invalid = (detail: string): ServiceError => invalidArgument("permission", detail);
   if (!rightNames.includes(right))
     throw invalid(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
   const isValidTarget = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));

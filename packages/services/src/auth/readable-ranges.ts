@@ -8,7 +8,7 @@ interface Query extends ListPart {
   /** The prefix of the listed registers: `kv/` or `machine/NAME/`. */
   readonly namespace: string;
   /** After this time on the `now` clock, the page ends with the entries found so far. */
-  readonly restAtMs: number;
+  readonly softDeadline: number;
   readonly bytesMax: number;
 }
 
@@ -17,7 +17,8 @@ export interface RangePart extends Partial<ListPart> {
   readonly range?: KeyRange;
 }
 
-interface Page extends Listing {
+/** A listing, with the continuation token of a snapshot. */
+export interface MarkedListing extends Listing {
   readonly mark?: string | undefined;
 }
 
@@ -34,8 +35,8 @@ export async function listReadable(
   caller: Caller,
   query: Query,
   now: () => number,
-  list: (part: RangePart) => Promise<Page>,
-): Promise<Page> {
+  list: (part: RangePart) => Promise<MarkedListing>,
+): Promise<MarkedListing> {
   const { namespace, prefix, reverse, snapshot } = query;
   const { rights } = caller;
   // An empty page would claim that the range has no keys.
@@ -57,9 +58,9 @@ export async function listReadable(
 async function listSpans(
   rights: Rights,
   spans: readonly Span[],
-  { namespace, after, limit, reverse, restAtMs, bytesMax }: Query,
+  { namespace, after, limit, reverse, softDeadline, bytesMax }: Query,
   now: () => number,
-  list: (part: RangePart) => Promise<Page>,
+  list: (part: RangePart) => Promise<MarkedListing>,
 ): Promise<Listing> {
   const entries: ListedEntry[] = [];
   let [bytes, at, cursor] = [0, 0, after === "" ? undefined : namespace + after];
@@ -79,7 +80,7 @@ async function listSpans(
       entries.push(entry);
     }
     if (found.next === undefined) return { entries, next: undefined };
-    if (entries.length > 0 && now() > restAtMs) return partialPage(entries);
+    if (entries.length > 0 && now() > softDeadline) return partialPage(entries);
     cursor = found.next;
   }
 }
@@ -88,7 +89,8 @@ function partialPage(entries: readonly ListedEntry[]): Listing {
   return { entries, next: entries.at(-1)?.key };
 }
 
-function endOf({ on, isPrefix }: Span): string | undefined {
+/** The exclusive end of the key range of a span. */
+export function endOf({ on, isPrefix }: Span): string | undefined {
   return isPrefix ? withPrefix(on).end : keyAfter(on);
 }
 

@@ -120,7 +120,8 @@ function lastSpanAtOrBefore(spans: readonly Span[], name: string): Span | undefi
   return spans[findFirstIndex(spans.length, (index) => compareKeys(spanNameAt(spans, index), name) > 0) - 1];
 }
 
-function covers({ on, isPrefix }: Span, register: string): boolean {
+/** Whether the span contains the register. */
+export function covers({ on, isPrefix }: Span, register: string): boolean {
   return isPrefix ? register.startsWith(on) : register === on;
 }
 

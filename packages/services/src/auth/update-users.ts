@@ -1,4 +1,5 @@
 import { levelOf, supports } from "@quorate/membership";
+import type { Change } from "@quorate/replica";
 import { type Author, type UsersChange, changeUsers, type operator } from "./change.ts";
 import { accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 import type { BaseContext } from "../base/context.ts";
@@ -23,21 +24,18 @@ export async function updateUsers(
   }
   const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
   const freshKey = randomId(node.random, 32);
-  const { output } = await replica.change<ServiceError | undefined>(
-    accessRegister,
-    (current) => {
-      try {
-        const before = decodeUsers(current?.payload);
-        const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
-        if (after === before) return { kind: "keep", output: undefined };
-        return { kind: "write", payload: encodeUsers(after), output: undefined };
-      } catch (error) {
-        if (error instanceof ServiceError) return { kind: "keep", output: error };
-        throw error;
-      }
-    },
-    deadline,
-  );
+  const update: Change<ServiceError | undefined> = (current) => {
+    try {
+      const before = decodeUsers(current?.payload);
+      const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
+      if (after === before) return { kind: "keep", output: undefined };
+      return { kind: "write", payload: encodeUsers(after), output: undefined };
+    } catch (error) {
+      if (error instanceof ServiceError) return { kind: "keep", output: error };
+      throw error;
+    }
+  };
+  const { output } = await replica.change(accessRegister, update, deadline);
   if (output !== undefined) throw output;
   // The change must be in effect on this node before it is acknowledged.
   await node.access.ask(deadline);

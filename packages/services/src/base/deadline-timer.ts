@@ -5,7 +5,7 @@ const checkMs = 20;
 
 interface Wait {
   readonly deadline: number;
-  readonly late: () => void;
+  readonly onTimeout: () => void;
 }
 
 /** Enforces deadlines with one shared timer, because a timer per request would cost more than most requests. */
@@ -20,7 +20,7 @@ export class DeadlineTimer {
 
   /** Calls `onTimeout` shortly after the deadline, unless the returned function is called first. */
   until(deadline: number, onTimeout: () => void): () => void {
-    const wait = { deadline, late: onTimeout };
+    const wait = { deadline, onTimeout };
     this.#waits.add(wait);
     this.#scheduleCheck();
     return () => void this.#waits.delete(wait);
@@ -52,7 +52,7 @@ export class DeadlineTimer {
       for (const wait of this.#waits) {
         if (wait.deadline > now) continue;
         this.#waits.delete(wait);
-        wait.late();
+        wait.onTimeout();
       }
       if (this.#waits.size > 0) this.#scheduleCheck();
     });

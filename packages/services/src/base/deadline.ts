@@ -26,6 +26,11 @@ export function deadlineOf(clock: Clock, limitMs: number, callerMs: number): num
   return clock.now() + timeoutOf(limitMs, callerMs);
 }
 
+/** The deadline of an operation that starts now and gets the full request timeout. */
+export function requestDeadline({ clock, requestTimeoutMs }: BaseContext): number {
+  return clock.now() + requestTimeoutMs;
+}
+
 /** The time available to an operation whose client waits for `callerMs`. */
 export function timeoutOf(limitMs: number, callerMs: number): number {
   const margin = Math.min(responseMarginMs, callerMs / 10);

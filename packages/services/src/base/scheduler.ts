@@ -216,11 +216,11 @@ export class Scheduler {
     }
   }
 
-  async #runTask(task: ScheduledTask, { act: runTask }: SchedulerOptions): Promise<void> {
+  async #runTask(task: ScheduledTask, { act }: SchedulerOptions): Promise<void> {
     const isCurrent = (): boolean => this.#tasks.get(task.register) === task;
     task.rank = undefined;
     try {
-      await runTask(task.register);
+      await act(task.register);
       if (isCurrent()) this.#tasks.delete(task.register);
     } catch {
       this.pause(failurePauseMs);

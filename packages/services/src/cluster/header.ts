@@ -1,8 +1,9 @@
-import { type Configuration, type Member, type Role, roleOf } from "@quorate/membership";
+import type { Configuration, Member, Role } from "@quorate/membership";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 import type { Directory } from "./directory/directory.ts";
 import type { LocalRole } from "./directory/local-role.ts";
+import { toWireMember } from "./standby/view.ts";
 
 /**
  * What a node knows about its cluster. A standby has no configuration, only the view that it last received from a
@@ -71,10 +72,17 @@ export interface WireMember {
   readonly neverPromote?: true;
 }
 
+/** The members according to this node, as the API reports them. Throws NOT_READY if it has no cluster yet. */
+export function describeMembers(
+  node: ClusterContext,
+): Record<"members" | "joining", WireMember[]> & { joint: boolean } {
+  const { joint, members, joining } = requireMembership(node);
+  return { joint, members: toWireMembers(node, members), joining: toWireMembers(node, joining) };
+}
+
 export function toWireMembers({ directory }: ClusterContext, members: readonly Member[]): WireMember[] {
   return members.map((member) => {
-    const { node: name, store: storeId, address: peerUrl } = member;
-    const zone = directory?.zoneOf(storeId);
-    return { name, storeId, peerUrl, role: roleOf(member), ...(zone === undefined ? {} : { zone }) };
+    const zone = directory?.zoneOf(member.store);
+    return { ...toWireMember(member), ...(zone !== undefined && { zone }) };
   });
 }

@@ -1,10 +1,10 @@
-import type { Member, StoredRegister as WireRegister } from "@quorate/protos/codecs";
-import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
+import type { StoredRegister as WireRegister, InspectResponse } from "@quorate/protos/codecs";
+import type { StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { instanceRegister, machinePrefix } from "../base/instance-register.ts";
 import { parseTag } from "../actors/transitions/tag.ts";
-import { toWireMembers, requireMembership } from "./header.ts";
+import { describeMembers } from "./header.ts";
 import { invalidArgument } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
@@ -17,41 +17,21 @@ export interface Subject {
   readonly id: string;
 }
 
-/** A register as it is in the local store, and the members that vote on it according to this node. */
-export interface Inspected {
-  readonly storeId: string;
-  readonly stage: ReplicaStatus["stage"]["kind"];
-  readonly process: string;
-  readonly members: Member[];
-  readonly joining: Member[];
-  readonly joint: boolean;
-  /** Null if the store has no record of the register. */
-  readonly register: WireRegister | null;
-}
-
 /** Looks up a register in the local store, without a quorum. Throws NOT_READY if the node has no cluster yet. */
 export async function inspectStored(
   node: BaseContext & AuthContext,
   subject: Subject,
   withValue: boolean,
-): Promise<Inspected> {
+): Promise<InspectResponse> {
   const name = registerNameOf(subject);
   const replica = node.replica();
   const { registers } = await replica.inspect({ prefix: name, after: undefined, entriesMax: 1 });
   const { store, process = "", stage } = replica.status();
-  const { members, joining, joint } = requireMembership(node);
-  const [first] = registers;
-  return {
-    storeId: store,
-    stage: stage.kind,
-    process,
-    members: toWireMembers(node, members),
-    joining: toWireMembers(node, joining),
-    joint,
-    // If the register does not exist, the query may return another one with this prefix.
-    register:
-      first?.key === name ? toWireRegister(redactFor(node.caller, first), subject.machine !== "", withValue) : null,
-  };
+  const members = describeMembers(node);
+  // If the register does not exist, the query may return another one with this prefix.
+  const stored = registers.find(({ key }) => key === name);
+  const register = stored ? toWireRegister(redactFor(node.caller, stored), subject.machine !== "", withValue) : null;
+  return { storeId: store, stage: stage.kind, process, ...members, register };
 }
 
 /** Hides the names of registers that the caller may not read, and the ids of leases that it could revoke. */

@@ -58,7 +58,7 @@ export async function changeMembers(
     try {
       return await replica.reconfigure(request, onProgress, deadline);
     } catch (error) {
-      if (!isEpochMismatch(error)) throw error;
+      if (!(error instanceof OperationError) || error.reason !== "EPOCH_MISMATCH") throw error;
       if (attempt >= attemptsMax || options.expectedEpoch !== undefined) throw addCurrentEpoch(error, replica);
       node.log.info({ attempt }, "the membership changed concurrently; retrying with the new configuration");
     }
@@ -85,64 +85,47 @@ export function buildReconfigureRequest(
   // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
   // During a change the replica rejects the request with its target and progress, which is the most useful error.
-  const { target, replace } = current.joint ? keepMembers(current) : computeTargetMembers(change, current.members);
+  const target = current.joint ? current.members : computeTargetMembers(change, current.members);
+  const replace = change.kind === "replace" && !current.joint ? [change.newName as NodeId] : [];
   const request = { target, replace, expectedEpoch, dryRun, allowDegraded };
   return change.kind === "upgrade" ? { ...request, upgrade: true } : request;
 }
 
-interface TargetMembers {
-  readonly target: readonly Target[];
-  readonly replace: readonly NodeId[];
-}
-
-function keepMembers({ members }: Membership): TargetMembers {
-  return { target: members, replace: [] };
-}
-
-function computeTargetMembers(change: MembershipChange, members: readonly Member[]): TargetMembers {
+function computeTargetMembers(change: MembershipChange, members: readonly Member[]): readonly Target[] {
   switch (change.kind) {
     case "add":
-      return { target: [...members, validateNewMember(change, members)], replace: [] };
+      return [...members, validateNewMember(change, members)];
     case "remove": {
       const leaving = requireMember(change.name, members);
       if (members.length === 1) {
         throw new ServiceError("LAST_MEMBER", `cannot remove ${change.name}: it is the last member of the cluster`);
       }
-      return { target: members.filter((member) => member !== leaving), replace: [] };
+      return members.filter((member) => member !== leaving);
     }
     case "replace": {
       const leaving = requireMember(change.oldName, members);
       const others = members.filter((member) => member !== leaving);
       const role = change.role || (leaving.role === "witness" ? "witness" : undefined);
       const successor = validateNewMember({ name: change.newName, peerUrl: change.peerUrl, role }, others);
-      return { target: members.map((member) => (member === leaving ? successor : member)), replace: [successor.node] };
+      return members.map((member) => (member === leaving ? successor : member));
     }
     case "set":
-      return { target: parseMemberList(change.members), replace: [] };
+      return parseMemberList(change.members);
     case "missing":
       throw invalidArgument("change", "one of `add`, `replace` and `set` is required");
     case "upgrade":
-      return { target: members, replace: [] };
+      return members;
   }
 }
 
 function validateNewMember(requested: RequestedMember, others: readonly Member[]): Target {
-  const { name } = requested;
   const target = parseMember(requested);
+  const taken = ({ node, address }: Member, message: string): ServiceError =>
+    new ServiceError("MEMBER_EXISTS", message, { member: node, peerUrl: address });
   const sameName = others.find(({ node }) => node === target.node);
-  if (sameName !== undefined) {
-    throw new ServiceError("MEMBER_EXISTS", `${name} is already a member, at ${sameName.address}`, {
-      member: name,
-      peerUrl: sameName.address,
-    });
-  }
-  const sameAddress = others.find(({ address }) => address === target.address);
-  if (sameAddress !== undefined) {
-    throw new ServiceError("MEMBER_EXISTS", `${target.address} is already the address of member ${sameAddress.node}`, {
-      member: sameAddress.node,
-      peerUrl: target.address,
-    });
-  }
+  if (sameName !== undefined) throw taken(sameName, `${target.node} is already a member, at ${sameName.address}`);
+  const sameUrl = others.find(({ address }) => address === target.address);
+  if (sameUrl !== undefined) throw taken(sameUrl, `${target.address} is already the address of member ${sameUrl.node}`);
   return target;
 }
 
@@ -183,17 +166,14 @@ function parseNodeName(name: string): NodeId {
   return name as NodeId;
 }
 
-function parsePeerAddress(text: string): string {
+/** Returns the canonical form of a peer URL in a request. Throws INVALID_ARGUMENT. */
+export function parsePeerAddress(text: string): string {
   try {
     return parsePeerUrl(text);
   } catch (error) {
     if (!(error instanceof UrlError)) throw error;
     throw invalidArgument("peer_url", error.message);
   }
-}
-
-function isEpochMismatch(error: unknown): error is OperationError {
-  return error instanceof OperationError && error.reason === "EPOCH_MISMATCH";
 }
 
 function addCurrentEpoch({ reason, message, metadata, outcome }: OperationError, replica: Replica): ServiceError {

@@ -1,6 +1,6 @@
 import type { StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
-import { ServiceError } from "../base/error.ts";
+import { invalidArgument } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 
 /** The maximum page size. */
@@ -46,8 +46,8 @@ export async function listRegisters(
   { prefix, after, limit }: RegistersRequest,
 ): Promise<RegistersPage> {
   if (!Number.isSafeInteger(limit) || limit < 1 || limit > registersMax) {
-    const metadata = { field: "limit", limit: String(registersMax) };
-    throw new ServiceError("INVALID_ARGUMENT", `limit must be between 1 and ${registersMax}, got ${limit}`, metadata);
+    const metadata = { limit: String(registersMax) };
+    throw invalidArgument("limit", `limit must be between 1 and ${registersMax}, got ${limit}`, metadata);
   }
   const replica = node.replica();
   const { registers, last } = await replica.inspect({ prefix, after, entriesMax: limit });

@@ -1,4 +1,4 @@
-import { type Configuration, type Progress, levelOf, votersOf } from "@quorate/membership";
+import { type Progress, levelOf, votersOf } from "@quorate/membership";
 import { type CollectionStatus, type MemberReplicationLag, OperationError } from "@quorate/replica";
 import type { NodeRole } from "./directory/local-role.ts";
 import { type ClusterContext, currentMembership } from "./header.ts";
@@ -77,14 +77,8 @@ export interface ReplicationLagInfo {
   readonly comparedMs: number | null;
 }
 
-function toReplicationLagInfo({
-  node,
-  store,
-  isBehind,
-  missing,
-  comparedMs,
-  answers,
-}: MemberReplicationLag): ReplicationLagInfo {
+function toReplicationLagInfo(lag: MemberReplicationLag): ReplicationLagInfo {
+  const { node, store, isBehind, missing, comparedMs, answers } = lag;
   const state = !answers ? "unheard" : isBehind ? "catching up" : "whole";
   return { name: node, storeId: store, state, missing, comparedMs: comparedMs ?? null };
 }
@@ -146,9 +140,10 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
     await node.access.ask(deadline);
   } catch (error) {
     if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
+    const voters = votersOf(configuration).map((voter) => voter.node);
     throw new ServiceError(
       "NO_QUORUM",
-      `${node.name} cannot reach a quorum of ${formatVoterNames(configuration)}: the read timed out`,
+      `${node.name} cannot reach a quorum of ${voters.join(", ")}: the read timed out`,
     );
   }
 }
@@ -163,27 +158,17 @@ export async function checkFullyHealthy(node: HealthContext, deadline: number): 
   const { standings, store } = status;
   const { members } = currentMembership(node);
   const full = members.filter((member) => status.full?.includes(member.store)).map((member) => member.node);
+  const degraded = (cause: string): ServiceError =>
+    new ServiceError("NOT_READY", `${node.name} is serving, but the cluster is degraded: ${cause}`);
   if (full.length > 0 && failuresToleratedBy(status, []) === 0) {
-    throw new ServiceError(
-      "NOT_READY",
-      `${node.name} is serving, but the cluster is degraded: the disk of ${full.join(", ")} is full; free space there`,
-    );
+    throw degraded(`the disk of ${full.join(", ")} is full; free space there`);
   }
   const suspended = members.find(({ role }) => role === "suspended");
   if (suspended !== undefined) {
-    throw new ServiceError(
-      "NOT_READY",
-      `${node.name} is serving, but the cluster is degraded: ${suspended.node} is suspended, so there is one current copy of the data`,
-    );
+    throw degraded(`${suspended.node} is suspended, so there is one current copy of the data`);
   }
   const own = standings.find((standing) => standing.store === store);
   if (own === undefined || !own.answers || !own.isBehind) return;
   const known = own.missing === 0 ? "" : `; ${own.missing} keys remain`;
   throw new ServiceError("NOT_READY", `${node.name} is serving, but still catching up with the other members${known}`);
-}
-
-function formatVoterNames(configuration: Configuration): string {
-  return votersOf(configuration)
-    .map(({ node }) => node)
-    .join(", ");
 }

@@ -1,3 +1,4 @@
+import type { Expected } from "@quorate/machine";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
@@ -10,7 +11,7 @@ import { type Operation, type Plan, planTransaction, type TxnContext } from "../
 import type { RecordName } from "../txn/forwarding-messages.ts";
 import { type TxnResult, type Recorder, unwrapResult, runPlan } from "../txn/txn.ts";
 import { withCanonicalInputs } from "./canonical.ts";
-import { isFinalError, recordNameOf, recordedError, withRecorder } from "./record.ts";
+import { isFinalError, recordedError, withRecorder, digestOf } from "./record.ts";
 
 const keyBytesMax = 255;
 
@@ -32,7 +33,7 @@ export async function transactOnce(
   if (txn.preview) {
     throw invalidArgument("preview", "a transaction preview (dry run) cannot have an idempotency key");
   }
-  const record = idempotencyRecordName(node, idempotencyKey, txn);
+  const record = recordNameOf(node, idempotencyKey, txn);
   return await runOnce(node, record, planTransaction(node, txn, deadline), deadline);
 }
 
@@ -41,19 +42,33 @@ export interface Precondition extends Condition {
   readonly text: string;
 }
 
+/** The options that every write accepts. */
+export interface WriteOptions {
+  /** If it does not hold, the write fails with REVISION_MISMATCH or KEY_EXISTS. */
+  readonly condition?: Expected | Precondition | undefined;
+  /** The write is applied at most once for this key, and its result has no revision. */
+  readonly idempotencyKey?: string | undefined;
+}
+
+/** Converts any condition to the form that a transaction and its idempotency record use. */
+export function toPrecondition(condition: WriteOptions["condition"]): Precondition | undefined {
+  if (condition === undefined || "holds" in condition) return condition;
+  // The texts are those of the equivalent HTTP headers, so a retry may use either interface.
+  if (condition.kind === "absent") return { holds: (found) => found === undefined, refusal: "KEY_EXISTS", text: "\n*" };
+  const { revision } = condition;
+  return { holds: (found) => found === revision, refusal: "REVISION_MISMATCH", text: `"${revision}"\n` };
+}
+
 /** Runs one write as a transaction. With an idempotency key, a precondition that failed once fails for every retry. */
 export async function runAsTransaction<Step extends TxnStep>(
   node: TxnContext,
   step: Step,
-  {
-    idempotencyKey,
-    precondition,
-  }: { readonly idempotencyKey?: string | undefined; readonly precondition?: Precondition | undefined },
+  { idempotencyKey, condition }: WriteOptions,
   deadline: number,
 ): Promise<ResultOfStep<Step["kind"]>> {
+  const precondition = toPrecondition(condition);
   const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-  const record =
-    idempotencyKey === undefined ? undefined : idempotencyRecordName(node, idempotencyKey, txn, precondition?.text);
+  const record = idempotencyKey === undefined ? undefined : recordNameOf(node, idempotencyKey, txn, precondition?.text);
   const planning = planTransaction(node, txn, deadline).then((plan) =>
     precondition ? withPrecondition(plan, precondition) : plan,
   );
@@ -61,11 +76,8 @@ export async function runAsTransaction<Step extends TxnStep>(
     ? runPlan(node, await planning, undefined, deadline)
     : runOnce(node, record, planning, deadline));
   if (succeeded || precondition === undefined) return results[0] as ResultOfStep<Step["kind"]>;
-  const failure = conditionFailedError(
-    describeTarget(step),
-    precondition,
-    (results[0] as ResultOfStep<"get">).revision || undefined,
-  );
+  const found = (results[0] as ResultOfStep<"get">).revision || undefined;
+  const failure = conditionFailedError(describeTarget(step), precondition, found);
   throw record === undefined ? failure : recordedError(failure);
 }
 
@@ -115,29 +127,19 @@ async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, 
   return unwrapResult(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function idempotencyRecordName(
-  node: TxnContext,
-  idempotencyKey: string,
-  txn: Txn<TxnStep>,
-  modifier?: string,
-): RecordName {
+function recordNameOf(node: TxnContext, idempotencyKey: string, txn: Txn<TxnStep>, modifier?: string): RecordName {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { caller, access } = node;
   const isIdentified = caller === system || !caller.isAnonymous;
   const user = access.userIndex.users.isEnabled && isIdentified ? (caller.actor ?? nodeScope) : undefined;
   const rewritten = withCanonicalInputs(txn);
-  const [content, canonical] = [
-    serializeForDigest(txn, modifier),
-    rewritten && serializeForDigest(rewritten, modifier),
-  ];
-  return recordNameOf({ idempotencyKey, content, canonical, user });
+  const canonical = rewritten && digestOfRequest(rewritten, modifier);
+  return { key: digestOf(idempotencyKey), request: digestOfRequest(txn, modifier), canonical, user };
 }
 
-/**
- * Serializes a transaction for its digest. Without a `modifier` these are the bytes whose digest release 0.2.0 records.
- */
-function serializeForDigest(txn: Txn<TxnStep>, modifier?: string): Buffer {
+/** A digest that is equal only for the retries of a request. Without a `modifier` it is the one that release 0.2.0 records. */
+function digestOfRequest(txn: Txn<TxnStep>, modifier?: string): string {
   // `retry` differs between the attempts of one request.
   const bytes = services.KV.Txn.requestSerialize(txnRequestOf({ ...txn, retry: undefined }));
-  return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);
+  return digestOf(modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]));
 }

@@ -44,27 +44,6 @@ type Stored = Lease &
 type Marker = Lease;
 const marker: Marker = { ttlMs: recordTtlMs, registers: [] };
 
-/** One request with an idempotency key. */
-export interface KeyedRequest {
-  readonly idempotencyKey: string;
-  /** Equal for a retry, and different for any other request. */
-  readonly content: Uint8Array;
-  /** The content with canonical JSON inputs, if that differs. */
-  readonly canonical?: Uint8Array | undefined;
-  /** Undefined while authentication is disabled. */
-  readonly user: string | undefined;
-}
-
-/** Names the record of a request. */
-export function recordNameOf({ idempotencyKey, content, canonical, user }: KeyedRequest): RecordName {
-  return {
-    key: digestOf(idempotencyKey),
-    request: digestOf(content),
-    canonical: canonical && digestOf(canonical),
-    user,
-  };
-}
-
 /** How the node that runs a request may store its record. */
 export interface RecordOptions {
   /** The cluster's format level. */
@@ -144,11 +123,8 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
       checkLimit();
       const { writes, tags, output } = await transform(contents);
       if (typeof output === "function") throw output();
-      return {
-        writes: new Map([...writes, ...recordWrites(contents, { answer: serializeResult(output) })]),
-        tags,
-        output,
-      };
+      const recorded = recordWrites(contents, { answer: serializeResult(output) });
+      return { writes: new Map([...writes, ...recorded]), tags, output };
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error;
       if (!finalReasons.has(error.reason) || !isUpgraded) return { writes: new Map(), output: () => error };
@@ -208,6 +184,7 @@ function serializeResult(answer: TxnResult): string {
   throw new ServiceError("VALUE_TOO_LARGE", detail, { limit: String(responseBytesMax), actual: String(bytes.length) });
 }
 
-function digestOf(text: string | Uint8Array): string {
+/** The digest by which a record names its key, request and user. */
+export function digestOf(text: string | Uint8Array): string {
   return createHash("sha256").update(text).digest("base64url").slice(0, 32);
 }

@@ -8,7 +8,7 @@ import { updateUsers } from "../auth/update-users.ts";
 import { leasePrefix } from "../leases/content.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put } from "../writes/write.ts";
-import { recordNameOf } from "./record.ts";
+import { digestOf } from "./record.ts";
 
 const users = ["ann", "bob", "eve"];
 const retentionMs = 10 * 60_000;
@@ -70,6 +70,6 @@ it("R16: users who use the same idempotency key have independent retention perio
   const replica = nodes[0].replica();
   expect(await clock.run(replica.read("kv/k", clock.now() + 5_000))).toMatchObject({ version: applications });
   // Two retention periods have passed, so even the marker of a collision has been deleted.
-  const { key } = recordNameOf({ idempotencyKey: "never repeated", content: new Uint8Array(), user: undefined });
+  const key = digestOf("never repeated");
   expect(await clock.run(replica.read(`${leasePrefix}~done.${key}`, clock.now() + 5_000))).toBeUndefined();
 }, 180_000);

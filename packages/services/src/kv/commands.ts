@@ -22,9 +22,9 @@ export function putCommand(value: Uint8Array): Command<{ readonly created: boole
   return { encode: () => encodeCommand(commandKind.put, value), decode: (output) => ({ created: output[0] === 1 }) };
 }
 
-/** {@link deleteChange} as a command that can be forwarded. */
-export function deleteCommand(ifRevision: string | undefined): Command<DeleteResult> {
-  return { encode: () => encodeTagged(commandKind.delete, ifRevision ?? null), decode: decodeJson };
+/** {@link deleteChange}, or the deletion of an instance, as a command that can be forwarded. */
+export function deleteCommand(ifRevision?: string, kind: number = commandKind.delete): Command<DeleteResult> {
+  return { encode: () => encodeTagged(kind, ifRevision ?? null), decode: decodeJson };
 }
 
 /** {@link compareAndSetChange} as a command that can be forwarded. */

@@ -137,8 +137,8 @@ export function checkText(field: string, text: string, bytesMax: number): void {
   if (!text.isWellFormed()) throw invalidArgument(field, `${field} must be valid Unicode, got a lone surrogate`);
   const bytes = Buffer.byteLength(text);
   if (bytes > bytesMax) {
-    const metadata = { field, limit: String(bytesMax), actual: String(bytes) };
-    throw new ServiceError("INVALID_ARGUMENT", `${field} must be at most ${bytesMax} bytes, got ${bytes}`, metadata);
+    const metadata = { limit: String(bytesMax), actual: String(bytes) };
+    throw invalidArgument(field, `${field} must be at most ${bytesMax} bytes, got ${bytes}`, metadata);
   }
 }
 

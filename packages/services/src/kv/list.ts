@@ -1,15 +1,6 @@
 import type { ListPart, ListedKey } from "@quorate/protos/codecs";
-import {
-  type KeyRange,
-  type ListedEntry,
-  type Listing,
-  type SnapshotPart,
-  type SnapshotQuery,
-  compareKeys,
-  keyAfter,
-  withPrefix,
-} from "@quorate/replica";
-import { type RangePart, listReadable } from "../auth/readable-ranges.ts";
+import { type KeyRange, type ListedEntry, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
+import { type RangePart, listReadable, type MarkedListing } from "../auth/readable-ranges.ts";
 import { invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
 import { keyBytesMax } from "../base/context.ts";
@@ -18,11 +9,11 @@ import type { AuthContext } from "../auth/context.ts";
 /** The prefix of the registers that hold keys. */
 export const keyPrefix = "kv/";
 
-/** The default and maximum page sizes. */
-const defaultEntries = 1_000;
-const entriesMax = 10_000;
+/** The default and maximum page sizes of every listing. */
+export const defaultEntries = 1_000;
+export const entriesMax = 10_000;
 /** The size limit of a page. A single larger entry is returned alone. */
-const pageBytesMax = 1024 * 1024;
+export const pageBytesMax: number = 1024 * 1024;
 
 const noBytes = new Uint8Array(0);
 
@@ -31,6 +22,12 @@ const keysMax = 128;
 
 /** Selects a page: a prefix, and the position that the previous page returned. */
 export type PageQuery = ListPart;
+
+/** Selects a page of the registers that start with `namespace`. */
+interface RegisterQuery extends PageQuery {
+  readonly namespace: string;
+  readonly keysOnly: boolean;
+}
 
 /** A page of a listing. If `next` is set, the listing continues after it. */
 export interface Page<Entry> {
@@ -80,7 +77,7 @@ export async function readKeys(
 /** Lists one page of the registers that start with `namespace`, limited to those that the caller may read. */
 export async function listPage<Entry>(
   node: KvContext & AuthContext,
-  query: PageQuery & { readonly namespace: string; readonly keysOnly: boolean },
+  query: RegisterQuery,
   deadline: number,
   convert: (entries: readonly ListedEntry[]) => readonly Entry[] | Promise<readonly Entry[]>,
 ): Promise<Page<Entry>> {
@@ -88,40 +85,32 @@ export async function listPage<Entry>(
   const { caller, clock } = node;
   const limit = query.limit || defaultEntries;
   return await withPageMemory(node, deadline, async () => {
-    const readPart = (part: RangePart): Promise<Listing & Partial<SnapshotPart>> =>
-      listPart(node, { ...query, limit, ...part }, deadline);
-    const limits = { limit, bytesMax: pageBytesMax, restAtMs: (clock.now() + deadline) / 2 };
-    const found: Listing & Partial<SnapshotPart> = await listReadable(
-      caller,
-      { ...query, ...limits },
-      () => clock.now(),
-      readPart,
-    );
+    const readPart = (part: RangePart) => listPart(node, { ...query, limit, ...part }, deadline);
+    const limits = { limit, bytesMax: pageBytesMax, softDeadline: (clock.now() + deadline) / 2 };
+    const found = await listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
     return { entries: await convert(found.entries), next: found.next?.slice(query.namespace.length), mark: found.mark };
   });
 }
 
-async function listPart(
-  node: KvContext,
-  query: PageQuery & RangePart & { readonly namespace: string; readonly keysOnly: boolean },
-  deadline: number,
-): Promise<Listing & Partial<SnapshotPart>> {
-  const { namespace, prefix, limit, keysOnly, reverse, snapshot } = query;
+async function listPart(node: KvContext, query: RegisterQuery & RangePart, deadline: number): Promise<MarkedListing> {
+  const { namespace, prefix, after, mark, limit, keysOnly, reverse, snapshot } = query;
   const limits = { entriesMax: limit, bytesMax: pageBytesMax, keysOnly, reverse };
   const replica = node.replica();
   if (!snapshot) return await replica.list({ ...rangeOf(query), ...limits }, deadline);
-  return await replica.snapshot(
-    { ...withPrefix(namespace + prefix), ...limits, before: snapshotCursorOf(query) },
-    deadline,
-  );
+  const before = mark === "" ? undefined : { next: namespace + after, mark };
+  return await replica.snapshot({ ...withPrefix(namespace + prefix), ...limits, before }, deadline);
+}
+
+/** Throws INVALID_ARGUMENT unless `limit` is a page size, or 0 for the default. */
+export function checkPageLimit(limit: number): void {
+  if (Number.isInteger(limit) && limit >= 0 && limit <= entriesMax) return;
+  throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
 }
 
 function checkPageQuery({ prefix, after, limit, snapshot, mark }: PageQuery): void {
   if (prefix !== "") checkText("prefix", prefix, keyBytesMax);
   if (after !== "") checkText("after", after, keyBytesMax);
-  if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
-    throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
-  }
+  checkPageLimit(limit);
   if (mark !== "" && !snapshot) throw invalidArgument("mark", "`mark` is valid only when `snapshot` is true");
   if (snapshot && (mark === "") !== (after === "")) {
     throw invalidArgument(
@@ -136,22 +125,8 @@ function checkPageQuery({ prefix, after, limit, snapshot, mark }: PageQuery): vo
     );
 }
 
-function snapshotCursorOf({
-  namespace,
-  after,
-  mark,
-}: PageQuery & { readonly namespace: string }): SnapshotQuery["before"] {
-  return mark === "" ? undefined : { next: namespace + after, mark };
-}
-
-function rangeOf({
-  namespace,
-  prefix,
-  after,
-  reverse,
-  range = withPrefix(namespace + prefix),
-}: PageQuery & RangePart & { readonly namespace: string }): KeyRange {
-  const { from, end } = range;
+function rangeOf({ namespace, prefix, after, reverse, range }: RegisterQuery & RangePart): KeyRange {
+  const { from, end } = range ?? withPrefix(namespace + prefix);
   if (after === "") return { from, end };
   // A position outside the prefix is clamped to it.
   if (!reverse) return { from: maxKey(from, keyAfter(namespace + after)), end };
@@ -159,7 +134,7 @@ function rangeOf({
 }
 
 /** Reserves memory for one page while it is read. */
-async function withPageMemory<Result>(node: KvContext, deadline: number, run: () => Promise<Result>): Promise<Result> {
+export async function withPageMemory<T>(node: KvContext, deadline: number, run: () => Promise<T>): Promise<T> {
   await node.answering.take(pageBytesMax, deadline);
   try {
     return await run();
@@ -168,6 +143,6 @@ async function withPageMemory<Result>(node: KvContext, deadline: number, run: ()
   }
 }
 
-function maxKey(one: string, other: string): string {
+export function maxKey(one: string, other: string): string {
   return compareKeys(one, other) > 0 ? one : other;
 }

@@ -120,9 +120,9 @@ export class LeaseAges {
     const unsaved = this.#unsaved;
     this.#unsaved = new Set();
     try {
-      if (this.#logged <= 2 * this.#seen.size + surplusMax) return await log.append(this.#lines(unsaved));
+      if (this.#logged <= 2 * this.#seen.size + surplusMax) return await log.append(this.#serialize(unsaved));
       this.#logged = 0;
-      await log.replace(this.#lines([...this.#seen.keys()]));
+      await log.replace(this.#serialize([...this.#seen.keys()]));
     } catch {
       this.#logged = Number.POSITIVE_INFINITY;
     }
@@ -132,19 +132,19 @@ export class LeaseAges {
    * Serializes the ages of these registers. It yields at least one line, because each line also records the current
    * time.
    */
-  *#lines(registers: Iterable<string>): Generator<string> {
+  *#serialize(registers: Iterable<string>): Generator<string> {
     let entries: Entry[] = [];
     for (const register of registers) {
       const seen = this.#seen.get(register);
       entries.push(seen === undefined ? [register] : [register, seen.renewal, Math.ceil(seen.atMs), seen.ttlMs]);
       if (entries.length < entriesPerLine) continue;
-      yield this.#line(entries);
+      yield this.#formatLine(entries);
       entries = [];
     }
-    yield this.#line(entries);
+    yield this.#formatLine(entries);
   }
 
-  #line(entries: readonly Entry[]): string {
+  #formatLine(entries: readonly Entry[]): string {
     this.#logged += entries.length + 1;
     const json = JSON.stringify([Math.floor(this.#clock.now()), entries]);
     return `${crc32(json)} ${json}\n`;

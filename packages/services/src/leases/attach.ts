@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Contents, Current, Resolution } from "@quorate/replica";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag } from "../kv/ttl.ts";
@@ -122,7 +122,7 @@ function fitsInLease(node: LeaseContext, keys: number, bytes: number): boolean {
 export function leaseFullError(node: LeaseContext, id: string): ServiceError {
   const limits = `${registersMax} keys, whose names total ${registerBytesMax(node)} bytes as JSON`;
   const detail = `lease ${id} can have at most ${limits}; use another lease`;
-  return new ServiceError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
+  return invalidArgument("lease", detail, { limit: String(registersMax) });
 }
 
 /**

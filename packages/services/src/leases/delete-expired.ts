@@ -1,4 +1,5 @@
 import type { Change, Current } from "@quorate/replica";
+import { requestDeadline } from "../base/deadline.ts";
 import { leasePrefix } from "./content.ts";
 import { endLease } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
@@ -16,8 +17,7 @@ export async function deleteExpired(
     const ended = await endLease(node, register, renewal);
     return ended.kind === "renewed" ? ended.current : undefined;
   }
-  const deadline = node.clock.now() + node.requestTimeoutMs;
   const change: Change<Current | undefined> = (current) =>
     current?.revision === renewal ? { kind: "delete", output: undefined } : { kind: "keep", output: current };
-  return (await node.replica().change(register, change, deadline)).output;
+  return (await node.replica().change(register, change, requestDeadline(node))).output;
 }

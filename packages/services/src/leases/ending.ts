@@ -1,4 +1,5 @@
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
+import { requestDeadline } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { type Lease, encodeContent, parseLease, leasePrefix } from "./content.ts";
@@ -42,7 +43,7 @@ export async function endLeaseIf(
   holds: Condition,
   deadline: number | undefined,
 ): Promise<Ending> {
-  const stepDeadline = (): number => deadline ?? node.clock.now() + node.requestTimeoutMs;
+  const stepDeadline = (): number => deadline ?? requestDeadline(node);
   /** The lease of which this call has deleted some keys. Another node may finish it, and its id may be granted again. */
   let begun: Lease | undefined;
   const isSameGrant = (current: Current): boolean => begun === undefined || parseLease(current).grant === begun.grant;

@@ -1,4 +1,5 @@
 import type { Change, BackupEntry, Replica } from "@quorate/replica";
+import { decodeJson, encodeJson } from "../base/commands.ts";
 import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "./content.ts";
 
 // A new lock issues tokens above the token floor. The floor is raised to the last token of a lock before that lock is
@@ -17,17 +18,16 @@ const gap = 1e10;
 
 /** A linearizable read of the token floor. It is 0 until a lock is deleted or the cluster is restored. */
 export async function readTokenFloor(replica: Replica, deadline: number): Promise<number> {
-  const current = await replica.read(register, deadline);
-  return current === undefined ? 0 : decodeTokenFloor(current);
+  return decodeTokenFloor(await replica.read(register, deadline));
 }
 
 /** Raises the token floor to at least `fence`, and resolves with the floor. */
 export async function raiseTokenFloor(replica: Replica, fence: number, deadline: number): Promise<number> {
   const raise: Change<number> = (current) => {
-    const least = current === undefined ? 0 : decodeTokenFloor(current);
+    const least = decodeTokenFloor(current);
     return least >= fence
       ? { kind: "keep", output: least }
-      : { kind: "write", payload: encodeTokenFloor(fence), output: fence };
+      : { kind: "write", payload: encodeJson({ least: fence }), output: fence };
   };
   return (await replica.change(register, raise, deadline)).output;
 }
@@ -54,7 +54,7 @@ export class RestoredFences {
       this.#isClockBehind = least !== this.#least;
       this.#least = least;
       this.#isWritten = true;
-      return { ...kept, payload: encodeTokenFloor(this.#least) };
+      return { ...kept, payload: encodeJson({ least }) };
     }
     if (!kept.key.startsWith(lockPrefix)) return kept;
     const { fence, places, pages, generation } = parseLock(kept);
@@ -77,14 +77,10 @@ export class RestoredFences {
 
   /** The registers to add after the last restored one. */
   additionalRegisters(): readonly BackupEntry[] {
-    return this.#isWritten ? [] : [{ key: register, payload: encodeTokenFloor(this.#least), version: 1 }];
+    return this.#isWritten ? [] : [{ key: register, payload: encodeJson({ least: this.#least }), version: 1 }];
   }
 }
 
-function encodeTokenFloor(least: number): Uint8Array {
-  return Buffer.from(JSON.stringify({ least }));
-}
-
-function decodeTokenFloor({ payload }: Pick<BackupEntry, "payload">): number {
-  return (JSON.parse(Buffer.from(payload).toString()) as { readonly least: number }).least;
+function decodeTokenFloor(current: Pick<BackupEntry, "payload"> | undefined): number {
+  return current === undefined ? 0 : decodeJson<{ readonly least: number }>(current.payload).least;
 }

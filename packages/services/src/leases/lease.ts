@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { roleIn, votersOf } from "@quorate/membership";
-import { keyAfter, withPrefix } from "@quorate/replica";
+import { keyAfter, type Change } from "@quorate/replica";
 import { requirePermission } from "../auth/context.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
+import { defaultEntries, entriesMax, keyPrefix, pageBytesMax } from "../kv/list.ts";
 import { type Lease, encodeContent, parseLease, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
 import { type Ending, endLeaseIf } from "./ending.ts";
@@ -11,10 +12,6 @@ import { checkLockPermissions, checkOwner, isRestricted, ownerFor, type LeaseCon
 import { readInBatches } from "./read-each.ts";
 import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
-
-/** The default and maximum page sizes. */
-const defaultIds = 1_000;
-const idsMax = 10_000;
 
 /** The id prefix of the lease that implements a key's own TTL. Users cannot name such a lease. */
 export const ttlLeasePrefix = "~";
@@ -36,16 +33,12 @@ export async function grantLease(
   const lease: Lease = { ttlMs, registers: [], grant: shortId(node), strict, owner: ownerFor(node) };
   const register = registerOfLease(granted);
   if (!node.leaseExpiry.tracks(register)) checkLeaseLimit(node);
-  const { output } = await node.replica().change<Lease | undefined>(
-    register,
-    (current) => {
-      if (current !== undefined)
-        return { kind: "keep", output: parseLease(current).isEnding === true ? undefined : parseLease(current) };
-      return { kind: "write", payload: encodeContent(lease), output: lease };
-    },
-    deadline,
-  );
-  if (output === undefined) {
+  const create: Change<Lease> = (current) =>
+    current === undefined
+      ? { kind: "write", payload: encodeContent(lease), output: lease }
+      : { kind: "keep", output: parseLease(current) };
+  const { output } = await node.replica().change(register, create, deadline);
+  if (output.isEnding === true) {
     throw new ServiceError("OVERLOADED", `the keys of the previous lease ${granted} are being deleted; retry later`);
   }
   checkOwner(node, "lease grant", granted, output);
@@ -62,17 +55,14 @@ export async function readLease(node: LeaseContext, id: string, deadline: number
 export async function renewLease(node: LeaseContext, id: string, deadline: number, expected?: Lease): Promise<number> {
   const checked = isRestricted(node) ? await checkRenewal(node, id, deadline) : undefined;
   const same = expected ?? checked;
-  const { output } = await node.replica().change(
-    registerOfLease(id),
-    (current) => {
-      if (current === undefined) return { kind: "keep", output: undefined };
-      const lease = parseLease(current);
-      if (lease.isEnding === true || (same !== undefined && same.grant !== lease.grant))
-        return { kind: "keep", output: undefined };
-      return { kind: "write", payload: current.payload, output: lease.ttlMs };
-    },
-    deadline,
-  );
+  const renew: Change<number | undefined> = (current) => {
+    if (current === undefined) return { kind: "keep", output: undefined };
+    const lease = parseLease(current);
+    if (lease.isEnding === true || (same !== undefined && same.grant !== lease.grant))
+      return { kind: "keep", output: undefined };
+    return { kind: "write", payload: current.payload, output: lease.ttlMs };
+  };
+  const { output } = await node.replica().change(registerOfLease(id), renew, deadline);
   if (output === undefined) throw leaseNotFoundError(id);
   return output;
 }
@@ -156,7 +146,7 @@ export async function readLeaseStatus(node: LeaseContext, id: string, deadline: 
   const readable = registers.filter((each) => node.caller.rights?.allows("read", each));
   const remainingMs = Math.round(node.leaseExpiry.leftMs(register, renewalOf(current)) ?? ttlMs);
   const attached = await filterAttached(node, id, readable, deadline);
-  return { ttlMs, remainingMs, keys: attached.map((each) => each.slice("kv/".length)) };
+  return { ttlMs, remainingMs, keys: attached.map((each) => each.slice(keyPrefix.length)) };
 }
 
 /** Lists a page of lease ids, excluding the leases that implement the TTL of a single key. */
@@ -165,16 +155,10 @@ export async function listLeases(
   { after, limit }: { readonly after: string; readonly limit: number },
   deadline: number,
 ): Promise<{ readonly ids: readonly string[]; readonly next: string }> {
-  const entriesMax = Math.min(limit === 0 ? defaultIds : limit, idsMax);
-  const { from } = withPrefix(leasePrefix);
-  const query = {
-    from: after === "" ? from : keyAfter(leasePrefix + after),
-    end: leasePrefix + ttlLeasePrefix,
-    entriesMax,
-  };
-  const { entries, next = "" } = await node
-    .replica()
-    .list({ ...query, bytesMax: 1024 * 1024, keysOnly: true }, deadline);
+  const from = after === "" ? leasePrefix : keyAfter(leasePrefix + after);
+  const end = leasePrefix + ttlLeasePrefix;
+  const limits = { entriesMax: Math.min(limit === 0 ? defaultEntries : limit, entriesMax), bytesMax: pageBytesMax };
+  const { entries, next = "" } = await node.replica().list({ from, end, ...limits, keysOnly: true }, deadline);
   return { ids: entries.map(({ key }) => key.slice(leasePrefix.length)), next: next.slice(leasePrefix.length) };
 }
 

@@ -1,6 +1,6 @@
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission, type AuthContext } from "../auth/context.ts";
-import { type Rights, type Span, coversPrefix } from "../auth/rights.ts";
+import { type Rights, type Span, coversPrefix, covers } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";
 import { keyPrefix } from "../kv/list.ts";
 import type { Lease } from "./content.ts";
@@ -44,12 +44,8 @@ export function checkAttach(node: LeaseContext, call: string, id: string, lease:
   const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
   if (owner === undefined || !node.access.userIndex.users.isEnabled || owner.rights.allows("write", register)) return;
   // The owner could then neither renew nor revoke its lease.
-  throw auditedDenialError(
-    node,
-    call,
-    id,
-    `the owner of lease ${id} does not have write permission on ${JSON.stringify(register)}`,
-  );
+  const message = `the owner of lease ${id} does not have write permission on ${JSON.stringify(register)}`;
+  throw auditedDenialError(node, call, id, message);
 }
 
 /**
@@ -58,10 +54,10 @@ export function checkAttach(node: LeaseContext, call: string, id: string, lease:
  */
 export function spanToRecord(node: LeaseContext, { owner, lockSpans = [] }: Lease, name: string): Span | undefined {
   const register = keyPrefix + name;
-  const covers = ({ on, isPrefix }: Span): boolean => (isPrefix ? register.startsWith(on) : register === on);
-  if (lockSpans.some(covers) || (owner === undefined && !isRestricted(node))) return undefined;
+  const coversLock = (span: Span): boolean => covers(span, register);
+  if (lockSpans.some(coversLock) || (owner === undefined && !isRestricted(node))) return undefined;
   const user = owner === undefined ? node.caller : node.access.userIndex.ofId(owner);
-  return user?.rights?.within("write", keyPrefix).find(covers);
+  return user?.rights?.within("write", keyPrefix).find(coversLock);
 }
 
 /**

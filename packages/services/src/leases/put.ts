@@ -51,16 +51,8 @@ export function putWithLease(
 ): Promise<WriteResult> {
   return new Promise((resolve, reject) => {
     const register = registerOfKey(key);
-    const put = {
-      key,
-      register,
-      value: validateAndCopyValue(node, value),
-      condition,
-      deadline,
-      context: node,
-      resolve,
-      reject,
-    };
+    const copy = validateAndCopyValue(node, value);
+    const put = { key, register, value: copy, condition, deadline, context: node, resolve, reject };
     const lease = leaseFor(key, expiry);
     (lease.ttlMs === undefined ? enqueue(node, lease, put) : writeBatch(node, lease, [put])).catch(reject);
   });

@@ -1,4 +1,5 @@
-import { type Listing, keyAfter, withPrefix } from "@quorate/replica";
+import { type Listing, keyAfter } from "@quorate/replica";
+import { endOf } from "../auth/readable-ranges.ts";
 import type { Span } from "../auth/rights.ts";
 import { keyPrefix } from "../kv/list.ts";
 import { type Lease, belongsToGrant, lockPrefix, parseLock } from "../leases/content.ts";
@@ -14,7 +15,7 @@ export async function* listLocksOfLease(
   deadline: number,
 ): AsyncGenerator<string> {
   const first = lockPrefix + span.on.slice(keyPrefix.length);
-  const end = span.isPrefix ? withPrefix(first).end : keyAfter(first);
+  const end = endOf({ ...span, on: first });
   for (let from: string | undefined = first; from !== undefined; ) {
     const query = { from, end, entriesMax: 1_000, bytesMax: 1024 * 1024, keysOnly: false };
     const page: Listing = await node.replica().list(query, deadline);

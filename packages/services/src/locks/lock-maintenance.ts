@@ -1,4 +1,5 @@
 import type { Clock } from "@quorate/replica";
+import { requestDeadline } from "../base/deadline.ts";
 import { clusterSupports } from "../base/features.ts";
 import { Scheduler } from "../base/scheduler.ts";
 import type { Lock } from "../leases/content.ts";
@@ -6,7 +7,7 @@ import { raiseTokenFloor } from "../leases/fencing-tokens.ts";
 import { rankOf, shortId } from "../leases/lease.ts";
 import { HolderIndex } from "./lock-holders.ts";
 import { deletePage, pagePrefix, readPage, writePage } from "./lock-pages.ts";
-import { readLiveLock, readLock, applyLockStep, stepDeadline } from "./lock-register.ts";
+import { readLiveLock, readLock, applyLockStep } from "./lock-register.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { needsPaging, shiftTokens, splitIntoPages } from "./queue-pages.ts";
 
@@ -160,7 +161,7 @@ export class LockMaintenance {
 
   async #reclaim(node: LeaseContext, register: string, { fence }: Lock): Promise<void> {
     if (fence > this.#floor) {
-      const floor = await raiseTokenFloor(node.replica(), fence, stepDeadline(node));
+      const floor = await raiseTokenFloor(node.replica(), fence, requestDeadline(node));
       this.#floor = Math.max(this.#floor, floor);
     }
     await applyLockStep(node, register, ["reclaim", fence]);
@@ -179,7 +180,7 @@ export async function moveToPages(node: LeaseContext, register: string, lock: Lo
   await Promise.all(
     pages.map(([id, places]) => {
       const page = { lock: register, generation, places: shiftTokens(places, -(places[0]?.fence ?? 0)) };
-      return writePage(node.replica(), id, page, stepDeadline(node));
+      return writePage(node.replica(), id, page, requestDeadline(node));
     }),
   );
   await applyLockStep(node, register, ["store", generation, Object.fromEntries(pages)]);
@@ -187,7 +188,7 @@ export async function moveToPages(node: LeaseContext, register: string, lock: Lo
 
 /** Deletes a page that its lock does not list; resolves with whether the page is gone. */
 export async function deletePageIfUnreferenced(node: LeaseContext, id: string): Promise<boolean> {
-  const page = await readPage(node.replica(), id, stepDeadline(node));
+  const page = await readPage(node.replica(), id, requestDeadline(node));
   if (page === undefined) return true;
   let lock = await readLock(node, page.lock);
   if ((lock.generation ?? 0) === page.generation) {
@@ -196,6 +197,6 @@ export async function deletePageIfUnreferenced(node: LeaseContext, id: string): 
     lock = await readLock(node, page.lock);
   }
   if (lock.pages?.some((each) => each.id === id) === true) return false;
-  await deletePage(node.replica(), id, stepDeadline(node));
+  await deletePage(node.replica(), id, requestDeadline(node));
   return true;
 }

@@ -1,3 +1,4 @@
+import { requestDeadline } from "../base/deadline.ts";
 import { lockCommand } from "./commands.ts";
 import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "../leases/content.ts";
 import { readTokenFloor } from "../leases/fencing-tokens.ts";
@@ -16,7 +17,7 @@ const batchMax = 64;
 
 /** Applies a step to a lock, and reads the pages that the step needs. */
 export async function applyLockStep(node: LeaseContext, register: string, step: LockStep): Promise<LockStepResult> {
-  const [replica, deadline] = [node.replica(), stepDeadline(node)];
+  const [replica, deadline] = [node.replica(), requestDeadline(node)];
   for (let pages: Pages | undefined; ; ) {
     const { output } = await replica.change(register, lockChange(step, pages), deadline, lockCommand(step, pages));
     if (output.needsPages === undefined) return output;
@@ -30,12 +31,10 @@ export async function enterQueue(
   register: string,
   entry: Omit<EnterRequest, "creation" | "floor">,
 ): Promise<QueuePosition | undefined> {
-  const deadline = stepDeadline(node);
+  const deadline = requestDeadline(node);
   for (let floor: EnterRequest["floor"]; ; ) {
-    const { standing, needsFloor } = await applyLockStep(node, register, [
-      "enter",
-      { ...entry, creation: shortId(node), floor },
-    ]);
+    const request = { ...entry, creation: shortId(node), floor };
+    const { standing, needsFloor } = await applyLockStep(node, register, ["enter", request]);
     if (needsFloor === undefined) return standing;
     floor = { creation: needsFloor, least: await readTokenFloor(node.replica(), deadline) };
   }
@@ -43,7 +42,7 @@ export async function enterQueue(
 
 /** A linearizable read of a lock. A lock that does not exist reads as free. */
 export async function readLock(node: LeaseContext, register: string): Promise<Lock> {
-  return parseLock(await node.replica().read(register, stepDeadline(node)));
+  return parseLock(await node.replica().read(register, requestDeadline(node)));
 }
 
 /** Reads a lock after removing any holder whose lease has expired. */
@@ -51,17 +50,17 @@ export async function readLiveLock(node: LeaseContext, register: string): Promis
   for (let limit = batchMax; ; limit *= 2) {
     const lock = await readLock(node, register);
     const [holder] = lock.places;
-    if (holder === undefined || isLive(holder, await readLease(node, holder.lease, stepDeadline(node)))) return lock;
+    if (holder === undefined || isLive(holder, await readLease(node, holder.lease, requestDeadline(node)))) return lock;
     // Hundreds of waiters may have crashed, together or one by one. A single crash does not justify reading the pages.
     const places =
-      limit === batchMax ? lock.places : await readFullQueue(node.replica(), register, lock, stepDeadline(node));
+      limit === batchMax ? lock.places : await readFullQueue(node.replica(), register, lock, requestDeadline(node));
     await removeExpired(node, register, places, places.slice(0, limit));
   }
 }
 
 /** Frees space in a full queue. Resolves with whether it found expired entries. */
 export async function removeSomeExpired(node: LeaseContext, register: string): Promise<boolean> {
-  const places = await readFullQueue(node.replica(), register, await readLock(node, register), stepDeadline(node));
+  const places = await readFullQueue(node.replica(), register, await readLock(node, register), requestDeadline(node));
   // Each attempt checks other entries, because expired ones may be anywhere in the queue.
   const from = Math.floor(node.clock.now()) % Math.max(1, places.length);
   const sample = [...places.slice(from), ...places.slice(0, from)].slice(0, batchMax);
@@ -79,7 +78,7 @@ async function removeExpired(
 ): Promise<boolean> {
   const ids = [...new Set(sample.map(({ lease }) => lease))];
   const leases = new Map(
-    await Promise.all(ids.map(async (id) => [id, await readLease(node, id, stepDeadline(node))] as const)),
+    await Promise.all(ids.map(async (id) => [id, await readLease(node, id, requestDeadline(node))] as const)),
   );
   // Entries are removed by token, because the lease id may be granted again and get a new entry before this step is
   // applied.
@@ -92,9 +91,4 @@ async function removeExpired(
 /** Whether the lease with which an entry was created still exists. */
 export function isLive(entry: Pick<QueueEntry, "grant">, lease: Lease | undefined): boolean {
   return lease !== undefined && belongsToGrant(entry, lease);
-}
-
-/** Each step of a wait gets the full request timeout. */
-export function stepDeadline({ clock, requestTimeoutMs }: LeaseContext): number {
-  return clock.now() + requestTimeoutMs;
 }

@@ -1,6 +1,8 @@
+import type { Change } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
-import { ServiceError } from "../base/error.ts";
+import { requestDeadline } from "../base/deadline.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { checkText } from "../kv/kv.ts";
 import {
@@ -12,7 +14,7 @@ import {
   lockPrefix,
 } from "../leases/content.ts";
 import { leaseNotFoundError, readLease, registerOfLease, renewLease, shortId } from "../leases/lease.ts";
-import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep, stepDeadline } from "./lock-register.ts";
+import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep } from "./lock-register.ts";
 import type { LockWaiters, Wait } from "./lock-waiters.ts";
 import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "../leases/permissions.ts";
 import { countEntriesAhead, fencingTokensOf, queueLength } from "./queue-pages.ts";
@@ -44,11 +46,12 @@ export async function acquireLock(
   node: LockContext,
   acquisition: Acquisition,
   until: number,
-  cancelled?: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<QueuePosition> {
   const claim = await validateClaim(node, acquisition);
   try {
-    const position = await waitUnlessHolder(node, claim, await joinQueue(node, claim, true), until, cancelled);
+    let position = await joinQueue(node, claim, true);
+    if (position.ahead > 0) position = await awaitTurn(node, claim, { fence: position.fence, until, signal });
     try {
       requirePermission(node, "lock", keyPermission("write", claim.name));
     } catch (error) {
@@ -58,7 +61,7 @@ export async function acquireLock(
     return position;
   } finally {
     // A retry through a node of release 0.2.0 leaves no record in the entry, and may hold the lock by now.
-    if (cancelled?.aborted === true && clusterSupports(node, "lockRecords")) await withdraw(node, claim, false);
+    if (signal?.aborted === true && clusterSupports(node, "lockRecords")) await withdraw(node, claim, false);
   }
 }
 
@@ -70,15 +73,10 @@ export async function resumeLock(
   node: LockContext,
   acquisition: Acquisition & { readonly fence: number },
   until: number,
-  cancelled?: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<QueuePosition> {
   const claim = await validateClaim(node, acquisition);
-  const position = await awaitTurn(node, claim, {
-    fence: acquisition.fence,
-    until,
-    signal: cancelled,
-    failsOver: true,
-  });
+  const position = await awaitTurn(node, claim, { fence: acquisition.fence, until, signal, failsOver: true });
   requirePermission(node, "lock", keyPermission("write", claim.name));
   return position;
 }
@@ -110,13 +108,14 @@ export async function acquireOrLeave(
     const isGone = (): boolean => isClosed() || (isQueued && ended.aborted);
     // The first pass does not wait: the lease may be about to expire.
     for (let renewAt = clock.now(); ; renewAt = clock.now() + claim.granted.ttlMs / 3) {
-      position = await waitUnlessHolder(node, claim, position, Math.min(until, renewAt), ended);
+      const wait = { fence: position.fence, until: Math.min(until, renewAt), signal: ended };
+      if (position.ahead > 0) position = await awaitTurn(node, claim, wait);
       requirePermission(node, "lock", keyPermission("write", claim.name));
       if (isGone()) break;
       if (position.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (position.ahead > 0 && clock.now() >= until) break;
       // The lease is renewed after the last wait too, so that the holder starts with a full TTL.
-      await renewLease(node, claim.lease, stepDeadline(node), claim.granted);
+      await renewLease(node, claim.lease, requestDeadline(node), claim.granted);
       if (position.ahead === 0 && !isGone()) return position.fence;
     }
     const why = isGone() ? "the client closed the connection" : `${position.ahead} ahead in the queue`;
@@ -144,7 +143,7 @@ async function validateClaim(node: LockContext, acquisition: Acquisition): Promi
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
   checkSize("by", by, byBytesMax);
-  const granted = await readLease(node, lease, stepDeadline(node));
+  const granted = await readLease(node, lease, requestDeadline(node));
   if (granted === undefined) throw leaseNotFoundError(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
   if (spanToRecord(node, granted, name) !== undefined) await recordLockPermission(node, lease, name);
@@ -153,18 +152,15 @@ async function validateClaim(node: LockContext, acquisition: Acquisition): Promi
 
 /** Records the permission that later keep-alives of the lease must still have. */
 async function recordLockPermission(node: LockContext, id: string, name: string): Promise<void> {
-  await node.replica().change(
-    registerOfLease(id),
-    (current) => {
-      const lease = current && parseLease(current);
-      const span = lease && spanToRecord(node, lease, name);
-      if (current === undefined || lease === undefined || span === undefined || lease.isEnding === true)
-        return { kind: "keep", output: undefined };
-      const payload = encodeWithoutRenewal(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
-      return { kind: "write", payload, output: undefined };
-    },
-    stepDeadline(node),
-  );
+  const record: Change<undefined> = (current) => {
+    const lease = current && parseLease(current);
+    const span = lease && spanToRecord(node, lease, name);
+    if (current === undefined || lease === undefined || span === undefined || lease.isEnding === true)
+      return { kind: "keep", output: undefined };
+    const payload = encodeWithoutRenewal(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
+    return { kind: "write", payload, output: undefined };
+  };
+  await node.replica().change(registerOfLease(id), record, requestDeadline(node));
 }
 
 async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
@@ -184,16 +180,6 @@ async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): 
 }
 
 /** Waits until the entry is first in the queue, `until` has passed or the signal fires. */
-async function waitUnlessHolder(
-  node: LockContext,
-  claim: Claim,
-  position: QueuePosition,
-  until: number,
-  signal: AbortSignal | undefined,
-): Promise<QueuePosition> {
-  return position.ahead === 0 ? position : await awaitTurn(node, claim, { fence: position.fence, until, signal });
-}
-
 async function awaitTurn(
   node: LockContext,
   { register, lease, by, granted }: Claim,
@@ -206,7 +192,7 @@ async function awaitTurn(
     // The token of a resumed wait comes from the client, and may be that of another entry.
     if (holder.lease === lease && holder.by === by && belongsToGrant(holder, granted)) return { fence, ahead: 0 };
   } else if (fencingTokensOf(lock).includes(fence)) return { fence, ahead: countEntriesAhead(lock, fence) };
-  if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw leaseNotFoundError(lease);
+  if (!isLive(granted, await readLease(node, lease, requestDeadline(node)))) throw leaseNotFoundError(lease);
   throw new ServiceError(
     "LOCKED",
     "the lock was not acquired: this request was removed from the wait queue by a release or cancellation that used the same lease",
@@ -230,7 +216,7 @@ export async function releaseLock(
   registerOfLease(lease);
   const register = registerOfLock(name);
   if (isRestricted(node))
-    checkOwner(node, "lock release", lease, (await readLease(node, lease, stepDeadline(node))) ?? {});
+    checkOwner(node, "lock release", lease, (await readLease(node, lease, requestDeadline(node))) ?? {});
   const leaveStep = fence === undefined ? (["leave", lease, by] as const) : (["leave", lease, by, fence] as const);
   return (await applyLockStep(node, register, leaveStep)).hadPlace;
 }
@@ -248,27 +234,21 @@ export async function readHolder(
   node: LockContext,
   { name, otherThan }: { readonly name: string; readonly otherThan: number | undefined },
   until: number,
-  cancelled?: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<Holder> {
   const register = registerOfLock(name);
   const lock =
     otherThan === undefined
       ? await readLiveLock(node, register)
-      : await waitForLock(node, register, { otherThan, until, signal: cancelled });
+      : await waitForLock(node, register, { otherThan, until, signal });
   const { fence = 0, value = "", lease = "" } = lock.places[0] ?? {};
   return { fence, value, lease, waiting: Math.max(0, queueLength(lock) - 1) };
 }
 
 function checkSize(field: string, text: string, limit: number): void {
-  if (Buffer.byteLength(text) <= limit) return;
-  throw new ServiceError(
-    "INVALID_ARGUMENT",
-    `${field} must be at most ${limit} bytes, got ${Buffer.byteLength(text)}`,
-    {
-      field,
-      limit: String(limit),
-    },
-  );
+  const bytes = Buffer.byteLength(text);
+  if (bytes <= limit) return;
+  throw invalidArgument(field, `${field} must be at most ${limit} bytes, got ${bytes}`, { limit: String(limit) });
 }
 
 function registerOfLock(name: string): string {

@@ -13,11 +13,6 @@ const registersMax = 4_096;
 /** A register that is not hot becomes hot if it recurs among this many such registers of forwarded transactions. */
 const candidatesMax = 16;
 
-/** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */
-export function isAnyContended(registers: readonly string[], peers: Observations, nowMs: number): boolean {
-  return registers.some((register) => peers.isContended(register, nowMs - contentionWindowMs(peers)));
-}
-
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
 export class HotRegisters {
   readonly #sharedAtMs = new BoundedMap<string, number>(registersMax);

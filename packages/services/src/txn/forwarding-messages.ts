@@ -54,9 +54,8 @@ export const forwardingStatus = {
 
 /** Whether a result follows this status. */
 export function hasResult(status: number | undefined): boolean {
-  return (
-    status === forwardingStatus.done || status === forwardingStatus.doneShared || status === forwardingStatus.doneAlone
-  );
+  const { done, doneShared, doneAlone } = forwardingStatus;
+  return status === done || status === doneShared || status === doneAlone;
 }
 
 /** The writer is shared, because each one allocates a large buffer. */

@@ -1,10 +1,10 @@
 import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Moment, decodeState } from "@quorate/machine";
-import { type Current, type Decision, PendingDecision } from "@quorate/replica";
+import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../actors/transitions/job.ts";
+import { awaitDecision } from "../actors/transitions/preview.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../actors/transitions/tag.ts";
-import type { TransitionResult } from "../actors/transitions/transition-result.ts";
 import { type ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
 import {
@@ -110,19 +110,12 @@ export function registersOf({ compare, success, failure }: Plan): readonly strin
 
 /** Frees space in each shared lease for the keys that these operations attach to it. */
 async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
-  const puts = operations.flatMap(({ lease, register }) =>
-    lease === undefined || lease.ttlMs !== undefined ? [] : [{ id: lease.id, register }],
-  );
-  await Promise.all(
-    [...Map.groupBy(puts, ({ id }) => id)].map(([id, ofLease]) =>
-      pruneLease(
-        node,
-        id,
-        ofLease.map(({ register }) => register),
-        deadline,
-      ),
-    ),
-  );
+  const wanted = new Map<string, string[]>();
+  for (const { lease, register } of operations) {
+    if (lease === undefined || lease.ttlMs !== undefined) continue;
+    wanted.set(lease.id, [...(wanted.get(lease.id) ?? []), register]);
+  }
+  await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
 }
 
 function planComparison(node: TxnContext, comparison: TxnComparison): Comparison {
@@ -187,11 +180,7 @@ async function planOperation(
         "the transaction has an operation that is empty or that this node does not support",
       );
     case "get":
-      return {
-        register: registerOfKey(step.key),
-        mayChange: false,
-        evaluate: (current) => ({ answer: toGetResult(current) }),
-      };
+      return { register: registerOfKey(step.key), mayChange: false, evaluate: evaluateGet };
     case "put":
       return planPut(node, step.key, step.value, undefined);
     case "expiringPut":
@@ -234,11 +223,8 @@ async function planOperation(
       const { machine, id, transition, inputJson } = step;
       const input = parseInput(node, inputJson);
       const moment = step.moment === undefined ? undefined : parseMoment(step.moment);
-      return planTransition(
-        node,
-        await prepareTransition(node, { machine, id, transition, input, moment }, deadline),
-        isPreview,
-      );
+      const prepared = await prepareTransition(node, { machine, id, transition, input, moment }, deadline);
+      return planTransition(node, prepared, isPreview);
     }
     default:
       return unreachable(step);
@@ -319,20 +305,8 @@ function planTransition(
   };
 }
 
-/** Waits until the change has a decision. */
-async function awaitDecision(
-  change: (current: Current | undefined) => Decision<TransitionResult>,
-  current: Current | undefined,
-): Promise<Decision<TransitionResult>> {
-  for (;;) {
-    const decision = change(current);
-    if (!(decision instanceof PendingDecision)) return decision;
-    await decision.ready;
-  }
-}
-
-function toGetResult(current: Current | undefined): TxnStepAnswer {
-  return { kind: "get", value: current?.payload, ...revisionAndVersionOf(current) };
+function evaluateGet(current: Current | undefined): StepOutcome {
+  return { answer: { kind: "get", value: current?.payload, ...revisionAndVersionOf(current) } };
 }
 
 function revisionAndVersionOf(current: Current | undefined): { readonly revision: string; readonly version: number } {

@@ -1,11 +1,12 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import type { PeerChannel } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
+import { contentionWindowMs } from "../base/contention-window.ts";
 import type { BaseContext } from "../base/context.ts";
 import { phaseMsOf } from "../base/deadline.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
-import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
+import { HotRegisters, RegisterUsers } from "./contention.ts";
 import { ForwardingLatency } from "./latency.ts";
 import { BusyNodes, OwnLoad } from "./load.ts";
 import {
@@ -114,7 +115,8 @@ export class Router {
   /** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */
   meetsLocks(node: BaseContext, registers: readonly string[]): boolean {
     const { relay } = node.replica();
-    return relay !== undefined && isAnyContended(registers, relay, node.clock.now());
+    const sinceMs = node.clock.now() - contentionWindowMs(relay);
+    return relay !== undefined && registers.some((register) => relay.isContended(register, sinceMs));
   }
 
   /** Runs a transaction on the coordinator. Resolves with undefined if it was not applied there, and never will be. */
@@ -132,13 +134,8 @@ export class Router {
     const startedAtMs = node.clock.now();
     try {
       if (!session.isOpen && !(await node.deadlines.within(deadline, opened, noQuorumError))) return undefined;
-      return await this.#sendRequest(
-        node,
-        coordinator,
-        forwardedTxn,
-        { register, number, floor: lowestPendingSlot(session) },
-        deadline,
-      );
+      const slot = { register, number, floor: lowestPendingSlot(session) };
+      return await this.#sendRequest(node, coordinator, forwardedTxn, slot, deadline);
     } finally {
       pending.delete(number);
       this.latency.relayed(startedAtMs, node.clock.now());

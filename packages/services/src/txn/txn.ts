@@ -1,4 +1,4 @@
-import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
+import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer, SessionResult } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution, type Transform } from "@quorate/replica";
 import { type DueBy, runAfterDueAlarms, throwIfAlarmsDue } from "../actors/alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
@@ -91,11 +91,14 @@ export async function runLocally(
   deadline: number,
 ): Promise<TxnResult> {
   const isReading = isReadOnly(plan, recorder);
-  const start = () => runAfterAlarms(node, plan, isReading, deadline, recorder);
+  const writers = operationsOf(plan).filter(({ mayChange }) => mayChange);
+  const attempt = (dueBy: DueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder);
+  // A transaction that may write, and its preview, see every instance after its due alarms (R24).
+  const start = () => (writers.length === 0 ? attempt(() => undefined) : runAfterDueAlarms(node, deadline, attempt));
   const retry = plan.txn?.retry;
   if (retry === undefined && node.reservations.size === 0) return unwrapResult(await start());
   const compared = plan.compare.map(({ register }) => register);
-  const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
+  const changed = isReading ? [] : writers;
   const footprint = { compared, written: changed.map(({ register }) => register) };
   // A request that cannot write keeps no reservation, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: TxnResult | DeferredError) =>
@@ -129,19 +132,6 @@ function machineFingerprintsOf(
 export function unwrapResult(outcome: TxnResult | DeferredError): TxnResult {
   if (typeof outcome === "function") throw outcome();
   return outcome;
-}
-
-/** Runs a plan. A transaction that may write, and its preview, see every instance after its due alarms (R24). */
-function runAfterAlarms(
-  node: TxnContext,
-  plan: Plan,
-  isReading: boolean,
-  deadline: number,
-  recorder?: Recorder,
-): Promise<TxnResult | DeferredError> {
-  const mayChange = [...plan.success, ...plan.failure].some((operation) => operation.mayChange);
-  if (!mayChange) return runAttempt(node, plan, isReading, deadline, () => undefined, recorder);
-  return runAfterDueAlarms(node, deadline, (dueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder));
 }
 
 async function runAttempt(
@@ -247,20 +237,16 @@ function pendingWrite(
   return payload && { payload, revision: "", version: (before?.version ?? 0) + 1, tag };
 }
 
-/** The size of the part of a result that can be large. */
-function resultSizeOf(result: TxnStepAnswer): number {
-  if (result.kind === "get") return result.value?.length ?? 0;
-  if (result.kind === "execute") return result.outputJson.length;
-  return result.kind === "readState" ? result.stateJson.length : 0;
+/** The size of the parts of a result that can be large. */
+export function resultSizeOf(result: SessionResult | undefined): number {
+  if (result?.kind === "txn") return result.results.reduce((sum, each) => sum + resultSizeOf(each), 0);
+  if (result?.kind === "get") return result.value?.length ?? 0;
+  if (result?.kind === "execute") return result.outputJson.length;
+  return result?.kind === "readState" ? result.stateJson.length : 0;
 }
 
 function resultsTooLargeError(): ServiceError {
   const limit = String(resultBytesMax);
-  return new ServiceError(
-    "VALUE_TOO_LARGE",
-    `the results of a transaction must total at most ${limit} bytes; read fewer keys per transaction`,
-    {
-      limit,
-    },
-  );
+  const message = `the results of a transaction must total at most ${limit} bytes; read fewer keys per transaction`;
+  return new ServiceError("VALUE_TOO_LARGE", message, { limit });
 }

@@ -6,7 +6,7 @@ import {
   beginWatch,
   type WatchContext,
 } from "./watch.ts";
-import { type Caller, hashOf, system } from "../auth/caller.ts";
+import { hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 import { ProxiedWatch } from "./proxied-watch.ts";
@@ -22,12 +22,11 @@ const suffixSeparator = "~";
 /** Starts a watch that reports only what the caller may currently read. It fails once the caller may read nothing. */
 export function startAuthorizedWatch(node: WatchContext, request: WatchRequest): Subscription {
   if (node.role.relays) return new ProxiedWatch(node, request);
-  return node.caller === system ? beginWatch(node, request) : new AuthorizedWatch(node, node.caller, request);
+  return node.caller === system ? beginWatch(node, request) : new AuthorizedWatch(node, request);
 }
 
 class AuthorizedWatch implements Subscription {
   readonly #node: WatchContext;
-  readonly #caller: Caller;
   readonly #request: WatchRequest;
   readonly #unsubscribe: () => void;
   #inner: Subscription | undefined;
@@ -44,9 +43,8 @@ class AuthorizedWatch implements Subscription {
   #wantsProgress = false;
   #isClosed = false;
 
-  constructor(node: WatchContext, caller: Caller, request: WatchRequest) {
+  constructor(node: WatchContext, request: WatchRequest) {
     this.#node = node;
-    this.#caller = caller;
     this.#request = request;
     this.#after = request.after;
     this.#unsubscribe = node.access.onChange(() => this.#restartIfPermissionsChanged());
@@ -74,7 +72,7 @@ class AuthorizedWatch implements Subscription {
       if (events === undefined) return undefined;
       // The node that proxies a watch can lose its rights without a change of the users. Filtering would then skip
       // changes.
-      if (this.#caller.rights === undefined) this.#authorize();
+      if (this.#node.caller.rights === undefined) this.#authorize();
       const seen = this.#filterReadable(events);
       const suffix = this.#suffix;
       if (seen.length > 0)
@@ -95,16 +93,14 @@ class AuthorizedWatch implements Subscription {
   }
 
   #authorize(): void {
-    const { access } = this.#node;
-    if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#requiredPermission() });
+    const { access, caller } = this.#node;
+    if (!access.isOff) access.check({ caller, call: "watch", required: this.#requiredPermission() });
   }
 
   #begin(): Subscription {
     this.#readable = this.#currentReadableRange();
-    this.#suffix =
-      this.#readable === fullReadableRange(this.#watchedPrefix)
-        ? ""
-        : suffixSeparator + hashOf(this.#readable).slice(0, 12);
+    const mayReadAll = this.#readable === JSON.stringify(allRights.within("read", this.#watchedPrefix));
+    this.#suffix = mayReadAll ? "" : suffixSeparator + hashOf(this.#readable).slice(0, 12);
     const [, position = "", suffix = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
     const after = position === "" || suffix === this.#suffix ? position : resetPosition;
     const inner = beginWatch(this.#node, { ...this.#request, after });
@@ -126,7 +122,7 @@ class AuthorizedWatch implements Subscription {
   }
 
   #currentReadableRange(): string {
-    return JSON.stringify(this.#caller.rights?.within("read", this.#watchedPrefix) ?? []);
+    return JSON.stringify(this.#node.caller.rights?.within("read", this.#watchedPrefix) ?? []);
   }
 
   get #watchedPrefix(): string {
@@ -160,16 +156,11 @@ class AuthorizedWatch implements Subscription {
   }
 
   #mayReport(event: Change): boolean {
-    return this.#caller.rights?.allows("read", this.#namespace + event.name) === true;
+    return this.#node.caller.rights?.allows("read", this.#namespace + event.name) === true;
   }
 }
 
 function withoutMore(change: Change): Change {
   const { more: _, ...bare } = change;
   return bare;
-}
-
-/** The readable range of a caller that may read the whole prefix. */
-function fullReadableRange(watchedPrefix: string): string {
-  return JSON.stringify(allRights.within("read", watchedPrefix));
 }

@@ -122,13 +122,6 @@ function toNotification(event: WatchEventReceived, keysOnly: boolean): WatchNoti
   if (kind !== "PUT" && kind !== "DELETE") return { kind: kinds[kind], position };
   const more = event.more ? ({ more: true } as const) : {};
   if (kind === "DELETE") return { kind: "delete", name, position, ...more };
-  return {
-    kind: "put",
-    name,
-    value: keysOnly ? undefined : value,
-    revision,
-    version: Number(version),
-    position,
-    ...more,
-  };
+  const put = { kind: "put", name, value: keysOnly ? undefined : value, revision, version: Number(version) } as const;
+  return { ...put, position, ...more };
 }

@@ -48,25 +48,20 @@ export class Watchers {
   reach(isReached: boolean, now: number): void {
     this.#lostAt = isReached ? undefined : (this.#lostAt ?? now);
     const isLost = this.#lostAt !== undefined && now - this.#lostAt >= lostMs;
-    if (isLost && !this.#isLost) this.#endAll();
+    if (isLost && !this.#isLost) this.restart();
     this.#isLost = isLost;
   }
 
   /** Ends the open streams, whose clients then resume their watches. */
   restart(): void {
-    this.#endAll();
+    for (const stream of this.#streams) stream();
   }
 
   /** Counts a new watch. Throws OVERLOADED at the limit. */
   begin(): void {
     if (this.#watches >= watchesMax) {
-      throw new ServiceError(
-        "OVERLOADED",
-        `this node already has the maximum of ${watchesMax} watches; use another node, or watch a prefix`,
-        {
-          limit: String(watchesMax),
-        },
-      );
+      const message = `this node already has the maximum of ${watchesMax} watches; use another node, or watch a prefix`;
+      throw new ServiceError("OVERLOADED", message, { limit: String(watchesMax) });
     }
     this.#watches++;
   }
@@ -79,10 +74,6 @@ export class Watchers {
   /** Gracefully ends all streams for a shutdown, including those that join later. */
   drain(): void {
     this.#isDraining = true;
-    this.#endAll();
-  }
-
-  #endAll(): void {
-    for (const stream of this.#streams) stream();
+    this.restart();
   }
 }

@@ -1,9 +1,10 @@
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
+import { readPendingWork } from "../instances/pending-work.ts";
 import { describe, expect, it, vi } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { parseAlarms, type NamedAlarm } from "../transitions/tag.ts";
 import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
-import { execute, readPendingAlarms } from "../instances/execute.ts";
+import { execute } from "../instances/execute.ts";
 import { fireAlarm } from "./fire.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 
@@ -38,7 +39,9 @@ it("R24: an alarm fires once even if several nodes fire it concurrently", async 
   const { node, run, state, alarm } = setUp();
   await run("set");
   const first = alarm();
-  expect(await readPendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake", transition: "ring" }]);
+  expect((await readPendingWork(node, "bell", "a/b", soon())).alarms).toMatchObject([
+    { name: "wake", transition: "ring" },
+  ]);
   await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, first)));
   expect(state()).toBe(1);
   // An alarm that is set again under the same name is a different alarm.
@@ -47,7 +50,7 @@ it("R24: an alarm fires once even if several nodes fire it concurrently", async 
   expect(state()).toBe(1);
   await fireAlarm(node, register, alarm());
   expect(state()).toBe(2);
-  expect(await readPendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
+  expect((await readPendingWork(node, "bell", "a/b", soon())).alarms).toEqual([]);
 });
 
 it("R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm", async () => {
@@ -91,13 +94,16 @@ it("one call fires all due alarms of an instance in order, but not the alarms th
   });
   const { replica, node, run, alarm } = setUp(chime);
   await run("set");
-  const [first] = await readPendingAlarms(node, "bell", "a/b", soon());
+  const [first] = (await readPendingWork(node, "bell", "a/b", soon())).alarms;
   await fireAlarm(node, register, first ?? alarm());
   expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual([
     "first",
     "second",
   ]);
-  expect((await readPendingAlarms(node, "bell", "a/b", soon())).map(({ name }) => name)).toEqual(["again", "later"]);
+  expect((await readPendingWork(node, "bell", "a/b", soon())).alarms.map(({ name }) => name)).toEqual([
+    "again",
+    "later",
+  ]);
 });
 
 describe("an alarm that this node cannot run", () => {
@@ -141,7 +147,7 @@ describe("an alarm that this node cannot run", () => {
     }));
     expect(await fireAlarm(other, register, alarm())).toBe(10_000);
     expect(state()).toBe(7);
-    expect(await readPendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake" }]);
+    expect((await readPendingWork(node, "bell", "a/b", soon())).alarms).toMatchObject([{ name: "wake" }]);
   });
 
   it("is dropped immediately if this node has the code that set it", async () => {

@@ -1,5 +1,6 @@
 import { type Change, PendingDecision } from "@quorate/replica";
 import { clusterTime } from "../../base/cluster-time.ts";
+import { requestDeadline } from "../../base/deadline.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
@@ -59,7 +60,7 @@ export async function fireAlarm(
 ): Promise<number | undefined> {
   const { machine, id } = instanceOf(register);
   if (!node.machines.has(machine)) return outdatedRetryMs;
-  const deadline = node.clock.now() + node.requestTimeoutMs;
+  const deadline = requestDeadline(node);
   const instance = { machine, id, register, deadline, keepsFailures: supportsPendingWork(node) };
   const { retryMs, remaining } = await fireOne(node, instance, alarm, await prepareAlarmCall(node, instance, alarm));
   const now = clusterTime(node);
@@ -113,7 +114,7 @@ async function fireOne(
   if (ran?.kind === "rejected" && !("isFinal" in ran)) node.failureLog.report(source, ran);
   if (keepsFailures) {
     // A transition that had to be killed may have used up the deadline, and would then run again and again.
-    await recordFailure(node, register, { kind: "alarm", alarm }, cause, node.clock.now() + node.requestTimeoutMs);
+    await recordFailure(node, register, { kind: "alarm", alarm }, cause, requestDeadline(node));
   } else if (cause.reason === "UNKNOWN_TRANSITION" || cause.reason === "INVALID_ARGUMENT") {
     const message = `dropped a scheduled transition (alarm) that its state machine cannot run: ${cause.message}`;
     node.log.error({ ...source, alarm: alarm.name }, message);

@@ -1,6 +1,7 @@
 import { requirePermission } from "../../auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../../auth/rights.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
+import { requestDeadline } from "../../base/deadline.ts";
 import { instanceOf, instancePrefix } from "../../base/instance-register.ts";
 import { randomId } from "../../base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
@@ -96,10 +97,6 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
     stopListening();
     signal?.removeEventListener("abort", waiting.wake);
   }
-}
-
-function requestDeadline({ clock, requestTimeoutMs }: EffectContext): number {
-  return clock.now() + requestTimeoutMs;
 }
 
 function rightsOf({ access, caller }: EffectContext): Rights | undefined {

@@ -1,5 +1,6 @@
 import type { EffectError } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
+import { requestDeadline } from "../../base/deadline.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
 import { ServiceError } from "../../base/error.ts";
@@ -58,7 +59,7 @@ export async function completeEffect(
   const effect = (await readEffects(node, register, deadline)).find(({ id }) => id === effectId);
   if (effect === undefined || effect.result !== undefined) return false;
   if (effect.claim !== undefined) node.effects.polls.finished(register, effect.claim);
-  const reported = withResultVersion(node, register, effect, version);
+  const reported = withVersion(node, register, effect, version);
   const { onDone } = effect;
   const takesOutput =
     onDone !== undefined && node.machines.get(instanceOf(register).machine)?.transitions[onDone] !== false;
@@ -80,20 +81,13 @@ export async function failEffect(
   node.effects.polls.finished(register, claim);
   const effect = (await readEffects(node, register, deadline)).find((each) => each.claim === claim);
   if (effect === undefined || effect.result !== undefined) return false;
-  return await endAttempt(node, register, withResultVersion(node, register, effect, version), error, deadline);
+  return await endAttempt(node, register, withVersion(node, register, effect, version), error, deadline);
 }
 
 /** A result has the format of the code that produced it, which may be newer than the effect and than this node (R30). */
-function withResultVersion(
-  { machines }: EffectContext,
-  register: string,
-  effect: PendingEffect,
-  version: number | undefined,
-): PendingEffect {
-  return {
-    ...effect,
-    code: encodeStamp(decodeStamp(effect.code, machines.get(instanceOf(register).machine)), version),
-  };
+function withVersion(node: EffectContext, register: string, effect: PendingEffect, version?: number): PendingEffect {
+  const machine = node.machines.get(instanceOf(register).machine);
+  return { ...effect, code: encodeStamp(decodeStamp(effect.code, machine), version) };
 }
 
 /**
@@ -101,23 +95,18 @@ function withResultVersion(
  * Applies its stored results. Resolves with a retry delay, if needed.
  */
 export async function expireAttempts(node: EffectContext, register: string): Promise<number | undefined> {
-  const deadline = node.clock.now() + node.requestTimeoutMs;
+  const deadline = requestDeadline(node);
   const effects = await readEffects(node, register, deadline);
   // Each failure is a transaction on the instance, so concurrent ones would only compete.
   for (const effect of effects) if (effect.claim === undefined) await failIfRolledBack(node, register, effect);
   const running = effects.filter(({ claim }) => claim !== undefined);
-  const delays = await Promise.all(
-    running.map(async (effect) => {
-      try {
-        await expireAttempt(node, register, effect, deadline);
-        return [];
-      } catch (thrown) {
-        if (thrown instanceof Postponed) return [thrown.retryMs];
-        throw thrown;
-      }
-    }),
-  );
-  return delays.flat().length === 0 ? undefined : Math.min(...delays.flat());
+  const delays: number[] = [];
+  const postpone = (error: unknown): void => {
+    if (!(error instanceof Postponed)) throw error;
+    delays.push(error.retryMs);
+  };
+  await Promise.all(running.map((effect) => expireAttempt(node, register, effect, deadline).catch(postpone)));
+  return delays.length === 0 ? undefined : Math.min(...delays);
 }
 
 /** An effect that newer code started, and that no worker has claimed for a whole rollout, becomes a failure. */
@@ -125,8 +114,8 @@ async function failIfRolledBack(node: EffectContext, register: string, effect: P
   const { machine } = instanceOf(register);
   const message = describeVersionMismatch(node, machine, decodeStamp(effect.code, node.machines.get(machine)).version);
   if (message === undefined || remainingRolloutMs(node, effect.at) > 0) return;
-  const deadline = node.clock.now() + node.requestTimeoutMs;
-  await recordFailure(node, register, { kind: "effect", effect }, { reason: "MACHINE_OUTDATED", message }, deadline);
+  const cause = { reason: "MACHINE_OUTDATED", message };
+  await recordFailure(node, register, { kind: "effect", effect }, cause, requestDeadline(node));
 }
 
 async function expireAttempt(
@@ -139,7 +128,7 @@ async function expireAttempt(
   if (result === undefined) {
     const error = await detectExpiry(node, effect, deadline);
     if (error === undefined) return;
-    await endAttempt(node, register, withResultVersion(node, register, effect, undefined), error, deadline);
+    await endAttempt(node, register, withVersion(node, register, effect), error, deadline);
   } else {
     const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
     const { transition, input } = result;
@@ -173,16 +162,17 @@ async function endAttempt(
 ): Promise<boolean> {
   const isCurrent = ({ claim }: PendingEffect): boolean => claim === effect.claim;
   const counts = node.workCounters.effects;
+  const { code, message } = error;
+  const isExpiry = code === timeoutCode || code === lostCode;
   if (!isPermanent && effect.attempt < effect.attempts) {
     // The lease of a lost worker has already delayed the retry.
-    const at = clusterTime(node) + (error.code === lostCode ? 0 : retryDelayMs(effect, node.random.uint32() / 2 ** 32));
+    const at = clusterTime(node) + (code === lostCode ? 0 : retryDelayMs(effect, node.random.uint32() / 2 ** 32));
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
-      effects.filter(isCurrent).map((each) => withRetryScheduled(each, error.message, at));
+      effects.filter(isCurrent).map((each) => withRetryScheduled(each, message, at));
     const isEnded = (await updateEffects(node, register, update, deadline)).length > 0;
-    if (isEnded) counts[error.code === timeoutCode || error.code === lostCode ? "timeout" : "retried"]++;
+    if (isEnded) counts[isExpiry ? "timeout" : "retried"]++;
     return isEnded;
   }
-  const { code, message } = error;
   const input = JSON.stringify({ ...error, attempts: effect.attempt } satisfies EffectError);
   const cause =
     code === timeoutCode ? { reason: code, message } : { reason: "EFFECT_FAILED", message, ...(code && { code }) };
@@ -190,13 +180,8 @@ async function endAttempt(
   const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
   const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
   // The next check finds an expiry again, so it is not stored. Until then the effect must still accept a late output.
-  const isExpiry = code === timeoutCode || code === lostCode;
-  const isEnded = await (isExpiry ? applyResult : applyOrStoreResult)(
-    node,
-    register,
-    { ...result, mayHaveWaited: isExpiry },
-    deadline,
-  );
+  const apply = isExpiry ? applyResult : applyOrStoreResult;
+  const isEnded = await apply(node, register, { ...result, mayHaveWaited: isExpiry }, deadline);
   if (isEnded) counts.failed++;
   return isEnded;
 }
@@ -239,13 +224,8 @@ async function applyOrStoreResult(
     const hasTime = result.effect.claim !== undefined && now + node.requestTimeoutMs < result.effect.at;
     if (error.reason !== "MACHINE_OUTDATED" && hasTime) throw error;
     const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };
-    return await recordFailure(
-      node,
-      register,
-      { kind: "effect", effect: result.effect, result: call },
-      cause,
-      deadline,
-    );
+    const work = { kind: "effect", effect: result.effect, result: call } as const;
+    return await recordFailure(node, register, work, cause, deadline);
   }
 }
 

@@ -1,6 +1,6 @@
 import { type Change, PendingDecision } from "@quorate/replica";
 import { type PendingEffect, parseTag, writeWithTag } from "../transitions/tag.ts";
-import { instanceBytes, describeSizeExcess, describeWorkExcess } from "../transitions/work-limits.ts";
+import { describeExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
 
 // Linearizable access to the effects of an instance. Each result also corrects the index.
@@ -29,20 +29,14 @@ export async function updateEffects(
   deadline: number,
   { mustFit = false }: { readonly mustFit?: boolean } = {},
 ): Promise<readonly PendingEffect[]> {
-  const change: Change<{ readonly updated: readonly PendingEffect[]; readonly tag: string | undefined }> = (
-    current,
-  ) => {
+  const change: Change<{ updated: readonly PendingEffect[]; tag: string | undefined }> = (current) => {
     if (current instanceof PendingDecision) return current as PendingDecision<never>;
     const tag = parseTag(current?.tag);
     const updated = update(tag.effects ?? []);
     if (current === undefined || updated.length === 0) return { kind: "keep", output: { updated, tag: current?.tag } };
     const effects = (tag.effects ?? []).map((effect) => updated.find(({ id }) => id === effect.id) ?? effect);
     const write = writeWithTag(current, { ...tag, effects });
-    const { valueBytesMax } = node;
-    const excess =
-      mustFit &&
-      (describeWorkExcess({ ...tag, effects }, valueBytesMax) ??
-        describeSizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax));
+    const excess = mustFit && describeExcess(write.payload, { ...tag, effects }, node.valueBytesMax);
     if (excess) return { kind: "keep", output: { updated: [], tag: current.tag } };
     return { ...write, output: { updated, tag: write.tag } };
   };

@@ -5,7 +5,7 @@ import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
 import { workKinds } from "../../base/work-counters.ts";
 import { checkText, quoteForMessage } from "../../kv/kv.ts";
-import type { Page } from "../../kv/list.ts";
+import { type Page, checkPageLimit, defaultEntries, maxKey, pageBytesMax, withPageMemory } from "../../kv/list.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { type StoredFailure, decodeFailure } from "./content.ts";
 import {
@@ -16,9 +16,6 @@ import {
   parseFailureRegister,
 } from "./failure-id.ts";
 
-const defaultEntries = 1_000;
-const entriesMax = 10_000;
-const pageBytesMax = 1024 * 1024;
 /** A smaller read would cost the same, and a filter may skip most entries. */
 const readEntriesMin = 100;
 
@@ -48,17 +45,14 @@ export async function listFailures(
   checkQuery(query);
   const { rights } = node.caller;
   if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing failures requires valid credentials");
-  await node.answering.take(pageBytesMax, deadline);
-  try {
+  return await withPageMemory(node, deadline, async () => {
     const page = await scanFailures(node, rights, query, deadline);
     // A misspelt name must not look like a machine without failures.
     if (page.entries.length === 0 && query.machine !== "" && !node.machines.has(query.machine)) {
       await checkHasFailures(node, query, deadline);
     }
     return page;
-  } finally {
-    node.answering.give(pageBytesMax);
-  }
+  });
 }
 
 async function checkHasFailures(
@@ -93,7 +87,7 @@ async function scanFailures(
   for (;;) {
     const range = ranges.find(({ end }) => end === undefined || compareKeys(position, end) < 0);
     if (range === undefined) return { entries, next: undefined };
-    const from = compareKeys(position, range.from) > 0 ? position : range.from;
+    const from = maxKey(position, range.from);
     const limits = { entriesMax: Math.max(readEntriesMin, limit + 1 - entries.length), bytesMax: pageBytesMax };
     const found = await replica().list({ from, end: ranges.at(-1)?.end, ...limits }, deadline);
     for (const { key, current } of found.entries) {
@@ -103,12 +97,8 @@ async function scanFailures(
         bytes += 3 * key.length + current.payload.length;
         if (entries.length >= limit || (entries.length > 0 && bytes > pageBytesMax)) return { entries, next };
         const failure = decodeFailure(current.payload);
-        entries.push({
-          ...failure,
-          machine: location.machine,
-          id: location.id,
-          failureId: failureIdOf(key, failure.nonce),
-        });
+        const { machine, id } = location;
+        entries.push({ ...failure, machine, id, failureId: failureIdOf(key, failure.nonce) });
       }
       next = key.slice(failurePrefix.length);
     }
@@ -142,7 +132,5 @@ function checkQuery({ machine, id, kind, after, limit }: FailureQuery): void {
   if (kind !== "" && !workKinds.some((each) => each === kind)) {
     throw invalidArgument("kind", `kind must be alarm, message or effect, got ${quoteForMessage(kind)}`);
   }
-  if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
-    throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
-  }
+  checkPageLimit(limit);
 }

@@ -11,17 +11,11 @@ import {
   type Origin,
   type PendingMessage,
   type Tag,
-  encodeTag,
   parseTag,
   writeWithTag,
   unlessStateless,
 } from "../transitions/tag.ts";
-import {
-  describeAlarmExcess,
-  instanceBytes,
-  describeSizeExcess,
-  describeWorkExcess,
-} from "../transitions/work-limits.ts";
+import { describeAlarmExcess, describeExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
 import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
 
@@ -77,13 +71,10 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
     const excess =
       failure.work.kind === "alarm"
         ? describeAlarmExcess(counted)
-        : (describeWorkExcess(counted, node.valueBytesMax) ??
-          describeSizeExcess(instanceBytes(write.payload, encodeTag(counted)), node.valueBytesMax));
+        : describeExcess(write.payload, counted, node.valueBytesMax);
     if (excess !== undefined) {
-      return {
-        writes: new Map(),
-        output: new ServiceError("OVERLOADED", `the instance would have ${excess}; retry later`),
-      };
+      const error = new ServiceError("OVERLOADED", `the instance would have ${excess}; retry later`);
+      return { writes: new Map(), output: error };
     }
     const writes = new Map([[instance, write.payload]]).set(register, undefined);
     const tags = new Map(write.tag === undefined ? [] : [[instance, write.tag]]);

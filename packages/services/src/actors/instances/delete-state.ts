@@ -1,6 +1,7 @@
 import type { DeleteResult } from "@quorate/machine";
-import type { Change, Command } from "@quorate/replica";
-import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput, encodeTagged } from "../../base/commands.ts";
+import type { Change } from "@quorate/replica";
+import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput } from "../../base/commands.ts";
+import { deleteCommand } from "../../kv/commands.ts";
 import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
@@ -19,7 +20,7 @@ export async function deleteState(
 ): Promise<0 | 1> {
   const register = registerOfInstance(requireMachine(node, name), id);
   const condition = typeof expected === "object" ? expected : revisionCondition(expected);
-  const command = typeof expected === "object" ? undefined : deletionCommand(expected);
+  const command = typeof expected === "object" ? undefined : deleteCommand(expected, commandKind.deleteState);
   const { output } = await node.replica().change(register, deletionChange(condition), deadline, command);
   if (output.kind === "revision-mismatch")
     throw conditionFailedError(`${name} ${quoteForMessage(id)}`, condition, output.current);
@@ -31,10 +32,6 @@ export const deleteStateCommands: CommandHandlers = {
   [commandKind.deleteState]: (content) =>
     withEncodedOutput(deletionChange(revisionCondition(decodeJson<string | null>(content) ?? undefined))),
 };
-
-function deletionCommand(ifRevision: string | undefined): Command<DeleteResult> {
-  return { encode: () => encodeTagged(commandKind.deleteState, ifRevision ?? null), decode: decodeJson };
-}
 
 function revisionCondition(ifRevision: string | undefined): Condition {
   return { holds: (revision) => ifRevision === undefined || revision === ifRevision, refusal: "REVISION_MISMATCH" };

@@ -1,11 +1,11 @@
 import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
-import { unreachable } from "@quorate/synod";
 import { instanceRegister } from "../../base/instance-register.ts";
-import { type NamedAlarm, parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
+import { describeInvalidCall } from "../transitions/internal-call.ts";
+import { parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
-import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
+import { unlessAlarmDue } from "../transitions/due-alarm.ts";
 import { type Full, type Outdated, outdatedRejection, type RunnerRejection } from "../transitions/transition-result.ts";
 import { type TransitionSite, formatTransitionFailure } from "../transitions/failure-log.ts";
 import { type Step, stepOf } from "../transitions/job.ts";
@@ -66,17 +66,6 @@ export async function execute(node: MachineContext, execution: Execution, deadli
   });
 }
 
-/** The alarms of an instance, earliest first. */
-export async function readPendingAlarms(
-  node: MachineContext,
-  machine: string,
-  id: string,
-  deadline: number,
-): Promise<readonly NamedAlarm[]> {
-  const register = registerOfInstance(requireMachine(node, machine), id);
-  return alarmsInOrder((await readRegister(node, register, deadline))?.tag);
-}
-
 /** Validates everything about a transition that does not depend on the state. Throws a ServiceError. */
 export async function prepareTransition(
   node: MachineContext,
@@ -94,23 +83,13 @@ export async function prepareTransition(
   // The check may stay queued beyond the deadline. Nothing has been proposed by then, so the request fails as not
   // applied.
   const check = await node.deadlines.within(deadline, machine.check(id, transition, input), runnerBusyError);
-  switch (check.kind) {
-    case "unknown-transition":
-      throw unknownTransitionError(machine, `state machine ${name} has no transition ${JSON.stringify(transition)}`);
-    case "invalid-input":
-      throw invalidArgument("input", `invalid input for ${name}.${transition}: ${check.message}`);
-    case "rejected":
-      throw toTransitionError(node, place, check);
-    case "ok":
-      return {
-        machine,
-        register,
-        place,
-        step: stepOf(transition, check.input, moment ?? (await sampleMoment(node, deadline)), node.caller.actor),
-      };
-    default:
-      return unreachable(check);
+  if (check.kind === "rejected") throw toTransitionError(node, place, check);
+  if (check.kind !== "ok") {
+    const message = describeInvalidCall(name, transition, check);
+    throw check.kind === "invalid-input" ? invalidArgument("input", message) : unknownTransitionError(machine, message);
   }
+  const step = stepOf(transition, check.input, moment ?? (await sampleMoment(node, deadline)), node.caller.actor);
+  return { machine, register, place, step };
 }
 
 function unknownTransitionError({ transitions, internal = [] }: HostedMachine, message: string): ServiceError {
@@ -217,10 +196,8 @@ export function requireMachine(node: MachineContext, name: string): HostedMachin
   checkText("machine", name, nameBytesMax);
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;
-  const known = [...node.machines.keys()].join(",");
-  throw new ServiceError("UNKNOWN_MACHINE", `state machine ${JSON.stringify(name)} is not loaded on this node`, {
-    known,
-  });
+  const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
+  throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...node.machines.keys()].join(",") });
 }
 
 /** The register of an instance. */

@@ -1,4 +1,5 @@
 import { decodeState } from "@quorate/machine";
+import type { ListedEntry } from "@quorate/replica";
 import { instancePrefix } from "../../base/instance-register.ts";
 import { type Page, type PageQuery, listPage } from "../../kv/list.ts";
 import { requireMachine, migratedPayload } from "./execute.ts";
@@ -21,21 +22,18 @@ export function listStates(
 ): Promise<Page<StateEntry>> {
   const machine = requireMachine(node, name);
   const namespace = instancePrefix(name);
+  const toStateEntry = async ({ key, current }: ListedEntry): Promise<StateEntry> => {
+    const id = key.slice(namespace.length);
+    const { revision, version, tag } = current;
+    return {
+      id,
+      state: decodeState(machine, await migratedPayload(node, machine, id, current)),
+      revision,
+      version,
+      tag,
+    };
+  };
   return listPage(node, { ...query, keysOnly: false, namespace }, deadline, (entries) =>
-    Promise.all(
-      entries
-        .filter(({ current }) => !isStateless(current))
-        .map(async ({ key, current }) => {
-          const id = key.slice(namespace.length);
-          const { revision, version, tag } = current;
-          return {
-            id,
-            state: decodeState(machine, await migratedPayload(node, machine, id, current)),
-            revision,
-            version,
-            tag,
-          };
-        }),
-    ),
+    Promise.all(entries.filter(({ current }) => !isStateless(current)).map(toStateEntry)),
   );
 }

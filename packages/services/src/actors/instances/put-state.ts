@@ -19,11 +19,6 @@ import {
 import { parseBackupTag } from "./backup-tag.ts";
 import { parseJson } from "./execute.ts";
 
-type Outcome =
-  | { readonly kind: "written" }
-  | { readonly kind: "mismatch"; readonly revision: string | undefined }
-  | { readonly kind: "full"; readonly excess: string };
-
 /**
  * Restores an instance from a backup entry. This node need not run the machine. The entry replaces the state, alarms and
  * effects, but the instance's undelivered messages are kept. An empty state is that of a deleted instance.
@@ -38,35 +33,32 @@ export async function putState(
   checkText("id", id, keyBytesMax);
   const given = request.tag === undefined ? {} : parseBackupTag(request.tag);
   if (state.length > 0 || (given.outbox ?? []).length === 0) parseJson("state", Buffer.from(state).toString());
-  const entry = { payload: validateAndCopyValue(node, state) };
+  const payload = validateAndCopyValue(node, state);
   const restored = restoredTag(node, given, request.pendingWork);
-  const permanent = describeAlarmExcess(restored) ?? findLimitExcess(node, entry, restored);
+  const permanent = describeAlarmExcess(restored) ?? findLimitExcess(node, payload, restored);
   if (permanent !== undefined) throw invalidArgument("tag", `the instance would have ${permanent}`);
 
-  const change: Change<Outcome> = (stored) => {
+  const change: Change<ServiceError | undefined> = (stored) => {
     const current = unlessStateless(stored);
     const isConditionMet = absent ? current === undefined : revision === undefined || revision === current?.revision;
-    if (!isConditionMet) return { kind: "keep", output: { kind: "mismatch", revision: current?.revision } };
+    if (!isConditionMet) return { kind: "keep", output: conditionError(Boolean(absent), current?.revision) };
     const tag = mergePendingWork(parseTag(stored?.tag), restored);
-    const excess = findLimitExcess(node, entry, tag);
-    if (excess !== undefined) return { kind: "keep", output: { kind: "full", excess } };
-    return { ...writeWithTag(entry, tag), output: { kind: "written" } };
+    const excess = findLimitExcess(node, payload, tag);
+    if (excess === undefined) return { ...writeWithTag({ payload }, tag), output: undefined };
+    const message = `the instance would have ${excess}; retry after its messages are delivered`;
+    return { kind: "keep", output: new ServiceError("OVERLOADED", message) };
   };
   const { output, ...applied } = await node.replica().change(instanceRegister(machine, id), change, deadline);
-  if (output.kind === "full") {
-    throw new ServiceError(
-      "OVERLOADED",
-      `the instance would have ${output.excess}; retry after its messages are delivered`,
-    );
-  }
-  if (output.kind === "mismatch") {
-    const metadata = output.revision === undefined ? {} : { revision: output.revision };
-    if (absent) throw new ServiceError("KEY_EXISTS", "the instance already has a stored state", metadata);
-    throw new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", metadata);
-  }
+  if (output !== undefined) throw output;
   return state.length === 0
     ? { revision: "", version: 0 }
     : { revision: applied.revision ?? "", version: applied.version };
+}
+
+function conditionError(mustBeAbsent: boolean, revision: string | undefined): ServiceError {
+  const metadata = revision === undefined ? {} : { revision };
+  if (mustBeAbsent) return new ServiceError("KEY_EXISTS", "the instance already has a stored state", metadata);
+  return new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", metadata);
 }
 
 /**
@@ -109,13 +101,9 @@ function mergePendingWork({ outbox = [], effects = [] }: Tag, restored: Tag): Ta
   };
 }
 
-function findLimitExcess(
-  { valueBytesMax }: MachineContext,
-  entry: { readonly payload: Uint8Array },
-  tag: Tag,
-): string | undefined {
+function findLimitExcess({ valueBytesMax }: MachineContext, payload: Uint8Array, tag: Tag): string | undefined {
   if (!hasWork(tag)) return undefined;
-  const write = writeWithTag(entry, tag);
+  const write = writeWithTag({ payload }, tag);
   return (
     describeWorkExcess(tag, valueBytesMax) ?? describeSizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax)
   );

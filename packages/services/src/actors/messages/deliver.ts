@@ -1,4 +1,5 @@
 import { type Change, type Clock, type Contents, OperationError } from "@quorate/replica";
+import { requestDeadline } from "../../base/deadline.ts";
 import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
 import { instanceOf } from "../../base/instance-register.ts";
@@ -50,7 +51,7 @@ export class BatchDelivery {
   constructor(node: MachineContext, hooks: DeliveryHooks) {
     this.#node = node;
     this.#hooks = hooks;
-    this.#deadline = node.clock.now() + node.requestTimeoutMs;
+    this.#deadline = requestDeadline(node);
   }
 
   /** Resolves when the shared transaction has ended. Never rejects. */
@@ -174,7 +175,7 @@ export class BatchDelivery {
     };
     const startedAt = routes.nextSequence();
     const registers = deliveries.flatMap(({ sender, receiver }) => [sender, receiver]);
-    const applied = await replica().transact(registers, transform, clock.now() + this.#node.requestTimeoutMs);
+    const applied = await replica().transact(registers, transform, requestDeadline(this.#node));
     const { delivered, outboxes } = applied;
     workCounters.messagesDelivered += delivered.size;
     for (const [register, outbox] of outboxes)
@@ -277,8 +278,7 @@ export class BatchDelivery {
   /** Moves messages from the outbox to the failures (R35), after which the later messages of the route are next. */
   async #recordFailures(route: Route, failures: readonly (readonly [PendingMessage, FailureCause])[]): Promise<void> {
     const node = this.#node;
-    const deadline = node.clock.now() + node.requestTimeoutMs;
-    const outcome = await recordFailedMessages(node, route.sender, failures, deadline).then(
+    const outcome = await recordFailedMessages(node, route.sender, failures, requestDeadline(node)).then(
       (hasProgressed): Outcome => ({ kind: "done", hasProgressed }),
       (error: unknown): Outcome => ({ kind: "error", error }),
     );

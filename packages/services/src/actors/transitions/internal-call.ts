@@ -1,11 +1,11 @@
 import { type Change, PendingDecision } from "@quorate/replica";
 import { clusterTime, sampleMoment } from "../../base/cluster-time.ts";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError, type ErrorReason } from "../../base/error.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
-import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
+import { decodeStamp } from "./code-stamp.ts";
 import { supportsPendingWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
-import { stepOf } from "./job.ts";
+import { stepOf, type CheckedText } from "./job.ts";
 import { outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "./retry-delays.ts";
 import type { EffectSource } from "./tag.ts";
 import type { TransitionResult } from "./transition-result.ts";
@@ -19,7 +19,7 @@ export interface InternalCall {
   readonly input?: string | undefined;
   /** The id of the user with whose permissions the transition runs (R27). */
   readonly by?: string | undefined;
-  /** The code that created the call; see {@link CodeStamp}. */
+  /** The code that created the call; see `CodeStamp`. */
   readonly code: string;
   /** When the call became due, as Unix time in milliseconds. */
   readonly at: number;
@@ -35,17 +35,9 @@ export interface InternalCall {
 export type PreparedCall =
   | { readonly kind: "ready"; readonly change: Change<TransitionResult> }
   | { readonly kind: "later"; readonly retryMs: number }
-  | {
-      readonly kind: "failed";
-      readonly reason:
-        | "PERMISSION_DENIED"
-        | "MACHINE_OUTDATED"
-        | "UNKNOWN_MACHINE"
-        | "UNKNOWN_TRANSITION"
-        | "INVALID_ARGUMENT"
-        | "TRANSITION_FAILED";
-      readonly message: string;
-    };
+  | { readonly kind: "failed"; readonly reason: ErrorReason; readonly message: string };
+
+const awaitRollout: PreparedCall = { kind: "later", retryMs: outdatedRetryMs };
 
 /** Checks the permission and input of a call. Throws OVERLOADED if the check does not finish by the deadline. */
 export async function prepareCall(node: MachineContext, call: InternalCall, deadline: number): Promise<PreparedCall> {
@@ -63,7 +55,7 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     // The sender's node had the machine, so another node is likely to have it now. A node that does not run the sender
     // either cannot know whether the machine was removed, however old the call is.
     return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
-      ? { kind: "later", retryMs: outdatedRetryMs }
+      ? awaitRollout
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };
   }
   const stamp = decodeStamp(call.code, node.machines.get(call.sender ?? name), machine);
@@ -72,17 +64,14 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     describeVersionMismatch(node, name, stamp.inputVersion);
   if (newer !== undefined) {
     return remainingRolloutMs(node, call.at) > 0
-      ? { kind: "later", retryMs: outdatedRetryMs }
+      ? awaitRollout
       : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
   }
   const isIgnored = effect !== undefined && machine.transitions[transition] === false;
   const input = call.input === undefined || isIgnored ? undefined : (JSON.parse(call.input) as unknown);
   const inputVersion = stamp.inputVersion < machine.version && !isIgnored ? stamp.inputVersion : undefined;
-  const check = await node.deadlines.within(
-    deadline,
-    machine.check(id, transition, input, inputVersion),
-    runnerBusyError,
-  );
+  const checking = machine.check(id, transition, input, inputVersion);
+  const check = await node.deadlines.within(deadline, checking, runnerBusyError);
   if (check.kind === "ok") {
     const moment = await sampleMoment(node, deadline);
     const source = effect && stamp.version < machine.version ? { ...effect, version: stamp.version } : effect;
@@ -93,22 +82,18 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
     if (check.isUntried) return { kind: "later", retryMs: untriedRetryMs };
     return { kind: "failed", reason: "TRANSITION_FAILED", message: `${name}.${transition} failed: ${check.message}` };
   }
-  return failOrAwaitRollout(
-    node,
-    call,
-    stamp,
-    check.kind === "invalid-input"
-      ? {
-          kind: "failed",
-          reason: "INVALID_ARGUMENT",
-          message: `invalid input for ${name}.${transition}: ${check.message}`,
-        }
-      : {
-          kind: "failed",
-          reason: "UNKNOWN_TRANSITION",
-          message: `state machine ${name} has no transition ${JSON.stringify(transition)}`,
-        },
-  );
+  // During a rolling update, another node may have the code that created the call. The creator of a message may be
+  // another machine than its receiver, so any loaded machine may match.
+  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === stamp.fingerprint);
+  if (!hasCode && node.isSoleCode !== true && isRollingOut(node, call)) return awaitRollout;
+  const reason = check.kind === "invalid-input" ? "INVALID_ARGUMENT" : "UNKNOWN_TRANSITION";
+  return { kind: "failed", reason, message: describeInvalidCall(name, transition, check) };
+}
+
+/** The message for a call whose transition does not exist, or whose input is invalid. */
+export function describeInvalidCall(machine: string, transition: string, check: CheckedText): string {
+  if (check.kind === "invalid-input") return `invalid input for ${machine}.${transition}: ${check.message}`;
+  return `state machine ${machine} has no transition ${JSON.stringify(transition)}`;
 }
 
 /** Describes why this node must not run work of this version of a machine (R30); undefined if it may. */
@@ -141,22 +126,6 @@ function withStateSizeLimit(change: Change<TransitionResult>, bytesMax: number):
     const message = `the state must be at most ${bytesMax} bytes, got ${decision.payload.length}`;
     return { kind: "keep", output: { kind: "rejected", message, isMistake: true } };
   };
-}
-
-/**
- * Returns the failure, or a retry delay if another node may have the code that created the call, as during a rolling
- * update. The creator of a message may be another machine than its receiver, so any loaded machine may match.
- */
-function failOrAwaitRollout(
-  node: MachineContext,
-  call: InternalCall,
-  stamp: CodeStamp,
-  failure: PreparedCall,
-): PreparedCall {
-  const hasCode = [...node.machines.values()].some(({ fingerprint }) => fingerprint === stamp.fingerprint);
-  return !hasCode && node.isSoleCode !== true && isRollingOut(node, call)
-    ? { kind: "later", retryMs: outdatedRetryMs }
-    : failure;
 }
 
 function isRollingOut(node: MachineContext, { at }: InternalCall): boolean {

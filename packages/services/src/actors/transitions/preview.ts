@@ -1,4 +1,4 @@
-import { type Change, type Decision, PendingDecision } from "@quorate/replica";
+import { type Change, type Decision, PendingDecision, type Current } from "@quorate/replica";
 import type { BaseContext } from "../../base/context.ts";
 
 /**
@@ -11,7 +11,11 @@ export async function preview<Output>(
   change: Change<Output>,
   deadline: number,
 ): Promise<Decision<Output>> {
-  const current = await replica().read(register, deadline);
+  return await awaitDecision(change, await replica().read(register, deadline));
+}
+
+/** Waits until the change has a decision for this content. */
+export async function awaitDecision<T>(change: Change<T>, current: Current | undefined): Promise<Decision<T>> {
   for (;;) {
     const decision = change(current);
     if (!(decision instanceof PendingDecision)) return decision;

@@ -135,7 +135,7 @@ export function unlessStateless<Stored extends Pick<Current, "payload">>(
   return isStateless(current) ? undefined : current;
 }
 
-/** Like {@link withState}, for a register that may also be a key, whose value can be empty. */
+/** Like {@link unlessStateless}, for a register that may also be a key, whose value can be empty. */
 export function visibleContent(register: string, current: Current | undefined): Current | undefined {
   return register.startsWith(machinePrefix) ? unlessStateless(current) : current;
 }

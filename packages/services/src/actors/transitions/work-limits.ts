@@ -1,4 +1,4 @@
-import type { Tag } from "./tag.ts";
+import { type Tag, encodeTag } from "./tag.ts";
 
 // The limits of the alarms, messages and effects of one instance. Pure.
 
@@ -51,6 +51,11 @@ export function describeSizeExcess(bytes: number, valueBytesMax: number): string
   const bytesMax = valueBytesMax - Math.min(reservedBytes, Math.floor(valueBytesMax / 4));
   if (bytes <= bytesMax) return undefined;
   return `a state and pending work of ${bytes} bytes in total; at most ${bytesMax} are allowed`;
+}
+
+/** Describes the limit that an instance with this state and these messages and effects exceeds, if any. */
+export function describeExcess(payload: Uint8Array | undefined, tag: Tag, bytesMax: number): string | undefined {
+  return describeWorkExcess(tag, bytesMax) ?? describeSizeExcess(instanceBytes(payload, encodeTag(tag)), bytesMax);
 }
 
 /** Whether the tag holds a message or an effect. */

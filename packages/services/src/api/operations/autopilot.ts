@@ -13,11 +13,8 @@ export const Autopilot: Service<"Autopilot"> = {
   Status: autopilotStatus,
   Set: {
     ...configure(({ voters, replaceAfterMs: text }) => {
-      return {
-        kind: "set",
-        voters,
-        replaceAfterMs: text === undefined ? undefined : parseUint64("replace_after_ms", text),
-      };
+      const replaceAfterMs = text === undefined ? undefined : parseUint64("replace_after_ms", text);
+      return { kind: "set", voters, replaceAfterMs };
     }),
     auditSubject: ({ voters = "unchanged", replaceAfterMs = "unchanged" }) =>
       `voters ${voters}, replace_after_ms ${replaceAfterMs}`,

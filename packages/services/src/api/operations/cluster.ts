@@ -10,7 +10,7 @@ import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { invalidArgument } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
-import { type WireMember, headerOf, requireMembership, toWireMembers } from "../../cluster/header.ts";
+import { type WireMember, headerOf, toWireMembers, describeMembers, membershipOf } from "../../cluster/header.ts";
 import { rejectForbiddenPromotion, unregisterStandby, listWireStandbys } from "../../cluster/standbys.ts";
 import { failuresToleratedBy, unreachableMembers } from "../../cluster/tolerance.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
@@ -37,15 +37,12 @@ export const listMembers: Operation<unknown, MemberList> = {
   permission: () => anyUser,
   isLocal: () => true,
   async run(context) {
-    const { epoch, joint, members, joining } = requireMembership(context);
-    const { clusterId } = headerOf(context);
+    const { clusterId, epoch } = headerOf(context);
     const [status, unreached] = [context.replica().status(), context.host.unreached()];
     return {
       clusterId,
       epoch,
-      joint,
-      members: toWireMembers(context, members),
-      joining: toWireMembers(context, joining),
+      ...describeMembers(context),
       standbys: listWireStandbys(context.directory),
       failuresTolerated: failuresToleratedBy(status, unreached) ?? null,
       unreachable: unreachableMembers(status, unreached),
@@ -100,7 +97,7 @@ export const Cluster: Service<"Cluster"> = {
     timeoutMs: ({ requestTimeoutMs, reconfigTimeoutMs }) => requestTimeoutMs + reconfigTimeoutMs,
     async run(context, _, { deadline }) {
       const { configuration } = await context.replica().abort(deadline);
-      const members = configuration.kind === "stable" ? configuration.members : configuration.old;
+      const { members } = membershipOf(configuration);
       // This node may not have adopted the epoch yet: a joining node that is left out learns of it last.
       return { header: { ...headerOf(context), epoch: configuration.epoch }, members: toWireMembers(context, members) };
     },

@@ -1,5 +1,5 @@
 import { anyUser, machinePermission } from "../../auth/required-permissions.ts";
-import type { RequiredPermission, Right } from "../../auth/rights.ts";
+import type { Right } from "../../auth/rights.ts";
 import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
 import type { WorkKind } from "../../base/work-counters.ts";
 import type { FailedWork } from "../../actors/failures/content.ts";
@@ -40,29 +40,21 @@ export const listFailures: Operation<FailureQuery, { failures: readonly WireFail
   },
 };
 
-export const retryFailure: Resolve = {
-  permission: ({ failureId }) => instancePermission("execute", failureId),
-  run: async (context, { failureId }, { deadline }) => ({
-    found: await failures.retryFailure(context, failureId, deadline),
-  }),
-};
-
-export const discardFailure: Resolve = {
-  permission: ({ failureId }) => instancePermission("write", failureId),
-  run: async (context, { failureId }, { deadline }) => ({
-    found: await failures.discardFailure(context, failureId, deadline),
-  }),
-};
+export const retryFailure: Resolve = resolveOperation("execute", failures.retryFailure);
+export const discardFailure: Resolve = resolveOperation("write", failures.discardFailure);
 
 export const Failure: Service<"Failure"> = { List: listFailures, Retry: retryFailure, Discard: discardFailure };
 
-/**
- * Returns the permission required on the failure's instance. A malformed id needs none, because the operation rejects
- * it.
- */
-function instancePermission(right: Right, failureId: string): RequiredPermission {
-  const location = parseFailureId(failureId);
-  return location === undefined ? anyUser : machinePermission(right, location.machine, location.id);
+/** Declares an operation on one failure, which requires a permission on the failure's instance. */
+function resolveOperation(right: Right, resolve: typeof failures.retryFailure): Resolve {
+  return {
+    permission({ failureId }) {
+      const location = parseFailureId(failureId);
+      // A malformed id needs no permission, because the operation rejects it.
+      return location === undefined ? anyUser : machinePermission(right, location.machine, location.id);
+    },
+    run: async (context, { failureId }, { deadline }) => ({ found: await resolve(context, failureId, deadline) }),
+  };
 }
 
 function toWireFailure({ failureId, machine, id, work, cause, at, count }: ListedFailure): WireFailure {

@@ -121,15 +121,9 @@ export const KV: Service<"KV"> = {
   },
 };
 
-function conditionOf({
-  expected,
-  revision,
-}: Pick<WriteRequestReceived, "expected" | "revision">): ExpectedContent | undefined {
-  return expected === "absent"
-    ? { kind: expected }
-    : revision === undefined
-      ? undefined
-      : { kind: "revision", revision };
+function conditionOf(request: Pick<WriteRequestReceived, "expected" | "revision">): ExpectedContent | undefined {
+  if (request.expected === "absent") return { kind: "absent" };
+  return request.revision === undefined ? undefined : { kind: "revision", revision: request.revision };
 }
 
 function combinePermissions(permissions: readonly RequiredPermission[]): RequiredPermission {

@@ -1,6 +1,7 @@
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import { requirePermission } from "../../auth/context.ts";
 import { keyPermission } from "../../auth/required-permissions.ts";
+import { requestDeadline } from "../../base/deadline.ts";
 import { grantLease, revokeLease } from "../../leases/lease.ts";
 import {
   type Holder,
@@ -46,17 +47,17 @@ export const acquireWithKeepAlive: Operation<
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 2 * requestTimeoutMs,
   async run(context, { name, lease: given, ttlMs, waitMs, value }, call) {
     checkLock({ name, value });
-    const requestDeadline = (): number => context.clock.now() + context.requestTimeoutMs;
     if (given !== undefined && ttlMs !== undefined) {
       warnAboutIgnoredInput(context, `${call.name} ignores "ttlMs" if "lease" is given; the lease keeps its own TTL`);
     }
-    const lease = given ?? (await grantLease(context, { id: "", ttlMs: ttlMs ?? ttlMsDefault }, requestDeadline())).id;
+    const newLease = { id: "", ttlMs: ttlMs ?? ttlMsDefault };
+    const lease = given ?? (await grantLease(context, newLease, requestDeadline(context))).id;
     const connection = { ended: call.signal ?? new AbortController().signal, isClosed: () => call.isClosed() };
     try {
       return { fence: await acquireOrLeave(context, { name, lease, by: "", value }, waitMs, connection), lease };
     } catch (error) {
       // If this fails, the lease expires.
-      if (given === undefined) await revokeLease(context, lease, requestDeadline()).catch(() => undefined);
+      if (given === undefined) await revokeLease(context, lease, requestDeadline(context)).catch(() => undefined);
       throw error;
     }
   },
@@ -76,12 +77,8 @@ export const holder: Operation<{ name: string; otherThan?: Uint64 | undefined; w
   ...polling,
   async run(context, { name, otherThan, waitMs }, { deadline, signal }) {
     const known = otherThan === undefined ? undefined : parseUint64("other_than", otherThan);
-    const found = await readHolder(
-      context,
-      { name, otherThan: known },
-      pollDeadline(context, waitMs, deadline),
-      signal,
-    );
+    const until = pollDeadline(context, waitMs, deadline);
+    const found = await readHolder(context, { name, otherThan: known }, until, signal);
     requirePermission(context, "lock holder", keyPermission("read", name));
     // Any user who knows the id of a lease without an owner can revoke it.
     return { ...found, lease: isRestricted(context) ? "" : found.lease };

@@ -2,7 +2,7 @@ import { type NamedAlarm, parseTag } from "../../actors/transitions/tag.ts";
 import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import * as machines from "../../actors/instances/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../actors/instances/list-states.ts";
-import { readPendingWork } from "../../actors/instances/pending-work.ts";
+import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
@@ -71,7 +71,7 @@ export const listStatesWithWork: Operation<
 export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
   async run(context, { machine, id }, { deadline }) {
-    const alarms = await machines.readPendingAlarms(context, machine, id, deadline);
+    const { alarms } = await readPendingWork(context, machine, id, deadline);
     return { alarms: alarms.map(toWireAlarm) };
   },
 };
@@ -88,22 +88,7 @@ export const listPending: Operation<
       messages: messages.map(({ machine, id, transition, input = "", at }) => {
         return { machine, id, transition, inputJson: input, sentAtMs: at };
       }),
-      effects: effects.map(
-        ({ name, id, type, input = "", isRunning, attempt, attempts, at, queue = "", error = "" }) => {
-          return {
-            name,
-            effectId: id,
-            type,
-            inputJson: input,
-            running: isRunning,
-            attempt,
-            attempts,
-            atMs: at,
-            queue,
-            error,
-          };
-        },
-      ),
+      effects: effects.map(toWireEffect),
     };
   },
 };
@@ -128,4 +113,10 @@ function countPendingWork({ tag }: StateEntry): Counts {
 
 function toWireAlarm({ name, at, transition, input = "" }: NamedAlarm): Alarm {
   return { name, atMs: at, transition, inputJson: input };
+}
+
+function toWireEffect(effect: PendingWork["effects"][number]): Effect {
+  const { name, id: effectId, type, input: inputJson = "", isRunning: running, attempt, attempts, at: atMs } = effect;
+  const { queue = "", error = "" } = effect;
+  return { name, effectId, type, inputJson, running, attempt, attempts, atMs, queue, error };
 }

@@ -1,6 +1,6 @@
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
 import { inspectStored } from "../../cluster/inspect.ts";
-import { requireMembership, toWireMembers } from "../../cluster/header.ts";
+import { requireMembership, describeMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
 import { putState } from "../../actors/instances/put-state.ts";
@@ -38,16 +38,13 @@ export const Maintenance: Service<"Maintenance"> = {
       // Throws NOT_READY before the disk is tested if the node belongs to no cluster.
       requireMembership(context);
       const facts = await host.host();
-      const { members, joining, joint } = requireMembership(context);
       const { store, stage, room = "ample" } = context.replica().status();
       const { security = [], peerChain, peerAuthorities } = host.trust?.() ?? {};
       const warning = access.peerWarning();
       return {
         storeId: store,
         stage: stage.kind,
-        members: toWireMembers(context, members),
-        joining: toWireMembers(context, joining),
-        joint,
+        ...describeMembers(context),
         nodeVersion: host.nodeVersion,
         wallMs: Math.round(clock.wall?.() ?? 0),
         tookMs: Math.round(clock.now() - beganAt),

@@ -1,4 +1,4 @@
-import type { MemberReceived, RegisterRequestReceived } from "@quorate/protos/codecs";
+import type { RegisterRequestReceived } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { hashOf } from "../../auth/caller.ts";
 import { accessRegister } from "../../auth/content.ts";
@@ -6,11 +6,11 @@ import { requirePermission } from "../../auth/context.ts";
 import { peerKeysOfCluster, presentsKey } from "../../auth/peer-keys.ts";
 import { administrator, anyUser, everything, nothing } from "../../auth/required-permissions.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { UrlError, parsePeerUrl } from "../../base/url.ts";
 import { membershipOf } from "../../cluster/header.ts";
 import { type Registration, encodeDirectory } from "../../cluster/directory/content.ts";
 import type { ClusterView } from "../../cluster/directory/local-role.ts";
 import { validateZone } from "../../cluster/directory/zone.ts";
+import { parsePeerAddress } from "../../cluster/membership.ts";
 import { viewOf, toWireView } from "../../cluster/standby/view.ts";
 import type { Service } from "../operation.ts";
 
@@ -148,13 +148,5 @@ function parseRegistration({ node, token, machines }: RegisterRequestReceived): 
   }
   const isMember = node.role !== "" && node.role !== "standby";
   const declared = { zone: zone || undefined, machines, neverPromote: node.neverPromote || undefined };
-  return { name, url: parseMemberUrl(node), store, ...declared, tokenHash: hashOf(token), isMember };
-}
-
-function parseMemberUrl({ peerUrl }: MemberReceived): string {
-  try {
-    return parsePeerUrl(peerUrl);
-  } catch (error) {
-    throw error instanceof UrlError ? invalidArgument("peer_url", error.message) : error;
-  }
+  return { name, url: parsePeerAddress(node.peerUrl), store, ...declared, tokenHash: hashOf(token), isMember };
 }

@@ -1,18 +1,14 @@
 import { messageOf } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Credentials } from "../../auth/caller.ts";
-import type { CallEvents, ClientCall, Ending } from "../../cluster/standby/port.ts";
+import type { CallEvents, ClientCall, Ending, NodeConnection } from "../../cluster/standby/port.ts";
 import { toWireError } from "../failure.ts";
 import type { Method, RpcCall, RpcServer } from "./server.ts";
 
 /** Has the shape of `Connection` in `@quorate/client/local`. */
-export interface InProcessConnection {
-  readonly isOpen: boolean;
+export interface InProcessConnection extends NodeConnection {
   readonly isProxied: boolean;
-  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: object): ClientCall;
   ping(onAlive: () => void): void;
-  destroy(): void;
-  retire(): void;
 }
 
 export interface InProcessOptions {

@@ -111,14 +111,8 @@ export class RpcServer {
     const canProxy = error === undefined && method.operation !== Standby.Call;
     const toRelayed = canProxy ? () => encodeProxiedRpc(services.name, method, request) : undefined;
     const context = pipeline.contextFor(operation, rpc);
-    const output = await this.#invoke(
-      context,
-      operation,
-      error ?? request,
-      { name: method.path, toRelayed },
-      rpc,
-      bytes,
-    );
+    const call = { name: method.path, toRelayed };
+    const output = await this.#invoke(context, operation, error ?? request, call, rpc, bytes);
     return { header: headerOf(services), ...output };
   }
 
@@ -144,11 +138,8 @@ export class RpcServer {
   #proxiedClientContext(rpc: RpcCall): RequestContext {
     const { access, role, name } = this.services;
     if (role.current !== "voter") throw new ServiceError("NOT_READY", `${name} is not a voter`);
-    const caller = new ProxiedClient(
-      access,
-      access.callerWith(rpc.credentials()),
-      rpc.metadata(proxiedForKey)[0] ?? "",
-    );
+    const [presented = ""] = rpc.metadata(proxiedForKey);
+    const caller = new ProxiedClient(access, access.callerWith(rpc.credentials()), presented);
     if (access.userIndex.users.isEnabled && !caller.hasTrustedRelay) {
       throw new ServiceError("NOT_READY", `the node that relays this call is not registered with ${name}`);
     }
@@ -194,12 +185,8 @@ export class RpcServer {
     if (error === undefined && path !== operateMethod.path && isProxied(this.services, operation, request)) {
       return await proxyStream(this.#streamContext(rpc), method, request, rpc);
     }
-    const context = await this.open(
-      path,
-      (error === undefined ? operation : invalidRequestOperation) as typeof operation,
-      request,
-      rpc,
-    );
+    const rule = (error === undefined ? operation : invalidRequestOperation) as AccessRule<unknown>;
+    const context = await this.open(path, rule, request, rpc);
     if (error !== undefined) throw error;
     if (!rpc.isClosed()) await operation.serve(context, request, rpc);
   }

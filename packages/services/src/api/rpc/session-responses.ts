@@ -10,6 +10,7 @@ import {
 import type { Services } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
 import { wireStatus } from "../../base/error.ts";
+import { resultSizeOf } from "../../txn/txn.ts";
 import type { Stream } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
 
@@ -46,7 +47,7 @@ export class SessionResponses {
 
   add(id: number | string, result: SessionResult): void {
     if (this.#isEnded) return;
-    const bytes = sizeOf(result);
+    const bytes = resultSizeOf(result);
     const overflows = bytes > largeBytes && this.unreadBytes + bytes > unreadBytesMax;
     if (this.#writer.length + bytes > messageBytesMax) this.#flush();
     this.#beginMessage();
@@ -101,14 +102,6 @@ export class SessionResponses {
 
 function isKeyWrite({ kind }: SessionResult): boolean {
   return kind === "put" || kind === "delete" || kind === "compareAndSet";
-}
-
-/** The size of the parts of a result that can be large. */
-function sizeOf(result: SessionResult): number {
-  if (result.kind === "txn") return result.results.reduce((sum, one) => sum + (one === undefined ? 0 : sizeOf(one)), 0);
-  if (result.kind === "get") return result.value?.length ?? 0;
-  if (result.kind === "execute") return result.outputJson.length;
-  return result.kind === "readState" ? result.stateJson.length : 0;
 }
 
 function overflowError({ kind }: SessionResult): SessionFailure {

@@ -10,6 +10,7 @@ import {
   voterCountOf,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
+import { decodeJson } from "../../base/commands.ts";
 
 // The stored form of autopilot, and its changes. Settings and attempts share one register, so that a voter starts a
 // change only under the settings that it decided with, and only one voter does. Pure.
@@ -40,13 +41,9 @@ export interface AutopilotState {
   readonly attempts: readonly StoredAttempt[];
 }
 
-export function encodeState(state: AutopilotState): Uint8Array {
-  return Buffer.from(JSON.stringify(state));
-}
-
 /** Decodes the state. State that another cluster wrote is ignored, so autopilot is off after a restore. */
 export function decodeState(payload: Uint8Array | undefined, cluster: string | undefined): AutopilotState | undefined {
-  const state = payload && (JSON.parse(Buffer.from(payload).toString()) as AutopilotState);
+  const state = payload && decodeJson<AutopilotState>(payload);
   return state?.cluster === cluster ? state : undefined;
 }
 

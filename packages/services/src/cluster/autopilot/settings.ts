@@ -1,9 +1,11 @@
 import { type AutopilotSettings, type Configuration, hasWitness, voterCountOf, votersOf } from "@quorate/membership";
+import type { Change } from "@quorate/replica";
+import { encodeJson } from "../../base/commands.ts";
 import type { BaseContext } from "../../base/context.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { requireRoles } from "../../base/features.ts";
 import { formatDurationMs } from "../../base/units.ts";
-import { type AutopilotState, autopilotRegister, decodeState, encodeState } from "./content.ts";
+import { type AutopilotState, autopilotRegister, decodeState } from "./content.ts";
 
 /** A change of the settings. An undefined setting keeps its value. */
 export type SettingsChange =
@@ -51,18 +53,14 @@ export async function updateState(
   change: (before: AutopilotState | undefined) => AutopilotState | undefined,
 ): Promise<AutopilotState | undefined> {
   const { cluster } = node.replica().status();
-  const { output } = await node.replica().change<AutopilotState | undefined>(
-    autopilotRegister,
-    (current) => {
-      const before = decodeState(current?.payload, cluster);
-      const after = change(before);
-      if (isSameState(before, after)) return { kind: "keep", output: after };
-      if (after === undefined) return { kind: "delete", output: after };
-      return { kind: "write", payload: encodeState(after), output: after };
-    },
-    deadline,
-  );
-  return output;
+  const update: Change<AutopilotState | undefined> = (current) => {
+    const before = decodeState(current?.payload, cluster);
+    const after = change(before);
+    if (isSameState(before, after)) return { kind: "keep", output: after };
+    if (after === undefined) return { kind: "delete", output: after };
+    return { kind: "write", payload: encodeJson(after), output: after };
+  };
+  return (await node.replica().change(autopilotRegister, update, deadline)).output;
 }
 
 export function isSameState(a: AutopilotState | undefined, b: AutopilotState | undefined): boolean {

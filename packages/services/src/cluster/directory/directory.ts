@@ -162,10 +162,8 @@ export class Directory {
 
   /** Takes a standby that is stopping off the list. It can register again with its own token. */
   async deregister(store: string, deadline: number): Promise<void> {
-    await this.#update(
-      this.#createRemoval((entry) => entry.store === store),
-      deadline,
-    );
+    const retention = this.#retention();
+    await this.#update((entries) => withoutStandbys(entries, (entry) => entry.store === store, retention), deadline);
   }
 
   /**
@@ -220,8 +218,7 @@ export class Directory {
           const before = decodeDirectory(current?.payload, cluster);
           // The round runs in this node's current epoch, which is at least as new as that of any entry.
           const entries = change(before, replica.status().configuration ?? first);
-          if (canonicalText(entries) === canonicalText(before))
-            return { kind: "keep", output: { entries, isChanged: false } };
+          if (isSame(entries, before)) return { kind: "keep", output: { entries, isChanged: false } };
           return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
         } catch (error) {
           if (error instanceof ServiceError) return { kind: "keep", output: error };
@@ -233,11 +230,6 @@ export class Directory {
     if (output instanceof ServiceError) throw output;
     this.learn(output.entries, version);
     return output.isChanged;
-  }
-
-  #createRemoval(isGone: (entry: DirectoryEntry) => boolean): (entries: Entries) => Entries {
-    const retention = this.#retention();
-    return (entries) => withoutStandbys(entries, isGone, retention);
   }
 
   #retention(): Retention {
@@ -313,20 +305,17 @@ export class Directory {
     const isExpired = (entry: DirectoryEntry): boolean =>
       entry.isSuspect === true && missed(entry) > 2 * missedSweepsMax;
     const conflicting = await this.#conflictingStandbys();
-    const withoutGone = this.#createRemoval((entry) => isExpired(entry) || conflicting.has(entry.store));
+    const isGone = (entry: DirectoryEntry): boolean => isExpired(entry) || conflicting.has(entry.store);
+    const retention = this.#retention();
     const nowMs = replica().time?.();
     const change = (entries: Entries, configuration: Configuration): Entries => {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
-      const current = withoutGone(reconcileEntries(entries, configuration, nowMs));
+      const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retention);
       return withSuspects(current, (entry) => missed(entry) > missedSweepsMax);
     };
     const { configuration } = replica().status();
-    if (
-      configuration === undefined ||
-      canonicalText(change(this.#entries, configuration)) === canonicalText(this.#entries)
-    )
-      return;
+    if (configuration === undefined || isSame(change(this.#entries, configuration), this.#entries)) return;
     await this.#update(change, clock.now() + requestTimeoutMs);
   }
 }
@@ -347,4 +336,8 @@ const fields = [
 /** Returns a canonical string for comparing directories. */
 function canonicalText(entries: Entries): string {
   return JSON.stringify(entries.map((entry) => JSON.stringify(entry, fields)).toSorted());
+}
+
+function isSame(one: Entries, other: Entries): boolean {
+  return canonicalText(one) === canonicalText(other);
 }

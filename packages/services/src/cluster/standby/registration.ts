@@ -5,7 +5,7 @@ import { hashOf } from "../../auth/caller.ts";
 import { ServiceError } from "../../base/error.ts";
 import type { DirectoryEntry } from "../directory/content.ts";
 import { ownMetadata } from "./identity.ts";
-import { type UnaryMethod, callUnary, connectWithin } from "./unary.ts";
+import { type UnaryMethod, callUnary, connectWithin, type Callee } from "./unary.ts";
 import { fromWireView } from "./view.ts";
 import type { ProxyContext, Voters } from "./voters.ts";
 
@@ -90,15 +90,11 @@ export class Registration {
     if (this.#isStopped) return;
     this.stop();
     if (role.current !== "standby" || !this.#voters.isConnected) return;
-    const stopRequest = { ...this.#buildRegisterRequest(), stopping: true };
+    const request = { ...this.#buildRegisterRequest(), stopping: true };
+    const attempt = (callee: Callee) =>
+      callUnary(callee, services.Standby.Register, request, deadline - clock.now(), ownMetadata(access())).response;
     await this.#voters
-      .run({
-        deadline,
-        isCancelled: () => false,
-        attempt: (callee) =>
-          callUnary(callee, services.Standby.Register, stopRequest, deadline - clock.now(), ownMetadata(access()))
-            .response,
-      })
+      .run({ deadline, isCancelled: () => false, attempt })
       .catch((error: unknown) => log.debug({ err: error }, "failed to take this standby off the list"));
   }
 

@@ -43,8 +43,7 @@ export class ProxySession {
   readonly #writer = new WireWriter();
   readonly #pending = new Map<number, Pending>();
   /** Resolves when the connection can take more; undefined while it can. */
-  #congestion: Promise<void> | undefined;
-  #endCongestion: () => void = () => {};
+  #congestion: PromiseWithResolvers<void> | undefined;
   #nextId = 1;
   #cancelIdleTimer: () => void = () => {};
 
@@ -64,7 +63,8 @@ export class ProxySession {
     const { clock, name } = this.callee;
     const timeoutMs = Math.floor(deadline - clock.now());
     if (!this.isOpen || timeoutMs < 1) return Promise.reject(toCallError({ kind: "unsent" }, name));
-    if (this.#congestion !== undefined) return this.#congestion.then(() => this.operate(operation, deadline, trace));
+    if (this.#congestion !== undefined)
+      return this.#congestion.promise.then(() => this.operate(operation, deadline, trace));
     return new Promise((resolve, reject) => {
       const id = this.#nextId++;
       const start = this.#writer.length;
@@ -90,13 +90,11 @@ export class ProxySession {
   #flush(end = this.#writer.length): void {
     if (end === 0) return this.#writer.reset();
     if (this.#call.write(this.#writer.finish().subarray(0, end))) return;
-    this.#congestion ??= new Promise((resolve) => {
-      this.#endCongestion = resolve;
-    });
+    this.#congestion ??= Promise.withResolvers();
   }
 
   #clearCongestion(): void {
-    this.#endCongestion();
+    this.#congestion?.resolve();
     this.#congestion = undefined;
   }
 

@@ -10,13 +10,12 @@ export function viewOf(cluster: string, configuration: Configuration): ClusterVi
     : { ...common, members: configuration.old, joining: configuration.new };
 }
 
+/** Converts a member to the form that the API reports, without its zone. */
+export function toWireMember(member: Member): Record<"name" | "storeId" | "peerUrl", string> & { role: Role } {
+  return { name: member.node, storeId: member.store, peerUrl: member.address, role: roleOf(member) };
+}
+
 export function toWireView({ cluster, epoch, level, members, joining }: ClusterView): WireView {
-  const toWireMember = (member: Member) => ({
-    name: member.node,
-    storeId: member.store,
-    peerUrl: member.address,
-    role: roleOf(member),
-  });
   return { clusterId: cluster, epoch, level, members: members.map(toWireMember), joining: joining.map(toWireMember) };
 }
 

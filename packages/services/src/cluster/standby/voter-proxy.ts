@@ -9,7 +9,7 @@ import { Registration, type RegistrationContext } from "./registration.ts";
 import { ProxySession } from "./session.ts";
 import { type Downstream, pipeStream } from "./stream.ts";
 import { type Callee, type UnaryCall, callUnary, requestBytesMax, requestTooLargeError } from "./unary.ts";
-import { Voters } from "./voters.ts";
+import { Voters, type RetryableCall } from "./voters.ts";
 
 /** The maximum number of proxied calls in progress, including streams. */
 const proxiedCallsMax = 16_384;
@@ -70,9 +70,7 @@ export class VoterProxy {
       const response = session.operate(operation, deadline, traceMetadata(call));
       return sessionReads.has(operation.kind) ? response.catch(throwReadError) : response;
     };
-    return this.#runWithinLimit(caller, () =>
-      this.#voters.run({ deadline, isCancelled: () => call.isClosed(), attempt }),
-    );
+    return this.#run(caller, { deadline, isCancelled: () => call.isClosed(), attempt });
   }
 
   /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
@@ -87,18 +85,14 @@ export class VoterProxy {
       signal?.addEventListener("abort", sent.cancel);
       if (signal !== undefined) this.#blocking.add(sent);
       try {
-        return (await sent.response).response;
-      } catch (error) {
-        throw isRead ? toReadError(error) : error;
+        return (await (isRead ? sent.response.catch(throwReadError) : sent.response)).response;
       } finally {
         signal?.removeEventListener("abort", sent.cancel);
         this.#blocking.delete(sent);
       }
     };
     const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
-    return proxied.decode(
-      await this.#runWithinLimit(caller, () => this.#voters.run({ deadline, isCancelled, attempt })),
-    );
+    return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }));
   }
 
   /** Runs a streaming RPC on a voter, until either side ends it. Rejects with a ServiceError. */
@@ -107,16 +101,14 @@ export class VoterProxy {
     const metadata = this.#metadataFor(caller);
     const endsAt = clock.now() + client.timeoutMs;
     let hasStarted = false;
-    const attempt = (callee: Callee): Promise<void> =>
-      pipeStream(callee, { path, timeoutMs: endsAt - clock.now(), metadata }, client, () => {
-        hasStarted = true;
-      }).catch((error: unknown) => {
-        throw isRead ? toReadError(error) : error;
-      });
+    const attempt = (callee: Callee): Promise<void> => {
+      const call = { path, timeoutMs: endsAt - clock.now(), metadata };
+      const piping = pipeStream(callee, call, client, () => void (hasStarted = true));
+      return isRead ? piping.catch(throwReadError) : piping;
+    };
     const deadline = Math.min(endsAt, clock.now() + requestTimeoutMs);
-    await this.#runWithinLimit(caller, () =>
-      this.#voters.run({ deadline, isCancelled: () => client.signal.aborted, attempt, mayRepeat: () => !hasStarted }),
-    );
+    const isCancelled = (): boolean => client.signal.aborted;
+    await this.#run(caller, { deadline, isCancelled, attempt, mayRepeat: () => !hasStarted });
   }
 
   /** Reads the users register linearizably, through a voter. */
@@ -147,7 +139,7 @@ export class VoterProxy {
     return proxyMetadata(this.#node.access(), caller);
   }
 
-  async #runWithinLimit<Result>(caller: Caller, run: () => Promise<Result>): Promise<Result> {
+  async #run<Result>(caller: Caller, call: RetryableCall<Result>): Promise<Result> {
     // A call takes at most one hop, so nodes that disagree about their roles cannot pass it around.
     if (caller instanceof ProxiedClient) throw new ServiceError("NOT_READY", `${this.#node.name} is not a voter`);
     if (this.#isDraining) throw new ServiceError("DRAINING", `${this.#node.name} is shutting down`);
@@ -158,7 +150,7 @@ export class VoterProxy {
     this.calls++;
     this.#pending++;
     try {
-      return await run();
+      return await this.#voters.run(call);
     } finally {
       this.#pending--;
     }
@@ -169,13 +161,9 @@ export class VoterProxy {
  * Converts an unknown outcome to a retryable error. A read without a response has changed nothing, so it may move to
  * another voter.
  */
-function toReadError(error: unknown): unknown {
-  const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
-  return isLost ? new ServiceError("NO_QUORUM", error.message) : error;
-}
-
 function throwReadError(error: unknown): never {
-  throw toReadError(error);
+  const isLost = error instanceof ServiceError && error.reason === "OUTCOME_UNKNOWN";
+  throw isLost ? new ServiceError("NO_QUORUM", error.message) : error;
 }
 
 /**
