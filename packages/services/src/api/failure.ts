@@ -1,6 +1,6 @@
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Services } from "../assembly/services.ts";
-import { ServiceError, toServiceError, wireStatus } from "../base/error.ts";
+import { ServiceError, toServiceError, toSessionFailure } from "../base/error.ts";
 
 type Reporter = Pick<Services, "log" | "random">;
 
@@ -11,8 +11,7 @@ export function toClientError({ log, random }: Reporter, method: string, thrown:
 
 /** Like {@link toClientError}, in the form that gRPC, sessions and embedded calls send. */
 export function toWireError(services: Reporter, method: string, thrown: unknown): SessionFailure {
-  const { reason, message, outcome, metadata } = toClientError(services, method, thrown);
-  return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
+  return toSessionFailure(toClientError(services, method, thrown));
 }
 
 /** Creates the error for a request message that cannot be decoded. */

@@ -1,11 +1,11 @@
 import { defineMachine } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
-import { readPendingWork } from "../actors/instances/pending-work.ts";
 import { expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { updateUsers } from "../auth/update-users.ts";
+import { readPendingWork } from "../actors/instances/pending-work.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { txn } from "./operations/kv.ts";
 import { Pipeline } from "./pipeline.ts";

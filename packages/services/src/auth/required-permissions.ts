@@ -23,9 +23,6 @@ export function machinePermission(right: Right, machine: string, id: string): Re
 
 /** Read permission on any part of a prefix of keys or instances. The response omits the unreadable part. */
 export function rangePermission(machine: string | undefined, prefix: string): RequiredPermission {
-  return {
-    kind: "some",
-    right: "read",
-    within: machine === undefined ? `kv/${prefix}` : instancePrefix(machine) + prefix,
-  };
+  const namespace = machine === undefined ? "kv/" : instancePrefix(machine);
+  return { kind: "some", right: "read", within: namespace + prefix };
 }

@@ -4,7 +4,7 @@ import { type Author, type UsersChange, changeUsers, type operator } from "./cha
 import { accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 import type { BaseContext } from "../base/context.ts";
 import type { AuthContext } from "./context.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, withRejection } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { withPeerKeys } from "./peer-keys.ts";
 
@@ -24,18 +24,13 @@ export async function updateUsers(
   }
   const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
   const freshKey = randomId(node.random, 32);
-  const update: Change<ServiceError | undefined> = (current) => {
-    try {
-      const before = decodeUsers(current?.payload);
-      const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
-      if (after === before) return { kind: "keep", output: undefined };
-      return { kind: "write", payload: encodeUsers(after), output: undefined };
-    } catch (error) {
-      if (error instanceof ServiceError) return { kind: "keep", output: error };
-      throw error;
-    }
+  const update: Change<undefined> = (current) => {
+    const before = decodeUsers(current?.payload);
+    const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
+    if (after === before) return { kind: "keep", output: undefined };
+    return { kind: "write", payload: encodeUsers(after), output: undefined };
   };
-  const { output } = await replica.change(accessRegister, update, deadline);
+  const { output } = await replica.change(accessRegister, withRejection(update), deadline);
   if (output !== undefined) throw output;
   // The change must be in effect on this node before it is acknowledged.
   await node.access.ask(deadline);

@@ -1,4 +1,5 @@
-import { OperationError, type Outcome, type Random, type Reason, brandError } from "@quorate/replica";
+import type { SessionFailure } from "@quorate/protos/codecs";
+import { OperationError, type Outcome, type Random, type Reason, brandError, type Change } from "@quorate/replica";
 import { randomUuid } from "./random.ts";
 
 /** Every error reason that a node returns: those of the replica and those of the services. */
@@ -126,6 +127,11 @@ export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
   INTERNAL: { code: status.INTERNAL, http: 500 },
 };
 
+/** Converts an error to the form that gRPC, sessions and forwarded transactions send. */
+export function toSessionFailure({ reason, message, outcome, metadata }: ServiceError): SessionFailure {
+  return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
+}
+
 /**
  * Converts anything thrown to a {@link ServiceError}. An unexpected error becomes INTERNAL with an unknown outcome and
  * an id, and `report` receives the original with the same id.
@@ -142,10 +148,18 @@ export function toServiceError(
   }
   const id = randomUuid(random);
   report(id, error);
-  return new ServiceError(
-    "INTERNAL",
-    `internal error ${id}; search the node's log for this id`,
-    { errorId: id },
-    "unknown",
-  );
+  const message = `internal error ${id}; search the node's log for this id`;
+  return new ServiceError("INTERNAL", message, { errorId: id }, "unknown");
+}
+
+/** Wraps a change that may throw a ServiceError. It then writes nothing, and outputs that error. */
+export function withRejection<Output>(change: Change<Output>): Change<Output | ServiceError> {
+  return (current) => {
+    try {
+      return change(current);
+    } catch (error) {
+      if (error instanceof ServiceError) return { kind: "keep", output: error };
+      throw error;
+    }
+  };
 }

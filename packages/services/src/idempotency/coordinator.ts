@@ -3,12 +3,12 @@ import { OperationError } from "@quorate/replica";
 import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { contentionWindowMs } from "../base/contention-window.ts";
-import { ServiceError, wireStatus } from "../base/error.ts";
+import { ServiceError, toSessionFailure } from "../base/error.ts";
 import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Plan, type TxnContext, planTransaction, registersOf } from "../txn/plan.ts";
 import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/forwarding-messages.ts";
 import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
-import { type TxnResult, type Recorder, runLocally } from "../txn/txn.ts";
+import { type Recorder, runLocally, type TxnOutcome } from "../txn/txn.ts";
 import { isFinalError, withRecorder } from "./record.ts";
 
 /** A larger result is not sent. It belongs to a transaction that wrote nothing, which the sender can repeat. */
@@ -58,10 +58,7 @@ async function runAndEncode(
   try {
     return encodeResult(await (record === undefined ? run() : withRecorder(record, options, run)));
   } catch (error) {
-    if (isFinalError(error) && error.outcome === "not-applied") {
-      const { reason, message, outcome, metadata } = error;
-      return encodeResult({ kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata });
-    }
+    if (isFinalError(error) && error.outcome === "not-applied") return encodeResult(toSessionFailure(error));
     const isKnown = error instanceof ServiceError || error instanceof OperationError;
     if (!isKnown || error.outcome !== "not-applied") throw error;
     return unavailable.has(error.reason) ? forwardingStatus.unavailable : forwardingStatus.declined;
@@ -78,7 +75,7 @@ function createSessionRecorder(slot: Slot, inner: Recorder | undefined): Recorde
   };
 }
 
-function encodeIfSuccessful(output: TxnResult | (() => ServiceError)): Buffer | undefined {
+function encodeIfSuccessful(output: TxnOutcome): Buffer | undefined {
   return typeof output === "function" ? undefined : encodeResult(output);
 }
 

@@ -6,7 +6,7 @@ import type { Contents, Current, Resolution, Transform } from "@quorate/replica"
 import { ServiceError, type ErrorReason, invalidArgument } from "../base/error.ts";
 import type { DeferredError } from "../txn/plan.ts";
 import type { RecordName } from "../txn/forwarding-messages.ts";
-import type { TxnResult, Recorder } from "../txn/txn.ts";
+import type { TxnResult, Recorder, TxnOutcome } from "../txn/txn.ts";
 import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix } from "../leases/content.ts";
 
 // Where and how the result of a request is stored under its idempotency key. Pure.
@@ -110,10 +110,7 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
     return writes;
   }
 
-  async function replayOrRun(
-    contents: Contents,
-    transform: Transform<TxnResult | DeferredError>,
-  ): Promise<Resolution<TxnResult | DeferredError>> {
+  async function replayOrRun(contents: Contents, transform: Transform<TxnOutcome>): Promise<Resolution<TxnOutcome>> {
     const first = decodeRecord(contents.get(shared));
     if (!hasCollided && mayHavePerUserRecord(first)) throw new KeyCollision();
     const records = own === undefined ? [first] : [decodeRecord(contents.get(own)), first];
@@ -154,7 +151,7 @@ function isRecord(stored: Stored | Marker | undefined): stored is Stored {
   return stored !== undefined && "request" in stored;
 }
 
-function replay(record: Stored, { request, canonical }: RecordName): TxnResult | DeferredError {
+function replay(record: Stored, { request, canonical }: RecordName): TxnOutcome {
   if (record.request !== request && record.request !== canonical) return keyReusedError;
   if ("rejection" in record) return toRecordedRejection(record.rejection);
   return txnAnswerOf(services.KV.Txn.responseDeserialize(Buffer.from(record.answer, "base64")));

@@ -21,9 +21,6 @@ export function checkLeaseLimit(node: Counting): void {
 function checkMemoryLimit({ name, leaseExpiry }: Counting, bytesMax: number): void {
   if (leaseExpiry.ages.bytes < bytesMax) return;
   const limit = `TTLs, leases and idempotency records may use at most ${bytesMax} bytes of memory on ${name}`;
-  const next = "wait until some expire, or give the nodes more memory";
-  throw new ServiceError(
-    "OVERLOADED",
-    `${limit}, and the current ${leaseExpiry.leases} have reached that limit; ${next}`,
-  );
+  const usage = `the current ${leaseExpiry.leases} have reached that limit`;
+  throw new ServiceError("OVERLOADED", `${limit}, and ${usage}; wait until some expire, or give the nodes more memory`);
 }

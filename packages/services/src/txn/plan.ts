@@ -62,11 +62,10 @@ export interface Operation {
   readonly mayChange: boolean;
   /** The lease that a put attaches its key to. The transaction must include its register. */
   readonly lease?: LeaseTarget | undefined;
-  readonly evaluate: (
-    current: Current | undefined,
-    leases: LeaseChanges,
-  ) => StepOutcome | DeferredError | Promise<StepOutcome | DeferredError>;
+  readonly evaluate: (current: Current | undefined, leases: LeaseChanges) => Evaluated | Promise<Evaluated>;
 }
+
+type Evaluated = StepOutcome | DeferredError;
 
 /** The result of one operation. */
 export interface StepOutcome {
@@ -297,10 +296,8 @@ function planTransition(
         ...revisionAndVersionOf(output.isAbsent === true ? undefined : current),
         ...seen,
       } as const;
-      if (decision.kind === "delete") return { answer, write: { payload: undefined } };
-      return decision.kind === "write"
-        ? { answer, write: { payload: decision.payload, tag: decision.tag } }
-        : { answer };
+      if (decision.kind === "keep") return { answer };
+      return { answer, write: decision.kind === "write" ? decision : { payload: undefined } };
     },
   };
 }

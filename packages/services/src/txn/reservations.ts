@@ -90,13 +90,7 @@ export class Reservations {
   #reserve({ id, ageMs }: Retry, registers: readonly string[], nowMs: number): Reservation | undefined {
     const known = this.#byId.get(id);
     if (known === undefined && this.#byId.size >= reservationsMax) return undefined;
-    const own = known ?? {
-      id,
-      beganAtMs: nowMs - ageMs,
-      registers: [],
-      cancelExpiry: () => {},
-      waiters: new Set(),
-    };
+    const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], cancelExpiry: () => {}, waiters: new Set() };
     own.cancelExpiry();
     this.#byId.set(id, own);
     this.#index(own, [...new Set(registers)]);

@@ -107,9 +107,7 @@ export class Router {
   /** The member that should take over a local transaction because its registers have become contended. */
   coordinatorIfContended(node: BaseContext, registers: readonly string[]): StoreId | undefined {
     const { relay } = node.replica();
-    return relay !== undefined && this.#hot.hasAny(registers, relay, node.clock.now())
-      ? relay.coordinator()
-      : undefined;
+    return relay && this.#hot.hasAny(registers, relay, node.clock.now()) ? relay.coordinator() : undefined;
   }
 
   /** Whether this node has recently conflicted with transactions of other nodes on any of the registers. */

@@ -22,6 +22,9 @@ const resultBytesMax = 3 * 1024 * 1024;
 
 export type TxnResult = TxnAnswer<TxnStepAnswer>;
 
+/** The result of a transaction, or its rejection. */
+export type TxnOutcome = TxnResult | DeferredError;
+
 /** Stores the result of a transaction atomically with its writes, and replays a result that is already stored. */
 export interface Recorder {
   /** The registers that `around` reads and writes. */
@@ -30,7 +33,7 @@ export interface Recorder {
   readonly record?: RecordName;
   /** Whether `around` neither stores nor replays the result of a transaction that writes nothing. */
   readonly recordsOnlyWrites?: boolean;
-  readonly around: (transform: Transform<TxnResult | DeferredError>) => Transform<TxnResult | DeferredError>;
+  readonly around: (transform: Transform<TxnOutcome>) => Transform<TxnOutcome>;
 }
 
 /**
@@ -91,17 +94,16 @@ export async function runLocally(
   deadline: number,
 ): Promise<TxnResult> {
   const isReading = isReadOnly(plan, recorder);
-  const writers = operationsOf(plan).filter(({ mayChange }) => mayChange);
   const attempt = (dueBy: DueBy) => runAttempt(node, plan, isReading, deadline, dueBy, recorder);
   // A transaction that may write, and its preview, see every instance after its due alarms (R24).
-  const start = () => (writers.length === 0 ? attempt(() => undefined) : runAfterDueAlarms(node, deadline, attempt));
+  const start = () => (mayChangeAny(plan) ? runAfterDueAlarms(node, deadline, attempt) : attempt(() => undefined));
   const retry = plan.txn?.retry;
   if (retry === undefined && node.reservations.size === 0) return unwrapResult(await start());
   const compared = plan.compare.map(({ register }) => register);
-  const changed = isReading ? [] : writers;
+  const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };
   // A request that cannot write keeps no reservation, so that read permission is not enough to delay writers.
-  const hasConflicted = (outcome: TxnResult | DeferredError) =>
+  const hasConflicted = (outcome: TxnOutcome) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
   return unwrapResult(await node.reservations.run(footprint, retry, deadline, start, hasConflicted, phaseMsOf(node)));
 }
@@ -112,7 +114,11 @@ function operationsOf({ success, failure }: Plan): readonly Operation[] {
 
 function isReadOnly(plan: Plan, recorder: Recorder | undefined): boolean {
   if (recorder !== undefined) return false;
-  return plan.txn?.preview === true || !operationsOf(plan).some(({ mayChange }) => mayChange);
+  return plan.txn?.preview === true || !mayChangeAny(plan);
+}
+
+function mayChangeAny(plan: Plan): boolean {
+  return operationsOf(plan).some(({ mayChange }) => mayChange);
 }
 
 function namesMachine(step: TxnStep | undefined): step is Extract<TxnStep, { readonly machine: string }> {
@@ -129,7 +135,7 @@ function machineFingerprintsOf(
 }
 
 /** Returns the result of a transaction, or throws its error if it was rejected. */
-export function unwrapResult(outcome: TxnResult | DeferredError): TxnResult {
+export function unwrapResult(outcome: TxnOutcome): TxnResult {
   if (typeof outcome === "function") throw outcome();
   return outcome;
 }
@@ -141,7 +147,7 @@ async function runAttempt(
   deadline: number,
   dueBy: DueBy,
   recorder?: Recorder,
-): Promise<TxnResult | DeferredError> {
+): Promise<TxnOutcome> {
   const operations = operationsOf(plan);
   const named = registersOf(plan);
   const registers = [...named, ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
@@ -153,7 +159,7 @@ async function runAttempt(
   try {
     const snapshot = await readWithoutLocks(node, plan, isReading, registers, deadline, recorder);
     if (snapshot !== undefined) return (await evaluatePlan(plan, snapshot, dueBy)).output;
-    const transform = async (contents: Contents): Promise<Resolution<TxnResult | DeferredError>> => {
+    const transform = async (contents: Contents): Promise<Resolution<TxnOutcome>> => {
       const resolution = await evaluatePlan(plan, contents, dueBy);
       return isReading ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
     };
@@ -193,19 +199,15 @@ function allComparisonsHold(compare: Plan["compare"], contents: Contents): boole
 }
 
 /** Evaluates the transaction on these contents. Returns the final payload of each changed register, and the results. */
-async function evaluatePlan(
-  { compare, success, failure }: Plan,
-  contents: Contents,
-  dueBy: DueBy,
-): Promise<Resolution<TxnResult | DeferredError>> {
+async function evaluatePlan(plan: Plan, contents: Contents, dueBy: DueBy): Promise<Resolution<TxnOutcome>> {
   throwIfAlarmsDue(contents, dueBy);
-  const succeeded = allComparisonsHold(compare, contents);
+  const succeeded = allComparisonsHold(plan.compare, contents);
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();
   const leases = new LeaseChanges(contents);
   const results: TxnStepAnswer[] = [];
   let bytes = 0;
-  for (const { register, evaluate } of succeeded ? success : failure) {
+  for (const { register, evaluate } of succeeded ? plan.success : plan.failure) {
     const before = contents.get(register);
     const current = writes.has(register) ? pendingWrite(before, writes.get(register), tags.get(register)) : before;
     const outcome = await evaluate(current, leases);

@@ -76,12 +76,11 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
     const watch = node.replica().watch({ ...range, keysOnly, filter, after: after === "" ? undefined : after });
     return {
       next: async () => {
-        const events = await watch.next();
-        if (events === undefined || machine === undefined || keysOnly) {
-          return events?.map((event) => toNotification(event, namespace, keysOnly, watchers));
+        let events = await watch.next();
+        if (events !== undefined && machine !== undefined && !keysOnly) {
+          events = await Promise.all(events.map((event) => withMigratedState(node, machine, namespace, event)));
         }
-        const migrated = await Promise.all(events.map((event) => withMigratedState(node, machine, namespace, event)));
-        return migrated.map((event) => toNotification(event, namespace, keysOnly, watchers));
+        return events?.map((event) => toNotification(event, namespace, keysOnly, watchers));
       },
       progress: () => watch.progress(),
       close: () => {

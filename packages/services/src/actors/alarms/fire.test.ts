@@ -1,10 +1,10 @@
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
-import { readPendingWork } from "../instances/pending-work.ts";
 import { describe, expect, it, vi } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { parseAlarms, type NamedAlarm } from "../transitions/tag.ts";
 import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
 import { execute } from "../instances/execute.ts";
+import { readPendingWork } from "../instances/pending-work.ts";
 import { fireAlarm } from "./fire.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 

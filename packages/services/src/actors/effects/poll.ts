@@ -172,17 +172,17 @@ async function releaseUnreportedClaims(node: EffectContext, worker: string, runn
   await Promise.allSettled(releases);
 }
 
-function releaseClaims(
-  node: EffectContext,
-  register: string,
-  claims: readonly (string | undefined)[],
-): Promise<unknown> {
+function claimDeadline({ clock, requestTimeoutMs }: EffectContext): number {
+  return clock.now() + Math.min(claimMsMax, requestTimeoutMs);
+}
+
+function releaseClaims(node: EffectContext, register: string, claims: (string | undefined)[]): Promise<unknown> {
   const now = clusterTime(node);
   const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
     effects
       .filter(({ claim, at }) => claim !== undefined && claims.includes(claim) && now < at)
       .map((effect) => withClaimReleased(effect, now));
-  return updateEffects(node, register, update, node.clock.now() + Math.min(claimMsMax, node.requestTimeoutMs));
+  return updateEffects(node, register, update, claimDeadline(node));
 }
 
 /** Claims ready effects, spread evenly over the instances. Rejects only if no claim succeeded and one failed. */
@@ -242,6 +242,5 @@ async function claimFromInstance(node: EffectContext, register: string, quota: C
       .filter(({ input = "" }, index) => (bytes += Buffer.byteLength(input)) <= quota.bytes || index === 0)
       .map((effect, index) => withClaim(effect, `${prefix}${index}${quota.areSuspect ? suspectSuffix : ""}`, now));
   };
-  const deadline = node.clock.now() + Math.min(claimMsMax, node.requestTimeoutMs);
-  return (await updateEffects(node, register, update, deadline)).map((effect) => ({ register, effect }));
+  return (await updateEffects(node, register, update, claimDeadline(node))).map((effect) => ({ register, effect }));
 }

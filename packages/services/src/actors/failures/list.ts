@@ -43,29 +43,25 @@ export async function listFailures(
   deadline: number,
 ): Promise<Page<ListedFailure>> {
   checkQuery(query);
+  const { machine, after } = query;
   const { rights } = node.caller;
   if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing failures requires valid credentials");
   return await withPageMemory(node, deadline, async () => {
     const page = await scanFailures(node, rights, query, deadline);
     // A misspelt name must not look like a machine without failures.
-    if (page.entries.length === 0 && query.machine !== "" && !node.machines.has(query.machine)) {
-      await checkHasFailures(node, query, deadline);
+    if (page.entries.length === 0 && after === "" && machine !== "" && !node.machines.has(machine)) {
+      await checkHasFailures(node, machine, deadline);
     }
     return page;
   });
 }
 
-async function checkHasFailures(
-  { machines, replica }: MachineContext,
-  { machine, after }: FailureQuery,
-  deadline: number,
-): Promise<void> {
-  if (after !== "") return;
+async function checkHasFailures(node: MachineContext, machine: string, deadline: number): Promise<void> {
   const any = { ...withPrefix(`${failurePrefix}${machine}/`), entriesMax: 1, bytesMax: pageBytesMax, keysOnly: true };
-  const { entries, next } = await replica().list(any, deadline);
+  const { entries, next } = await node.replica().list(any, deadline);
   if (entries.length > 0 || next !== undefined) return;
   const message = `state machine ${quoteForMessage(machine)} is not loaded on this node and has no failures`;
-  throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...machines.keys()].join(",") });
+  throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...node.machines.keys()].join(",") });
 }
 
 /**

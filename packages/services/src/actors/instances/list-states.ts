@@ -25,13 +25,8 @@ export function listStates(
   const toStateEntry = async ({ key, current }: ListedEntry): Promise<StateEntry> => {
     const id = key.slice(namespace.length);
     const { revision, version, tag } = current;
-    return {
-      id,
-      state: decodeState(machine, await migratedPayload(node, machine, id, current)),
-      revision,
-      version,
-      tag,
-    };
+    const state = decodeState(machine, await migratedPayload(node, machine, id, current));
+    return { id, state, revision, version, tag };
   };
   return listPage(node, { ...query, keysOnly: false, namespace }, deadline, (entries) =>
     Promise.all(entries.filter(({ current }) => !isStateless(current)).map(toStateEntry)),

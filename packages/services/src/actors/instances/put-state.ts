@@ -104,7 +104,6 @@ function mergePendingWork({ outbox = [], effects = [] }: Tag, restored: Tag): Ta
 function findLimitExcess({ valueBytesMax }: MachineContext, payload: Uint8Array, tag: Tag): string | undefined {
   if (!hasWork(tag)) return undefined;
   const write = writeWithTag({ payload }, tag);
-  return (
-    describeWorkExcess(tag, valueBytesMax) ?? describeSizeExcess(instanceBytes(write.payload, write.tag), valueBytesMax)
-  );
+  const bytes = instanceBytes(write.payload, write.tag);
+  return describeWorkExcess(tag, valueBytesMax) ?? describeSizeExcess(bytes, valueBytesMax);
 }

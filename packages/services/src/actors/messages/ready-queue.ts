@@ -1,4 +1,5 @@
-import { type Route, RouteIndex } from "./routes.ts";
+import { MultiMap } from "@quorate/primitives";
+import type { Route } from "./routes.ts";
 
 // Forms the batches of routes that are delivered in one transaction each. Pure.
 
@@ -33,18 +34,20 @@ export interface BatchLimits {
  * messages. While a batch uses a register, the other routes of that register accumulate for the next batch.
  */
 export class ReadyQueue {
-  /** The routes that may start a batch, by flow. The first flow is next. */
-  readonly #turns = new RouteIndex<number>();
-  readonly #from = new RouteIndex<string>();
-  readonly #to = new RouteIndex<string>();
+  /** The routes that may start a batch, by flow. */
+  readonly #turns = new MultiMap<number, Route>();
+  /** The flows that have such routes. The first one is next. */
+  readonly #flows = new Set<number>();
+  readonly #from = new MultiMap<string, Route>();
+  readonly #to = new MultiMap<string, Route>();
   /** The routes of the running batches, by register. */
-  readonly #busy = new RouteIndex<string>();
+  readonly #busy = new MultiMap<string, Route>();
 
   add(route: Route): void {
     route.skips = 0;
     this.#from.add(route.sender, route);
     this.#to.add(route.receiver, route);
-    this.#turns.add(route.flow, route);
+    this.#addTurn(route);
   }
 
   remove(route: Route): void {
@@ -55,19 +58,29 @@ export class ReadyQueue {
   }
 
   #drop(route: Route): void {
-    this.#from.remove(route.sender, route);
-    this.#to.remove(route.receiver, route);
-    this.#turns.remove(route.flow, route);
+    this.#from.delete(route.sender, route);
+    this.#to.delete(route.receiver, route);
+    this.#turns.delete(route.flow, route);
+    if (this.#turns.get(route.flow).size === 0) this.#flows.delete(route.flow);
+  }
+
+  #addTurn(route: Route): void {
+    this.#turns.add(route.flow, route);
+    this.#flows.add(route.flow);
+  }
+
+  #isBusy(register: string): boolean {
+    return this.#busy.get(register).size > 0;
   }
 
   /** Removes the next batch from the queue, and marks its registers as busy until {@link release}. */
   take(limits: BatchLimits): Batch | undefined {
-    for (const [flow, routes] of this.#turns) {
-      const first = this.#turns.first(flow) as Route;
-      routes.delete(first);
-      this.#turns.delete(flow);
+    for (const flow of this.#flows) {
+      const first = this.#turns.get(flow).values().next().value as Route;
+      this.#turns.delete(flow, first);
+      this.#flows.delete(flow);
       // The iteration reaches the flow again after the others.
-      if (routes.size > 0) this.#turns.set(flow, routes);
+      if (this.#turns.get(flow).size > 0) this.#flows.add(flow);
       const batch = this.#buildBatch(first, limits);
       if (batch.routes.length === 0) continue;
       for (const route of batch.routes) {
@@ -87,8 +100,8 @@ export class ReadyQueue {
   activeSenders({ routes }: Batch): ReadonlySet<string> {
     const receivers = new Set(routes.map(({ receiver }) => receiver));
     const isActive = (sender: string): boolean => {
-      if (receivers.has(sender) || this.#to.has(sender)) return false;
-      const waiting = this.#from.get(sender)?.size ?? 0;
+      if (receivers.has(sender) || this.#to.get(sender).size > 0) return false;
+      const waiting = this.#from.get(sender).size;
       return waiting >= activeRoutesMin && waiting < routesMax;
     };
     return new Set(routes.map(({ sender }) => sender).filter(isActive));
@@ -98,7 +111,7 @@ export class ReadyQueue {
   release({ routes }: Batch, isSelected: (register: string) => boolean = () => true): void {
     for (const route of routes) {
       for (const register of [route.sender, route.receiver].filter(isSelected)) {
-        this.#busy.remove(register, route);
+        this.#busy.delete(register, route);
         this.#resume(register);
       }
     }
@@ -106,9 +119,9 @@ export class ReadyQueue {
 
   /** Queues the first routes of a register that has become free. Their batch collects the others. */
   #resume(register: string): void {
-    if (this.#busy.has(register)) return;
-    for (const next of [this.#from.first(register), this.#to.first(register)]) {
-      if (next !== undefined) this.#turns.add(next.flow, next);
+    if (this.#isBusy(register)) return;
+    for (const [next] of [this.#from.get(register), this.#to.get(register)]) {
+      if (next !== undefined) this.#addTurn(next);
     }
   }
 
@@ -120,7 +133,7 @@ export class ReadyQueue {
     const admit = (route: Route): boolean => {
       if (routes.has(route)) return true;
       const { sender, receiver } = route;
-      if ((this.#busy.has(sender) || this.#busy.has(receiver)) && ++route.skips <= skipsMax) return true;
+      if ((this.#isBusy(sender) || this.#isBusy(receiver)) && ++route.skips <= skipsMax) return true;
       const senderBytes = registers.has(sender) ? 0 : route.senderBytes;
       const added = route.bytes + senderBytes + (registers.has(receiver) ? 0 : (sizeOf(receiver) ?? 0));
       if (routes.size > 0 && (route.isAlone || bytes + added > bytesMax)) return false;
@@ -130,11 +143,11 @@ export class ReadyQueue {
       messages += route.isAlone ? messagesMax : route.count;
       return !isFull();
     };
-    const free = [...new Set([first.receiver, first.sender])].filter((register) => !this.#busy.has(register));
+    const free = [...new Set([first.receiver, first.sender])].filter((register) => !this.#isBusy(register));
     // Outgoing messages go before incoming ones, whose replies would otherwise fill the outbox.
     const candidates = [[first], ...free.flatMap((register) => [this.#from.get(register), this.#to.get(register)])];
     for (const list of candidates) {
-      for (const route of list ?? []) if (!admit(route)) return { routes: [...routes], bytes };
+      for (const route of list) if (!admit(route)) return { routes: [...routes], bytes };
     }
     return { routes: [...routes], bytes };
   }

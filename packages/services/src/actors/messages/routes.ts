@@ -1,3 +1,4 @@
+import { MultiMap } from "@quorate/primitives";
 import { instanceRegister } from "../../base/instance-register.ts";
 import type { PendingMessage } from "../transitions/tag.ts";
 
@@ -79,22 +80,6 @@ export class Route {
   }
 }
 
-/** Sets of routes by key. A key without routes takes no memory. */
-export class RouteIndex<Key> extends Map<Key, Set<Route>> {
-  add(key: Key, route: Route): void {
-    this.set(key, (this.get(key) ?? new Set()).add(route));
-  }
-
-  remove(key: Key, route: Route): void {
-    const routes = this.get(key);
-    if (routes?.delete(route) === true && routes.size === 0) this.delete(key);
-  }
-
-  first(key: Key): Route | undefined {
-    return this.get(key)?.values().next().value;
-  }
-}
-
 export interface RouteEvents {
   /** The route is new, or has a new first message. `isOwn` is true if this process wrote it. */
   readonly advanced: (route: Route, isOwn: boolean) => void;
@@ -118,7 +103,7 @@ export class Routes {
   pending = 0;
   readonly #events: RouteEvents;
   readonly #bySender = new Map<string, Map<string, Route>>();
-  readonly #byReceiver = new RouteIndex<string>();
+  readonly #byReceiver = new MultiMap<string, Route>();
   readonly #byName = new Map<string, Route>();
   #cachedBytes = 0;
   #sequence = 0;
@@ -137,7 +122,7 @@ export class Routes {
 
   /** The routes from and to a register. */
   *involving(register: string): Iterable<Route> {
-    yield* this.#byReceiver.get(register) ?? [];
+    yield* this.#byReceiver.get(register);
     yield* this.#fromSender(register);
   }
 
@@ -216,7 +201,7 @@ export class Routes {
     const routes = this.#bySender.get(route.sender);
     routes?.delete(route.receiver);
     if (routes?.size === 0) this.#bySender.delete(route.sender);
-    this.#byReceiver.remove(route.receiver, route);
+    this.#byReceiver.delete(route.receiver, route);
     this.#byName.delete(route.name);
     this.pending -= route.count;
     this.cache(route, []);

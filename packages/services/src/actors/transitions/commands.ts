@@ -25,23 +25,16 @@ export function transitionCommand(
 
 /** Executes the transitions that other nodes forward. */
 export function transitionCommands(machines: Machines, host?: TransitionHost): CommandHandlers {
+  const toChange = ([fingerprint, name, id, ...step]: Forwarded, dueBy?: number): Change<Uint8Array> | undefined => {
+    const machine = machines.get(name);
+    const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step, host) : undefined;
+    return change && withEncodedOutput(unlessAlarmDue(change, dueBy));
+  };
   return {
-    [commandKind.transition]: (content) =>
-      forwardedTransitionChange(machines, host, decodeJson<Forwarded>(content), undefined),
+    [commandKind.transition]: (content) => toChange(decodeJson<Forwarded>(content)),
     [commandKind.transitionAfterAlarms]: (content) => {
       const [dueBy, ...forwarded] = decodeJson<readonly [number, ...Forwarded]>(content);
-      return forwardedTransitionChange(machines, host, forwarded, dueBy);
+      return toChange(forwarded, dueBy);
     },
   };
-}
-
-function forwardedTransitionChange(
-  machines: Machines,
-  host: TransitionHost | undefined,
-  [fingerprint, name, id, ...step]: Forwarded,
-  dueBy: number | undefined,
-): Change<Uint8Array> | undefined {
-  const machine = machines.get(name);
-  const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step, host) : undefined;
-  return change && withEncodedOutput(unlessAlarmDue(change, dueBy));
 }

@@ -108,9 +108,8 @@ export const fail: Operation<
       ...(data !== undefined && { data }),
       isPermanent: permanent,
     };
-    return {
-      accepted: await failEffect(context, register, { claim, error, version: parseWorkerVersion(version) }, deadline),
-    };
+    const report = { claim, error, version: parseWorkerVersion(version) };
+    return { accepted: await failEffect(context, register, report, deadline) };
   },
 };
 

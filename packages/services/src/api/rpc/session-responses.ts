@@ -9,7 +9,7 @@ import {
 } from "@quorate/protos/codecs";
 import type { Services } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
-import { wireStatus } from "../../base/error.ts";
+import { ServiceError, toSessionFailure } from "../../base/error.ts";
 import { resultSizeOf } from "../../txn/txn.ts";
 import type { Stream } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
@@ -105,13 +105,8 @@ function isKeyWrite({ kind }: SessionResult): boolean {
 }
 
 function overflowError({ kind }: SessionResult): SessionFailure {
-  return {
-    kind: "error",
-    code: wireStatus.OVERLOADED.code,
-    message: `the session has more than ${unreadBytesMax} bytes of unread responses; read faster or send fewer requests at a time`,
-    reason: "OVERLOADED",
-    // Transitions and transactions have already written. The other operations with large results only read.
-    outcome: kind === "execute" || kind === "txn" ? "applied" : "not-applied",
-    metadata: { limit: String(unreadBytesMax) },
-  };
+  const message = `the session has more than ${unreadBytesMax} bytes of unread responses; read faster or send fewer requests at a time`;
+  // Transitions and transactions have already written. The other operations with large results only read.
+  const outcome = kind === "execute" || kind === "txn" ? "applied" : "not-applied";
+  return toSessionFailure(new ServiceError("OVERLOADED", message, { limit: String(unreadBytesMax) }, outcome));
 }

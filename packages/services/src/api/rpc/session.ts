@@ -80,7 +80,7 @@ export class Session {
   readonly #pipeline: Pipeline;
   readonly #stream: Stream<Buffer, Buffer>;
   readonly #responses: SessionResponses;
-  #settle: (error?: Error) => void = () => {};
+  readonly #ending = Promise.withResolvers<void>();
   /** The requests from index {@link #next} on have not started. */
   #queue: readonly SessionCall[] = [];
   #next = 0;
@@ -93,9 +93,7 @@ export class Session {
 
   constructor(pipeline: Pipeline, context: RequestContext, stream: Stream<Buffer, Buffer>) {
     this.context = context;
-    this.ended = new Promise((resolve, reject) => {
-      this.#settle = (error) => (error === undefined ? resolve() : reject(error));
-    });
+    this.ended = this.#ending.promise;
     this.#pipeline = pipeline;
     this.#stream = stream;
     this.#responses = new SessionResponses(context, stream, () => this.#advance());
@@ -196,6 +194,7 @@ export class Session {
     this.isEnded = true;
     this.#responses.end();
     this.#queue = [];
-    this.#settle(error);
+    if (error === undefined) this.#ending.resolve();
+    else this.#ending.reject(error);
   }
 }

@@ -36,7 +36,7 @@ export class WatchStream {
    * those reports are not sent.
    */
   readonly #progressRequested = new Set<number>();
-  #settle: (error?: Error) => void = () => {};
+  readonly #ending = Promise.withResolvers<void>();
   #unregister: () => void = () => {};
   #cancelHeartbeat: () => void = () => {};
   #batch: WatchTold[] = [];
@@ -51,9 +51,7 @@ export class WatchStream {
 
   /** Throws if the node accepts no watches now. */
   constructor(context: RequestContext, stream: Stream<WatchRequestReceived, WatchResponse>) {
-    this.ended = new Promise((resolve, reject) => {
-      this.#settle = (error) => (error === undefined ? resolve() : reject(error));
-    });
+    this.ended = this.#ending.promise;
     this.#context = context;
     this.#stream = stream;
     this.#unregister = context.watchers.join(() => this.#drain());
@@ -205,7 +203,8 @@ export class WatchStream {
     this.#watches.clear();
     this.#batch = [];
     for (const resume of this.#blocked.splice(0)) resume();
-    this.#settle(error);
+    if (error === undefined) this.#ending.resolve();
+    else this.#ending.reject(error);
   }
 }
 

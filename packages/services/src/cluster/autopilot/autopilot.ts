@@ -221,11 +221,8 @@ export class Autopilot {
 
   async #survey({ settings }: AutopilotState): Promise<void> {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
-    const reports = await runSurvey(
-      this.#node,
-      selectStandbysToProbe(this.#candidates(), this.#rejectedAtMs),
-      timeoutMs,
-    );
+    const standbys = selectStandbysToProbe(this.#candidates(), this.#rejectedAtMs);
+    const reports = await runSurvey(this.#node, standbys, timeoutMs);
     this.#surveyedAtMs = this.#node.clock.now();
     this.#full = reports.flatMap(({ full = [] }) => full);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });

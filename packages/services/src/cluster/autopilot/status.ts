@@ -10,6 +10,7 @@ import {
   roleOf,
   suspendedIn,
   voterCountOf,
+  type Role,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { formatDurationMs } from "../../base/units.ts";
@@ -67,9 +68,9 @@ export function buildAutopilotStatus(
 ): AutopilotStatus {
   const reported =
     decision.state === "ready" ? ({ ...decision, state: "changing", reason: "change-in-progress" } as const) : decision;
-  const healthOf = (store: StoreId): { health: "reachable" | "unreachable" | "unknown"; silentMs: number } => {
+  const describeNode = (name: string, role: Role | "standby", store: StoreId, zone?: string, note?: string) => {
     const { state: health, forMs } = nodeHealthOf(view, store);
-    return { health, silentMs: health === "unreachable" ? Math.round(forMs) : 0 };
+    return { name, role, zone, health, silentMs: health === "unreachable" ? Math.round(forMs) : 0, note };
   };
   const members = decidersOf(view.configuration);
   const remaining = members.filter(({ store }) => store !== decision.next?.remove?.store);
@@ -85,18 +86,12 @@ export function buildAutopilotStatus(
       ...members.map((member) => {
         const disk = view.full?.includes(member.store) ? diskFull : undefined;
         const note = view.leaving.includes(member.store) ? "leaving" : disk;
-        return {
-          name: member.node,
-          role: roleOf(member),
-          zone: view.zones.get(member.node),
-          ...healthOf(member.store),
-          note,
-        };
+        return describeNode(member.node, roleOf(member), member.store, view.zones.get(member.node), note);
       }),
       ...view.candidates.map((standby) => {
         const isPromoted = standby.store === decision.next?.add?.store;
         const note = isPromoted ? undefined : describeObstacle(findPromotionObstacle(view, standby, remaining));
-        return { name: standby.node, role: "standby" as const, zone: standby.zone, ...healthOf(standby.store), note };
+        return describeNode(standby.node, "standby", standby.store, standby.zone, note);
       }),
     ],
     history: state.attempts.map(({ action, outcome, coordinator, startedMs, error }) => {

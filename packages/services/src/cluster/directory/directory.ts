@@ -1,7 +1,8 @@
 import { type Configuration, type Member, findMember, supports } from "@quorate/membership";
+import type { Change } from "@quorate/replica";
 import type { Access } from "../../auth/access.ts";
 import type { BaseContext } from "../../base/context.ts";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError, withRejection } from "../../base/error.ts";
 import { requireRoles } from "../../base/features.ts";
 import {
   type Claim,
@@ -34,6 +35,8 @@ export const missedSweepsMax = 6;
 const missedSweepsAlive = 2;
 /** The timeout for probing a node whose name or URL a standby claims. */
 const probeMs = 1_000;
+
+type Update = (entries: Entries, configuration: Configuration) => Entries;
 
 /** The dependencies of the directory. */
 export interface DirectoryOptions extends BaseContext {
@@ -153,10 +156,8 @@ export class Directory {
     await this.#rejectCopy(node, deadline);
     const responded = await this.#probe(known ? conflictingClaims(this.#entries, node, known) : [], deadline);
     const retention = this.#retention();
-    await this.#update(
-      (entries, configuration) => withRegistration(entries, node, configuration, isAlive, responded, retention),
-      deadline,
-    );
+    const add: Update = (entries, current) => withRegistration(entries, node, current, isAlive, responded, retention);
+    await this.#update(add, deadline);
     this.heard(node.store);
   }
 
@@ -171,11 +172,9 @@ export class Directory {
    * there was one. A running standby that has an administrator's token or a node certificate registers again.
    */
   async remove(name: string, deadline: number): Promise<boolean> {
-    return await this.#update(
-      (entries, configuration) =>
-        entries.filter((entry) => entry.name !== name || isCommittedMember(configuration, entry.store)),
-      deadline,
-    );
+    const remove: Update = (entries, configuration) =>
+      entries.filter((entry) => entry.name !== name || isCommittedMember(configuration, entry.store));
+    return await this.#update(remove, deadline);
   }
 
   /** Lets a member return as a standby, with its own token (G8). Call it just before the change that replaces it. */
@@ -203,30 +202,19 @@ export class Directory {
   }
 
   /** Resolves with whether the entries changed. */
-  async #update(
-    change: (entries: Entries, configuration: Configuration) => Entries,
-    deadline: number,
-  ): Promise<boolean> {
+  async #update(change: Update, deadline: number): Promise<boolean> {
     const replica = this.#node.replica();
     const { cluster = "", configuration: first } = replica.status();
     if (first === undefined) throw new ServiceError("NOT_READY", `${this.#node.name} has not joined a cluster yet`);
     requireRoles(first, "standbys and zones require");
-    const { output, version } = await replica.change<ServiceError | { entries: Entries; isChanged: boolean }>(
-      directoryRegister,
-      (current) => {
-        try {
-          const before = decodeDirectory(current?.payload, cluster);
-          // The round runs in this node's current epoch, which is at least as new as that of any entry.
-          const entries = change(before, replica.status().configuration ?? first);
-          if (isSame(entries, before)) return { kind: "keep", output: { entries, isChanged: false } };
-          return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
-        } catch (error) {
-          if (error instanceof ServiceError) return { kind: "keep", output: error };
-          throw error;
-        }
-      },
-      deadline,
-    );
+    const update: Change<{ entries: Entries; isChanged: boolean }> = (current) => {
+      const before = decodeDirectory(current?.payload, cluster);
+      // The round runs in this node's current epoch, which is at least as new as that of any entry.
+      const entries = change(before, replica.status().configuration ?? first);
+      if (isSame(entries, before)) return { kind: "keep", output: { entries, isChanged: false } };
+      return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
+    };
+    const { output, version } = await replica.change(directoryRegister, withRejection(update), deadline);
     if (output instanceof ServiceError) throw output;
     this.learn(output.entries, version);
     return output.isChanged;
@@ -308,7 +296,7 @@ export class Directory {
     const isGone = (entry: DirectoryEntry): boolean => isExpired(entry) || conflicting.has(entry.store);
     const retention = this.#retention();
     const nowMs = replica().time?.();
-    const change = (entries: Entries, configuration: Configuration): Entries => {
+    const change: Update = (entries, configuration) => {
       // A standby that is being promoted must keep its entry.
       if (configuration.kind === "joint") return entries;
       const current = withoutStandbys(reconcileEntries(entries, configuration, nowMs), isGone, retention);

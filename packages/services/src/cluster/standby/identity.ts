@@ -61,14 +61,9 @@ export class ProxiedClient extends Caller {
 }
 
 function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
-  const { authorization, certified, from, isNode = false, unlessUser = [] } = parse(metadata);
-  return {
-    authorization,
-    certified: () => certified,
-    from: () => `${from} via ${proxyNode.from()}`,
-    isNode,
-    unlessUser,
-  };
+  const { authorization, certified, from: client, isNode = false, unlessUser = [] } = parse(metadata);
+  const from = (): string => `${client} via ${proxyNode.from()}`;
+  return { authorization, certified: () => certified, from, isNode, unlessUser };
 }
 
 function parse(metadata: string): Presented {
