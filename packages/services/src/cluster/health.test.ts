@@ -30,12 +30,12 @@ function setUp(...stages: string[]) {
     await expect.poll(() => checks, { interval: 1 }).toBeGreaterThan(before);
   };
   const lines = () => logged;
-  return { look: runCheck, lines };
+  return { runCheck, lines };
 }
 
 describe("HealthMonitor", () => {
   it("logs the loss and the recovery of the quorum once each", async () => {
-    const { look: runCheck, lines } = setUp("member");
+    const { runCheck, lines } = setUp("member");
     for (const quorum of [true, false, false, true, true]) await runCheck(quorum);
     expect(lines()).toMatchObject([
       { level: "warn", msg: expect.stringContaining("cannot reach a quorum") },
@@ -44,13 +44,13 @@ describe("HealthMonitor", () => {
   });
 
   it("logs nothing if the node became a member during a failed check", async () => {
-    const { look: runCheck, lines } = setUp("forming", "member");
+    const { runCheck, lines } = setUp("forming", "member");
     for (const quorum of [false, true]) await runCheck(quorum);
     expect(lines()).toEqual([]);
   });
 
   it("logs nothing while the node is not a member", async () => {
-    const { look: runCheck, lines } = setUp("joining");
+    const { runCheck, lines } = setUp("joining");
     for (const quorum of [false, false, true]) await runCheck(quorum);
     expect(lines()).toEqual([]);
   });

@@ -178,21 +178,21 @@ describe("R24: a lease that gets new keys but no keep-alives, under injected fau
 function defineBellMachine(sets: (name: string) => void, rings: (name: string) => void) {
   return defineMachine({
     name: "bell",
-    initial: { sets: 0, rung: [] as string[] },
+    initial: { sets: 0, fired: [] as string[] },
     transitions: {
       set: {
-        apply: ({ sets: before, rung }: { readonly sets: number; readonly rung: string[] }) => {
+        apply: ({ sets: before, fired }: { readonly sets: number; readonly fired: string[] }) => {
           const name = `alarm ${before}`;
           sets(name);
           const alarms = { [name]: { afterMs: alarmMs, transition: "ring", input: name } };
-          return { state: { sets: before + 1, rung }, alarms };
+          return { state: { sets: before + 1, fired }, alarms };
         },
       },
       ring: {
         input: z.string(),
-        apply: ({ sets: before, rung }: { readonly sets: number; readonly rung: string[] }, name) => {
+        apply: ({ sets: before, fired }: { readonly sets: number; readonly fired: string[] }, name) => {
           rings(name);
-          return { state: { sets: before, rung: [...rung, name] } };
+          return { state: { sets: before, fired: [...fired, name] } };
         },
       },
     },
@@ -217,7 +217,7 @@ describe("R24: alarms under injected faults", () => {
       },
     );
     const instance = { machine: "bell", id: "a" };
-    let last = { sets: 0, rung: [] as readonly string[] };
+    let last = { sets: 0, fired: [] as readonly string[] };
     const violation = await runWithFaults(seed, { machines: new Map([[bell.name, bell]]) }, async (environment) => {
       const { now, sleep, stream, requestAnyNode } = environment;
       seen = now;
@@ -228,7 +228,7 @@ describe("R24: alarms under injected faults", () => {
         );
         await sleep(stream.between(10, 3_000));
       }
-      while (last.sets === 0 || last.rung.length < last.sets) {
+      while (last.sets === 0 || last.fired.length < last.sets) {
         await sleep(500);
         const read = await requestAnyNode((node, until) => readState(node, "bell", "a", until));
         last = (read?.state as typeof last | undefined) ?? last;
@@ -239,7 +239,7 @@ describe("R24: alarms under injected faults", () => {
     });
     expect(violation).toBeUndefined();
     expect(last.sets).toBeGreaterThan(10);
-    expect(last.rung.toSorted()).toEqual(Array.from({ length: last.sets }, (_, index) => `alarm ${index}`).toSorted());
+    expect(last.fired.toSorted()).toEqual(Array.from({ length: last.sets }, (_, index) => `alarm ${index}`).toSorted());
   });
 });
 

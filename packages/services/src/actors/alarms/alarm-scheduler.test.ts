@@ -31,11 +31,11 @@ function setUp({ rank = 0, behindMs = 0 } = {}) {
       return state.againMs;
     },
   });
-  return { clock, alarms, rung: fired, state };
+  return { clock, alarms, fired, state };
 }
 
 it("fires the alarms of an instance in order, each when it is due", async () => {
-  const { clock, alarms, rung: fired } = setUp();
+  const { clock, alarms, fired } = setUp();
   alarms.stored("machine/m/a", withAlarms({ late: 9_000, soon: 1_000 }), true);
   alarms.stored("machine/m/b", withAlarms({ taken: 2_000 }), true);
   expect(alarms.size).toBe(2);
@@ -50,7 +50,7 @@ it("fires the alarms of an instance in order, each when it is due", async () => 
 });
 
 it("R24: fires alarms by the cluster time, not by the local clock", async () => {
-  const { clock, alarms, rung: fired, state } = setUp({ behindMs: 600_000 });
+  const { clock, alarms, fired, state } = setUp({ behindMs: 600_000 });
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
   await clock.advance(500_000);
   expect(fired).toEqual([]);
@@ -62,7 +62,7 @@ it("R24: fires alarms by the cluster time, not by the local clock", async () => 
 });
 
 it("fires an alarm after a takeover delay if another member last wrote the instance", async () => {
-  const { clock, alarms, rung: fired } = setUp();
+  const { clock, alarms, fired } = setUp();
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), false);
   await clock.advance(1_300);
   expect(fired).toEqual([]);
@@ -71,7 +71,7 @@ it("fires an alarm after a takeover delay if another member last wrote the insta
 });
 
 it("fires alarms that are overdue at startup in order of due time, and retries a failed one", async () => {
-  const { clock, alarms, rung: fired, state } = setUp({ behindMs: -100_000 });
+  const { clock, alarms, fired, state } = setUp({ behindMs: -100_000 });
   state.failures = 1;
   for (const ms of [5_000, 1_000, 9_000, 3_000]) {
     alarms.stored(`machine/m/${ms}`, withAlarms({ late: ms }), true);
@@ -83,7 +83,7 @@ it("fires alarms that are overdue at startup in order of due time, and retries a
 });
 
 it("takes over another member's alarm promptly after a long period of failed firings", async () => {
-  const { clock, alarms, rung: fired, state } = setUp();
+  const { clock, alarms, fired, state } = setUp();
   state.failures = Number.POSITIVE_INFINITY;
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
   await clock.advance(100_000);
@@ -99,7 +99,7 @@ it("takes over another member's alarm promptly after a long period of failed fir
 });
 
 it("retries an alarm after the requested delay, unless a new alarm has replaced it", async () => {
-  const { clock, alarms, rung: fired, state } = setUp();
+  const { clock, alarms, fired, state } = setUp();
   state.againMs = 10_000;
   alarms.stored("machine/m/a", withAlarms({ one: 1_000 }), true);
   await clock.advance(9_000);
@@ -112,7 +112,7 @@ it("retries an alarm after the requested delay, unless a new alarm has replaced 
 });
 
 it("fires an alarm on time after the wall clock jumps forward", async () => {
-  const { clock, alarms, rung: fired, state } = setUp();
+  const { clock, alarms, fired, state } = setUp();
   alarms.stored("machine/m/a", withAlarms({ one: 600_000 }), true);
   await clock.advance(10_000);
   state.behindMs = -580_000;
@@ -147,7 +147,7 @@ it("does not fire an instance's next alarm until the previous firing has finishe
 });
 
 it("does not lengthen the takeover delay because of repeated retries of a stuck alarm", async () => {
-  const { clock, alarms, rung: fired, state } = setUp();
+  const { clock, alarms, fired, state } = setUp();
   state.againMs = 10_000;
   alarms.stored("machine/m/a", withAlarms({ stuck: 1_000 }), false);
   await clock.advance(200_000);
@@ -160,7 +160,7 @@ it("does not lengthen the takeover delay because of repeated retries of a stuck 
 });
 
 it("fires an alarm on time while other alarms keep being set in the past", async () => {
-  const { clock, alarms, rung: fired } = setUp();
+  const { clock, alarms, fired } = setUp();
   await clock.advance(20_000);
   alarms.stored("machine/m/a", withAlarms({ one: 21_000 }), true);
   for (let turn = 0; turn < 20; turn++) {
@@ -172,7 +172,7 @@ it("fires an alarm on time while other alarms keep being set in the past", async
 });
 
 it("fires an alarm that was set while the clocks were wrong promptly after they are corrected", async () => {
-  const { clock, alarms, rung: fired, state } = setUp({ behindMs: 600_000 });
+  const { clock, alarms, fired, state } = setUp({ behindMs: 600_000 });
   alarms.stored("machine/m/a", withAlarms({ one: 5_000 }), true);
   await clock.advance(4_000);
   state.behindMs = 0;
