@@ -7,7 +7,7 @@ import { type Plugin, build } from "esbuild";
 // of a `quorate get`. `quorate start`, `quorate dev` and the library entry point do not use the bundle.
 
 /** The packages that every client command loads. All others stay external, and are loaded by the commands that use them. */
-const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|varint|services\/values))$/;
+const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|primitives|varint|services\/values))$/;
 
 const externals: Plugin = {
   name: "externals",

@@ -1,4 +1,6 @@
 import { write } from "node:fs";
+import { waitForCallback } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 
 /** The most bytes that are queued for a slow reader of the log. */
 const queuedBytesMax = 1024 * 1024;
@@ -39,10 +41,7 @@ export class LogWriter {
   /** Resolves when every line has been written or dropped, or the reader has stalled. */
   async flush(): Promise<void> {
     if (this.#writingSince === undefined) return;
-    await new Promise<void>((resolve) => {
-      this.#onFlushed.push(resolve);
-      setTimeout(resolve, stuckMs);
-    });
+    await waitForCallback<void>(systemClock, stuckMs, (onFlushed) => void this.#onFlushed.push(onFlushed));
   }
 
   /** Flushes at process exit, where Node.js waits for writes that have started. */

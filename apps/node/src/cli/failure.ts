@@ -1,4 +1,5 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
+import { messageOf } from "@quorate/primitives";
 import type { BackupError } from "../backup/format/backup-error.ts";
 import type { WriteOut } from "./arguments.ts";
 import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
@@ -144,7 +145,7 @@ export function explainError(error: unknown, context: CommandContext): Explanati
     exitCode: invalid ? ExitCode.invalidInput : ExitCode.error,
     reason: invalid ? "INVALID_ARGUMENT" : "INTERNAL",
     outcome: invalid ? "not-applied" : "unknown",
-    message: error instanceof Error ? error.message : String(error),
+    message: messageOf(error),
     to,
     next: invalid ? error.next : "this is a bug; please report it with the command that you ran",
     metadata: {},

@@ -1,5 +1,6 @@
 import { inexactNumber } from "@quorate/machine";
 import { findLossyJson } from "@quorate/services/values";
+import { messageOf } from "@quorate/primitives";
 import { InvalidInput } from "./failure.ts";
 
 /** Parses the input of a transition. */
@@ -16,8 +17,7 @@ export function readJson(what: string, json: string, advice: string): unknown {
   try {
     value = JSON.parse(json);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new InvalidInput(`${what} is not valid JSON: ${why}`, advice);
+    throw new InvalidInput(`${what} is not valid JSON: ${messageOf(error)}`, advice);
   }
   const lossy = findLossyJson(json);
   if (lossy !== undefined)

@@ -2,6 +2,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import type { TlsOptions } from "@quorate/client";
 import { refuseLeftovers } from "@quorate/store-level";
+import { messageOf, withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { resolveAddresses } from "../net/listen-all.ts";
 import { Listener } from "../net/listener.ts";
 import { explainListenError } from "../net/listen-error.ts";
@@ -71,7 +73,7 @@ async function checkCertificates(findings: Findings, options: StartOptions): Pro
   } catch (error) {
     findings.actionRequired(
       "certificate",
-      messageOf(error),
+      firstLineOf(error),
       "fix the file, or create new certificates; see `quorate cert --help`",
     );
     return [];
@@ -83,8 +85,8 @@ function checkBootstrapFlags(findings: Findings, options: StartOptions): void {
   try {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {
-    if (options.bootstrapMode.kind === "none") findings.note("flags", messageOf(error));
-    else findings.actionRequired("flags", messageOf(error), "fix the flags");
+    if (options.bootstrapMode.kind === "none") findings.note("flags", firstLineOf(error));
+    else findings.actionRequired("flags", firstLineOf(error), "fix the flags");
   }
 }
 
@@ -97,7 +99,7 @@ function checkDataDirectory(findings: Findings, { dataDirectory }: StartOptions)
     refuseLeftovers(dataDirectory, names);
     reportOk("is empty");
   } catch (error) {
-    findings.actionRequired("directory", messageOf(error), "use an empty or different --data-dir");
+    findings.actionRequired("directory", firstLineOf(error), "use an empty or different --data-dir");
   }
 }
 
@@ -141,7 +143,7 @@ async function checkAdvertisedAddress(findings: Findings, options: StartOptions,
   } catch (error) {
     findings.actionRequired(
       "address",
-      `${url.host} does not resolve: ${messageOf(error)}`,
+      `${url.host} does not resolve: ${firstLineOf(error)}`,
       "fix the host name or its DNS record",
     );
   }
@@ -149,15 +151,9 @@ async function checkAdvertisedAddress(findings: Findings, options: StartOptions,
 
 /** Rejects unless the host name resolves within the timeout. */
 async function resolveHost({ host }: NodeUrl, timeoutMs: number): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`no DNS response within ${formatDurationMs(timeoutMs)}`)), timeoutMs);
+  await withTimeout(systemClock, timeoutMs, resolveAddresses(host), () => {
+    throw new Error(`no DNS response within ${formatDurationMs(timeoutMs)}`);
   });
-  try {
-    await Promise.race([resolveAddresses(host), timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
 }
 
 function nearestExistingDirectory(directory: string): string {
@@ -166,6 +162,6 @@ function nearestExistingDirectory(directory: string): string {
     : nearestExistingDirectory(dirname(directory));
 }
 
-function messageOf(error: unknown): string {
-  return error instanceof Error ? (error.message.split("\n", 1)[0] ?? "") : String(error);
+function firstLineOf(error: unknown): string {
+  return messageOf(error).split("\n", 1)[0] ?? "";
 }

@@ -1,5 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { backoffMs } from "@quorate/primitives";
 import { handleSignals, killOnParentExit } from "./supervision.ts";
 
 /** The processes of a command that was started as the leader of a new group. */
@@ -24,7 +25,7 @@ export class ProcessGroup {
 
   /** Resolves when no process of the group is running. Polls, because only direct children report their exit. */
   async waitForExit(): Promise<void> {
-    for (let ms = 10; this.signal(0) && !this.#hasOnlyZombies(); ms = Math.min(2 * ms, 250)) await sleep(ms);
+    for (let polls = 0; this.signal(0) && !this.#hasOnlyZombies(); polls++) await sleep(backoffMs(10, polls, 250));
   }
 
   /**

@@ -23,7 +23,7 @@ it("loads neither the server nor the client to parse a command line", () => {
   const packages = modules.flatMap((path) => packagesLoadedBy(new URL(path, import.meta.url), seen));
   expect(packages).toContain("commander");
   expect(
-    packages.filter((name) => !/^(node:|commander$|@quorate\/machine$|@quorate\/services\/values$)/.test(name)),
+    packages.filter((name) => !/^(node:|commander$|@quorate\/(machine|primitives|services\/values)$)/.test(name)),
   ).toEqual([]);
 });
 

@@ -2,6 +2,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { HostFacts } from "@quorate/client";
+import { messageOf } from "@quorate/primitives";
 import { descriptorsMax } from "../net/descriptors.ts";
 import { minimumMemoryBytes } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
@@ -73,7 +74,7 @@ async function measureSyncLatency(directory: string): Promise<Pick<HostFacts, "s
       await rm(path, { force: true });
     }
   } catch (error) {
-    return { syncUs: undefined, syncUsMax: undefined, problem: error instanceof Error ? error.message : String(error) };
+    return { syncUs: undefined, syncUsMax: undefined, problem: messageOf(error) };
   }
 }
 

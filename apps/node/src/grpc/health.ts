@@ -7,6 +7,7 @@ import {
 } from "@grpc/grpc-js";
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
 import { quoteForMessage } from "@quorate/services/internal";
+import { MultiMap } from "@quorate/primitives";
 
 /**
  * The enum of health.proto. Its messages are encoded by hand, because the health library would load two more packages
@@ -21,7 +22,7 @@ type WatchStream = ServerWritableStream<Buffer, Buffer>;
 /** Implements `grpc.health.v1`. The empty service name stands for the whole node. */
 export class Health {
   readonly #statuses = new Map<string, ServingStatus>();
-  readonly #watchers = new Map<string, Set<WatchStream>>();
+  #watchers = new MultiMap<string, WatchStream>();
 
   get isServing(): boolean {
     return this.#statuses.get("") === "SERVING";
@@ -31,13 +32,13 @@ export class Health {
   setStatus(service: string, serving: ServingStatus): void {
     if (this.#statuses.get(service) === serving) return;
     this.#statuses.set(service, serving);
-    for (const watcher of this.#watchers.get(service) ?? []) watcher.write(encodeStatus(serving));
+    for (const watcher of this.#watchers.get(service)) watcher.write(encodeStatus(serving));
   }
 
   /** Ends all watch streams, which would otherwise block a graceful shutdown. */
   end(): void {
-    for (const watchers of this.#watchers.values()) for (const watcher of watchers) watcher.end();
-    this.#watchers.clear();
+    for (const [, watchers] of this.#watchers) for (const watcher of watchers) watcher.end();
+    this.#watchers = new MultiMap();
   }
 
   addTo(server: Pick<Server, "addService">): void {
@@ -51,12 +52,8 @@ export class Health {
     const Watch: handleServerStreamingCall<Buffer, Buffer> = (call) => {
       const service = parseServiceName(call.request);
       if (service === undefined) return void call.emit("error", malformed);
-      const watchers = this.#watchers.get(service) ?? new Set();
-      this.#watchers.set(service, watchers.add(call));
-      call.on("cancelled", () => {
-        watchers.delete(call);
-        if (watchers.size === 0) this.#watchers.delete(service);
-      });
+      this.#watchers.add(service, call);
+      call.on("cancelled", () => this.#watchers.delete(service, call));
       call.write(encodeStatus(this.#statuses.get(service) ?? "SERVICE_UNKNOWN"));
     };
     const List: handleUnaryCall<Buffer, Buffer> = (_, respond) => respond(null, this.#encodeAllStatuses());

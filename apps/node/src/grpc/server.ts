@@ -4,6 +4,8 @@ import { operatePath } from "@quorate/protos/calls";
 import { type ReceivedOperation, RpcServer, type Services, anyUser } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
 import { type PeerService, widenServerWindows } from "@quorate/transport-grpc";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { addMethods, guardStream } from "./adapter.ts";
 import { ampleMemoryBytes } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
@@ -140,14 +142,6 @@ function createInjector(server: Server): ReturnType<Server["createConnectionInje
 
 /** Shuts a server down gracefully. The timeout keeps an open stream from blocking the shutdown. */
 function shutDownServer(server: Server, timeoutMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => {
-      server.forceShutdown();
-      resolve();
-    }, timeoutMs);
-    server.tryShutdown(() => {
-      clearTimeout(timer);
-      resolve();
-    });
-  });
+  const closed = new Promise<void>((resolve) => server.tryShutdown(() => resolve()));
+  return withTimeout(systemClock, timeoutMs, closed, () => server.forceShutdown());
 }

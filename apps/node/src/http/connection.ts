@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { waitForCallback } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { HttpError } from "./problem.ts";
 import { splitTarget } from "./target.ts";
 
@@ -116,13 +118,9 @@ export class Connection {
   }
 
   #waitForNextRequest(): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => this.#onNext?.(), headersMsMax);
-      this.#onNext = () => {
-        clearTimeout(timer);
-        this.#onNext = undefined;
-        resolve();
-      };
+    return waitForCallback<void>(systemClock, headersMsMax, (onNext) => {
+      this.#onNext = onNext;
+      return () => (this.#onNext = undefined);
     });
   }
 }

@@ -1,3 +1,5 @@
+import { messageOf } from "@quorate/primitives";
+
 /** Explanations of bind errors. */
 const listenProblems: readonly (readonly [code: string, reason: string])[] = [
   ["EADDRINUSE", "the port is already in use; choose another port, or stop the process that uses it"],
@@ -7,7 +9,7 @@ const listenProblems: readonly (readonly [code: string, reason: string])[] = [
 
 /** Explains why an address cannot be bound, and what to do. */
 export function explainListenError(error: unknown): string {
-  const raw = error instanceof Error ? error.message : String(error);
+  const raw = messageOf(error);
   const [, reason = raw] = listenProblems.find(([code]) => raw.includes(code)) ?? [];
   return reason;
 }

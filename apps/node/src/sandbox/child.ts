@@ -13,6 +13,7 @@ import {
   runTransition,
   versionOf,
 } from "@quorate/machine";
+import { messageOf } from "@quorate/primitives";
 import { fileStampOf } from "./file-stamp.ts";
 import { loadMachines } from "./load.ts";
 import { ModuleRecord } from "./module-record.ts";
@@ -83,7 +84,7 @@ async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): 
       },
     );
   } catch (error) {
-    sendResponse({ kind: "refused", message: error instanceof Error ? error.message : String(error) });
+    sendResponse({ kind: "refused", message: messageOf(error) });
   }
 }
 

@@ -1,19 +1,18 @@
 import { existsSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
-import { ExitCode } from "../base/exit-code.ts";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { rememberSource } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import { describeLoadError } from "./load-error.ts";
 import { installModuleHooks } from "./module-hooks.ts";
 import { ModuleRecord } from "./module-record.ts";
-import { StartRefusal } from "../base/start-refusal.ts";
 
 /** How long a file may take to load, top-level awaits included. */
 export const loadMs = 10_000;
 
-/** Loads every machine that these .ts or .js files export. Throws a {@link StartRefusal} that names the file. */
+/** Loads every machine that these .ts or .js files export. Throws an error that names the file. */
 export async function loadMachines(
   files: readonly string[],
   timeoutMs: number = loadMs,
@@ -26,7 +25,7 @@ export async function loadMachines(
     for (const file of new Set(files)) {
       for (const machine of await importMachines(file, timeoutMs, modules)) {
         if (machines.has(machine.name)) {
-          throw invalidMachinesError(
+          throw new Error(
             `--machines ${file}: state machine names must be unique, but "${machine.name}" is already loaded`,
           );
         }
@@ -43,14 +42,12 @@ export async function loadMachines(
 
 async function importMachines(file: string, timeoutMs: number, modules: ModuleRecord): Promise<readonly AnyMachine[]> {
   modules.dependOn(file);
-  if (!modules.isReplay && !existsSync(file)) throw invalidMachinesError(`--machines ${file}: no such file`);
+  if (!modules.isReplay && !existsSync(file)) throw new Error(`--machines ${file}: no such file`);
   let exported: Record<string, unknown>;
   try {
     exported = await importWithTimeout(file, timeoutMs);
   } catch (error) {
-    throw invalidMachinesError(`--machines ${file}: cannot be loaded: ${describeLoadError(error, modules)}`, {
-      cause: error,
-    });
+    throw new Error(`--machines ${file}: cannot be loaded: ${describeLoadError(error, modules)}`, { cause: error });
   }
   const machines = new Set(Object.values(exported).filter(isMachineDefinition));
   if (machines.size === 0) {
@@ -60,26 +57,15 @@ async function importMachines(file: string, timeoutMs: number, modules: ModuleRe
       chart === undefined
         ? "add export default defineMachine({ … })"
         : `wrap the XState machine "${chart}" with fromXState from @quorate/xstate, and export the result`;
-    throw invalidMachinesError(`--machines ${file}: exports no state machine (it exports ${names}); ${advice}`);
+    throw new Error(`--machines ${file}: exports no state machine (it exports ${names}); ${advice}`);
   }
   return [...machines];
 }
 
-async function importWithTimeout(file: string, timeoutMs: number): Promise<Record<string, unknown>> {
-  const timeout = new AbortController();
-  const timedOut = sleep(timeoutMs, undefined, { signal: timeout.signal }).then(() => {
-    throw new Error(
-      `importing the module timed out after ${formatDurationMs(timeoutMs)}; check for a top-level await that never resolves`,
-    );
+function importWithTimeout(file: string, timeoutMs: number): Promise<Record<string, unknown>> {
+  const imported = import(pathToFileURL(file).href) as Promise<Record<string, unknown>>;
+  return withTimeout(systemClock, timeoutMs, imported, () => {
+    const advice = "check for a top-level await that never resolves";
+    throw new Error(`importing the module timed out after ${formatDurationMs(timeoutMs)}; ${advice}`);
   });
-  timedOut.catch(() => undefined);
-  try {
-    return await Promise.race([import(pathToFileURL(file).href) as Promise<Record<string, unknown>>, timedOut]);
-  } finally {
-    timeout.abort();
-  }
-}
-
-function invalidMachinesError(message: string, options?: ErrorOptions): StartRefusal {
-  return new StartRefusal(ExitCode.error, "INVALID_MACHINES", message, options);
 }

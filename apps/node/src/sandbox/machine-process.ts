@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { waitForCallback } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
@@ -134,17 +136,13 @@ export class MachineProcess {
   }
 
   /** Sends a request to the lifeline thread. Resolves with an empty string if the thread does not respond in time. */
-  #queryLifeline(query: "?" | "!", timeoutMs: number): Promise<string> {
+  async #queryLifeline(query: "?" | "!", timeoutMs: number): Promise<string> {
     const pipe = this.#lifeline;
-    return new Promise((resolve) => {
-      if (pipe === undefined) return resolve("");
-      const timer = setTimeout(() => resolve(""), timeoutMs);
-      pipe.once("data", (text: Buffer) => {
-        clearTimeout(timer);
-        resolve(text.toString().trim());
-      });
-      pipe.write(query);
+    if (pipe === undefined) return "";
+    const response = await waitForCallback<Buffer>(systemClock, timeoutMs, (respond) => {
+      pipe.once("data", respond).write(query);
     });
+    return response?.toString().trim() ?? "";
   }
 
   get #lifeline(): Socket | undefined {

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Step } from "@quorate/services/runner";
+import { BoundedMap } from "@quorate/primitives";
 
 const suspectedMs = 60_000;
 const instancesMax = 3;
@@ -52,12 +53,9 @@ export class Quarantine {
 
   recordKill(machine: string, transition: string, id: string): void {
     const name = `${machine}/${transition}`;
-    const instances = this.#killed.get(name) ?? new Map<string, number>();
+    const instances = this.#killed.get(name) ?? new BoundedMap<string, number>(instancesMax);
     this.#killed.set(name, instances);
-    instances.delete(id);
     instances.set(id, performance.now() + suspectedMs);
-    const [oldest] = instances.keys();
-    if (instances.size > instancesMax && oldest !== undefined) instances.delete(oldest);
   }
 
   /** Blocks a transition that was killed while running alone. */

@@ -1,3 +1,5 @@
+import { sleep } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { FailureLog, RunnerRejection, RunnerResult, Start } from "@quorate/services/internal";
@@ -61,7 +63,7 @@ export class Runner {
 
   /** Loads the files. Rejects with the reason why they cannot be used. */
   static async open(options: RunnerOptions, supervisor?: LoadSupervisor): Promise<Runner> {
-    const first = startMachineProcess(options, noModules, supervisor);
+    const first = new MachineProcess({ ...options, sources: noModules, supervisor });
     return new Runner(options, first, await first.loaded);
   }
 
@@ -69,7 +71,7 @@ export class Runner {
     this.machines = machines;
     this.#failureLog = options.failureLog;
     const { operationMs } = options;
-    const startProcess = (): MachineProcess => startMachineProcess(options, sources);
+    const startProcess = (): MachineProcess => new MachineProcess({ ...options, sources });
     const restartBudget = new RestartBudget();
     this.#isolated = new JobQueue(
       {
@@ -140,7 +142,7 @@ export class Runner {
     if (!isForwarded) return this.#runStepsIsolated(subject, start, steps);
     // Decline the job, so that the forwarding node runs it and reports the failure once.
     for (const [transition] of steps) this.#quarantine.recordKill(machine, transition, id);
-    await new Promise((resolve) => setTimeout(resolve, declinedMs));
+    await sleep(systemClock, declinedMs);
     return [];
   }
 
@@ -220,14 +222,6 @@ export class Runner {
 
 function attemptOf(job: Job, step: Step): TransitionAttempt {
   return { machine: job.machine, step, on: job.kind === "run" ? { state: job.state } : "input" };
-}
-
-function startMachineProcess(
-  { files, timeoutMs, log }: RunnerOptions,
-  sources: Loaded["sources"],
-  supervisor?: LoadSupervisor,
-): MachineProcess {
-  return new MachineProcess({ files, timeoutMs, sources, log, supervisor });
 }
 
 const messageByFailure: Readonly<Record<JobFailure, string>> = {

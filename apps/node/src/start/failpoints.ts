@@ -1,9 +1,8 @@
 import type { Failpoint } from "@quorate/replica";
-import type { Environment } from "./settings/sources.ts";
-import { UsageError } from "./settings/sources.ts";
+import { sleep } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 
-/** What a failpoint does when it is reached. */
-type Action = { readonly kind: "exit" } | { readonly kind: "sleep"; readonly durationMs: number };
+import { UsageError, type Environment } from "./settings/sources.ts";
 
 /**
  * Parses `QUORATE_FAILPOINT=<name>=exit|sleep:<ms>`. Throws UsageError for an unknown name or action, or if
@@ -21,22 +20,21 @@ export function readFailpoint(environment: Environment, known: readonly string[]
       `QUORATE_FAILPOINT: unknown failpoint "${name}"; list the names with \`quorate start --list-failpoints\``,
     );
   }
-  const armed = readAction(action);
-  return (reached) => (reached === name ? perform(armed) : Promise.resolve());
+  const perform = readAction(action);
+  return (reached) => (reached === name ? perform() : Promise.resolve());
 }
 
-function readAction(text: string): Action {
-  if (text === "exit") return { kind: "exit" };
+function readAction(text: string): () => Promise<void> {
+  if (text === "exit") return crash;
   const [, digits] = /^sleep:(\d{1,9})$/.exec(text) ?? [];
   if (digits === undefined) {
     throw new UsageError(`QUORATE_FAILPOINT: the action must be exit or sleep:<milliseconds>, got "${text}"`);
   }
-  return { kind: "sleep", durationMs: Number(digits) };
+  return () => sleep(systemClock, Number(digits));
 }
 
-function perform(action: Action): Promise<void> {
-  // SIGKILL simulates a crash: nothing is flushed, closed or answered.
-  if (action.kind === "exit") process.kill(process.pid, "SIGKILL");
-  const durationMs = action.kind === "sleep" ? action.durationMs : 2 ** 31 - 1;
-  return new Promise((done) => setTimeout(done, durationMs));
+/** Simulates a crash: nothing is flushed, closed or answered. */
+function crash(): Promise<never> {
+  process.kill(process.pid, "SIGKILL");
+  return new Promise(() => {});
 }

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { levelOf, rolesLevel } from "@quorate/membership";
+import { featureLevels, supports } from "@quorate/membership";
 import type { Logger } from "../base/log.ts";
 import type { NodeComponents } from "./compose.ts";
 import { becomeMember } from "./joining/bootstrap.ts";
@@ -58,8 +58,8 @@ async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void
   const { replica, options, services, log } = self;
   const { cluster, store, configuration } = replica.status();
   log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "running as a member of the cluster");
-  if (options.zone !== undefined && configuration !== undefined && levelOf(configuration) < rolesLevel) {
-    log.warn(`the zone of this node takes effect at format level ${rolesLevel}; run \`quorate upgrade\``);
+  if (options.zone !== undefined && configuration !== undefined && !supports(configuration, "roles")) {
+    log.warn(`the zone of this node takes effect at format level ${featureLevels.roles}; run \`quorate upgrade\``);
   }
   if (options.neverPromote === true) {
     log.warn(`${options.name} is already a member; --never-promote takes effect after \`quorate member remove\``);

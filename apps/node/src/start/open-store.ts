@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { systemRandom } from "@quorate/transport-grpc/system";
+import { messageOf } from "@quorate/primitives";
 import { ExitCode } from "../base/exit-code.ts";
 import { persistLeaseAges } from "./lease-age-file.ts";
 import { memberNameResolver } from "../telemetry/slow-log.ts";
@@ -206,8 +207,4 @@ function reasonOf(error: unknown): string {
 /** The first line of the error, without the advice to replace the store manually. */
 function causeOf(error: unknown): string {
   return messageOf(error).split("\n", 1)[0] ?? "";
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,6 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
 const timeoutMs = 45_000;
@@ -53,14 +55,17 @@ export function startWithFlags(
   output.setEncoding("utf8").on("data", (part: string) => void (stdout += part));
   child.stderr?.setEncoding("utf8").on("data", (part: string) => void (stderr += part));
   const exited = once(child, "close").then(([code, signal]) => (code ?? signal) as number | string);
-  const node: NodeProcess = {
+  const waitFor = <Result>(what: string, task: Promise<Result>): Promise<Result> =>
+    withTimeout(systemClock, timeoutMs, task, () => {
+      throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}:\n${stderr}`);
+    });
+  return {
     child,
     stdout: () => stdout,
     stderr: () => stderr,
-    ended: () => withTimeout(exited, "to end", node),
-    ready: () => withTimeout(Promise.race([readReadyLine(output), exited.then(throwExitedEarly)]), "to be ready", node),
+    ended: () => waitFor("the exit", exited),
+    ready: () => waitFor("the ready line", Promise.race([readReadyLine(output), exited.then(throwExitedEarly)])),
   };
-  return node;
 
   async function readReadyLine(output: Readable): Promise<ReadyLine> {
     while (!stdout.includes("\n")) await once(output, "data");
@@ -69,17 +74,5 @@ export function startWithFlags(
 
   function throwExitedEarly(code: number | string): never {
     throw new Error(`the node ended with ${code} before it was ready:\n${stderr}`);
-  }
-}
-
-async function withTimeout<Result>(task: Promise<Result>, what: string, node: NodeProcess): Promise<Result> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${timeoutMs} ms are not enough ${what}:\n${node.stderr()}`)), timeoutMs);
-  });
-  try {
-    return await Promise.race([task, timeout]);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -38,7 +38,7 @@ function setUpRemovedNode(close: () => Promise<void>): void {
     transport: { close },
     grpc: { drain: () => {}, stop: () => Promise.resolve() },
     http: { stop: () => Promise.resolve() },
-    limiter: { gone: () => Promise.resolve() },
+    limiter: { waitUntilClosed: () => Promise.resolve() },
     clock,
   } as unknown as ShutdownOptions);
   stopOnSignals(exits, clock, log);

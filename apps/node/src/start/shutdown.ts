@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock, Replica } from "@quorate/replica";
+import { withTimeout } from "@quorate/primitives";
 import type { HttpServer } from "../http/server.ts";
 import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import type { GrpcServer } from "../grpc/server.ts";
@@ -33,28 +33,17 @@ export interface Stoppable {
  * Stops without losing responses: reports NOT_SERVING, rejects new requests, finishes pending ones, then closes the
  * peer connections, the store and the servers. Operations that exceed the drain timeout fail with their outcome.
  */
-export async function stopGracefully({
-  host,
-  health,
-  replica,
-  inFlight,
-  watchers,
-  stop,
-  transport,
-  grpc,
-  http,
-  limiter,
-  clock,
-}: Stoppable): Promise<void> {
+export async function stopGracefully(parts: Stoppable): Promise<void> {
+  const { host, health, replica, inFlight, watchers, stop, transport, grpc, http, limiter, clock } = parts;
   const drainedBy = clock.now() + drainMs;
   health.stop();
-  if (host.begun !== undefined) await waitWithTimeout(host.begun, drainMs);
+  if (host.begun !== undefined) await withTimeout(clock, drainMs, host.begun);
   grpc.drain();
   watchers.drain();
   stop();
   if (replica !== undefined) {
     const drained = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
-    await waitWithTimeout(drained, Math.max(0, drainedBy - clock.now()));
+    await withTimeout(clock, drainedBy - clock.now(), drained);
   }
   await transport.close();
   await replica?.close();
@@ -74,11 +63,4 @@ export async function stopImmediately(parts: Stoppable): Promise<void> {
   const closed = replica?.close();
   await Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]);
   await limiter.waitUntilClosed(0);
-}
-
-async function waitWithTimeout(task: Promise<unknown>, timeoutMs: number): Promise<void> {
-  const timeout = new AbortController();
-  const timedOut = sleep(timeoutMs, undefined, { signal: timeout.signal }).catch(() => undefined);
-  await Promise.race([task, timedOut]);
-  timeout.abort();
 }

@@ -1,4 +1,5 @@
 import type { SlowStep } from "@quorate/replica";
+import { BoundedMap } from "@quorate/primitives";
 
 /** The most steps that are kept per key. */
 const stepsMax = 16;
@@ -8,12 +9,11 @@ export type EndedStep = SlowStep & { readonly endedAtMs: number };
 
 /** The latest steps of recently active keys. */
 export class RecentSteps {
-  readonly #keysMax: number;
   readonly #now: () => number;
-  readonly #steps = new Map<string, EndedStep[]>();
+  readonly #steps: BoundedMap<string, EndedStep[]>;
 
   constructor(keysMax: number, now: () => number) {
-    this.#keysMax = keysMax;
+    this.#steps = new BoundedMap(keysMax);
     this.#now = now;
   }
 
@@ -21,11 +21,7 @@ export class RecentSteps {
   add(step: SlowStep): void {
     const steps = this.#steps.get(step.key) ?? [];
     if (steps.push({ ...step, endedAtMs: this.#now() }) > stepsMax) steps.shift();
-    // Reinsert the key, so that the least recently used one is evicted.
-    this.#steps.delete(step.key);
     this.#steps.set(step.key, steps);
-    if (this.#steps.size > this.#keysMax)
-      for (const oldest of this.#steps.keys()) return void this.#steps.delete(oldest);
   }
 
   forKey(key: string): readonly EndedStep[] {

@@ -1,5 +1,4 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { setTimeout as sleep } from "node:timers/promises";
 import {
   ROOT_CONTEXT,
   type Context,
@@ -23,6 +22,8 @@ import {
   TracerProvider,
 } from "@opentelemetry/sdk-trace";
 import type { Delays, SlowOperation } from "@quorate/replica";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import { type EndedStep, RecentSteps, isStepOfOperation } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
@@ -108,7 +109,7 @@ export class Traces implements Tracing {
   }
 
   async close(): Promise<void> {
-    await Promise.race([this.#provider.shutdown().catch(() => undefined), sleep(closeMs, undefined, { ref: false })]);
+    await withTimeout(systemClock, closeMs, this.#provider.shutdown()).catch(() => undefined);
   }
 
   /** Called in the async context of the operation's request, after its steps. */

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
 import { Command, InvalidArgumentError } from "commander";
+import { messageOf } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
@@ -61,7 +62,7 @@ export function certCommand(shell: Shell): Command {
       const written = await writeCertificates({ folder: out, nodes, clients, days });
       writeReport(shell.stdout, writeOut, written, describeResult(written.authority, written.certificates, nodes[0]));
     } catch (error) {
-      shell.stderr.write(`quorate cert: ${error instanceof Error ? error.message : String(error)}\n`);
+      shell.stderr.write(`quorate cert: ${messageOf(error)}\n`);
       shell.exitCode = ExitCode.error;
     }
   });

@@ -76,9 +76,6 @@ async function examineCluster(
   }
 }
 
-/** Standbys and autopilot exist from this format level on. */
-const rolesLevel = 4;
-
 /** Queries the members and then, if the cluster has a quorum, its standbys and autopilot. */
 async function collectClusterReport(
   client: Client,
@@ -93,7 +90,8 @@ async function collectClusterReport(
     return answer;
   };
   const found = await surveyCluster(endpoints, examineOnce);
-  if (!found.answers.some(({ answer }) => answer.isServing && answer.status.level >= rolesLevel)) return found;
+  const { supports } = await import("@quorate/membership");
+  if (!found.answers.some(({ answer }) => answer.isServing && supports(answer.status, "roles"))) return found;
   try {
     const [{ standbys = [] }, autopilot] = await Promise.all([
       client.members(options),

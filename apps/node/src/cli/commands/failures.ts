@@ -1,5 +1,6 @@
 import type { Failure, ListFailuresOptions } from "@quorate/client";
 import { type Command, Option } from "commander";
+import { mapConcurrently } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseCountArgument } from "../arguments.ts";
@@ -68,19 +69,8 @@ function listCommand(shell: Shell): Command {
     });
 }
 
-function failureToRow({
-  failureId,
-  kind,
-  name,
-  to,
-  transition,
-  type,
-  failedAt,
-  count,
-  reason,
-  code,
-  message,
-}: Failure): string[] {
+function failureToRow(failure: Failure): string[] {
+  const { failureId, kind, name, to, transition, type, failedAt, count, reason, code, message } = failure;
   const subject = to === undefined ? name : `to ${to.machine} ${to.id}`;
   const work = `${kind} ${subject}: ${transition ?? type}`;
   const cause = code === undefined ? reason : `${reason} (${code})`;
@@ -139,27 +129,23 @@ async function resolveFailures(
   groups: readonly (readonly string[])[],
 ): Promise<Tally> {
   const tally: Tally = { done: 0, missing: [], errors: [] };
-  const queue = groups.values();
-  const runWorker = async (): Promise<void> => {
-    for (const group of queue) {
-      let full: { readonly reason: string; readonly message: string } | undefined;
-      for (const failureId of group) {
-        if (tally.fatal !== undefined) return;
-        try {
-          // Once a message is rejected as OVERLOADED, skip the later ones so that they do not overtake it.
-          if (full !== undefined) tally.errors.push({ failureId, ...full });
-          else if (await client.failures[action](failureId)) tally.done++;
-          else tally.missing.push(failureId);
-        } catch (error) {
-          if (!isQuorateError(error) || !skippable.has(error.reason)) return void (tally.fatal ??= error as Error);
-          const cause = { reason: error.reason, message: error.message };
-          tally.errors.push({ failureId, ...cause });
-          if (error.reason === "OVERLOADED") full = cause;
-        }
+  await mapConcurrently(groups, concurrency, async (group) => {
+    let full: { readonly reason: string; readonly message: string } | undefined;
+    for (const failureId of group) {
+      if (tally.fatal !== undefined) return;
+      try {
+        // Once a message is rejected as OVERLOADED, skip the later ones so that they do not overtake it.
+        if (full !== undefined) tally.errors.push({ failureId, ...full });
+        else if (await client.failures[action](failureId)) tally.done++;
+        else tally.missing.push(failureId);
+      } catch (error) {
+        if (!isQuorateError(error) || !skippable.has(error.reason)) return void (tally.fatal ??= error as Error);
+        const cause = { reason: error.reason, message: error.message };
+        tally.errors.push({ failureId, ...cause });
+        if (error.reason === "OVERLOADED") full = cause;
       }
     }
-  };
-  await Promise.all(Array.from({ length: concurrency }, runWorker));
+  });
   return tally;
 }
 

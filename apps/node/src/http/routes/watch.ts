@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
+import { withTimeout } from "@quorate/primitives";
 import { encodeValueForJson } from "../../base/json-value.ts";
 import {
   type ErrorReason,
@@ -164,18 +165,7 @@ function sendError(node: RequestContext, reply: FastifyReply, error: unknown): F
 }
 
 /** Resolves with whether the batch arrives within the limit. Rejects if the batch rejects first. */
-async function arrivesWithin(
-  { clock }: RequestContext,
-  batch: Promise<EventBatch>,
-  timeoutMs: number,
-): Promise<boolean> {
-  let cancel = (): void => {};
-  const timeout = new Promise<false>((resolve) => {
-    cancel = clock.after(timeoutMs, () => resolve(false));
-  });
-  try {
-    return await Promise.race([batch.then(() => true), timeout]);
-  } finally {
-    cancel();
-  }
+function arrivesWithin({ clock }: RequestContext, batch: Promise<EventBatch>, timeoutMs: number): Promise<boolean> {
+  const arrived = batch.then(() => true);
+  return withTimeout(clock, timeoutMs, arrived, () => false);
 }

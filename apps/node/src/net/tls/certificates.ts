@@ -11,6 +11,7 @@ import {
   untimely,
 } from "@quorate/client/tls";
 import type { Clock } from "@quorate/replica";
+import { messageOf } from "@quorate/primitives";
 import type { Logger } from "../../base/log.ts";
 import { type AuthorityInFile, authoritiesInUse } from "./chain.ts";
 import type { Identities, Identity } from "./identities.ts";
@@ -78,7 +79,7 @@ export class Certificates {
       found = this.#readIdentities();
     } catch (error) {
       // The files may be half written, so retry at the next poll, and log each distinct error once.
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       if (why !== this.#lastReloadError)
         this.#log.warn(`cannot reload the certificates; keeping the previous ones: ${why}`);
       this.#lastReloadError = why;

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@quorate/primitives";
 import type { Logger } from "../../base/log.ts";
 
 /** The minimum interval between identical log lines. */
@@ -8,7 +9,7 @@ const entriesMax = 1_000;
 /** Logs rejected connections, at most once a minute for each host and cause. */
 export class RejectionLog {
   readonly #log: Logger;
-  readonly #loggedAt = new Map<string, number>();
+  readonly #loggedAt = new BoundedMap<string, number>(entriesMax);
 
   constructor(log: Logger) {
     this.#log = log;
@@ -19,7 +20,6 @@ export class RejectionLog {
     const host = from?.replace(/:\d+$/, "");
     const key = `${host} ${why}`;
     if (now - (this.#loggedAt.get(key) ?? Number.NEGATIVE_INFINITY) < repeatIntervalMs) return;
-    if (this.#loggedAt.size >= entriesMax) this.#loggedAt.clear();
     this.#loggedAt.set(key, now);
     this.#log.warn({ from }, `rejected a connection: ${why}`);
   }

@@ -1,11 +1,9 @@
-import { rolesLevel } from "@quorate/membership";
+import { featureLevels } from "@quorate/membership";
 import { ExitCode } from "../../base/exit-code.ts";
-import type { Logger } from "../../base/log.ts";
-import { type NodeIdentity, listingStatusOf, storeMismatchError } from "./identity.ts";
-import { PeerRequestError, type PeerClient, connectToPeer } from "./peer-client.ts";
-import type { StartOptions } from "../settings/options.ts";
+import { listingStatusOf, storeMismatchError } from "./identity.ts";
+import { PeerRequestError, type PeerClient, connectToPeer, progressLogger } from "./peer-client.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
-import { backoff } from "./backoff.ts";
+import { retryWithBackoff } from "./backoff.ts";
 import { type Bootstrap, selfOf } from "./context.ts";
 
 const retryMaxMs = 2_000;
@@ -20,21 +18,17 @@ const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUS
 export async function joinCluster(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
   const { options, signal, encrypt, log } = bootstrap;
   const peers = urls.map((url) => connectToPeer(url, signal, encrypt, options.token));
-  const pause = backoff(retryMaxMs, signal);
-  let lastLogged: string | undefined;
+  const logProblem = (problem: string): void => log.info(`cannot join the cluster yet, retrying: ${problem}`);
   try {
-    await rejectSelfJoin(peers, urls, selfOf(bootstrap), options);
-    for (;;) {
+    await rejectSelfJoin(peers, urls, bootstrap);
+    await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
       for (const peer of peers) {
-        const result = await tryJoin(peer, selfOf(bootstrap), options, log);
-        if (result === "admitted") return;
-        signal.throwIfAborted();
-        // Log each distinct error once, not on every attempt.
-        if (result !== lastLogged) log.info(`cannot join the cluster yet, retrying: ${result}`);
-        lastLogged = result;
+        const result = await tryJoin(peer, bootstrap);
+        if (result === "admitted") return true;
+        report(result);
       }
-      await pause();
-    }
+      return false;
+    });
   } finally {
     for (const peer of peers) peer.close();
   }
@@ -44,20 +38,22 @@ export async function joinCluster(bootstrap: Bootstrap, urls: readonly string[])
 async function rejectSelfJoin(
   peers: readonly PeerClient[],
   urls: readonly string[],
-  { name, store }: NodeIdentity,
-  { bootstrapMode }: StartOptions,
+  bootstrap: Bootstrap,
 ): Promise<void> {
+  const { name, store } = selfOf(bootstrap);
   const found = await Promise.allSettled(peers.map((peer) => peer.identify()));
   if (!found.every((each) => each.status === "fulfilled" && each.value.storeId === store)) return;
   const message = [
-    `--${bootstrapMode.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
+    `--${bootstrap.options.bootstrapMode.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
     "Pass the --listen-url of a running member, or create a new cluster with --form.",
   ].join("\n");
   throw new StartRefusal(ExitCode.usage, "INVALID_ARGUMENT", message);
 }
 
 /** Returns "admitted", or the reason why the node has not joined yet. */
-async function tryJoin(peer: PeerClient, self: NodeIdentity, options: StartOptions, log: Logger): Promise<string> {
+async function tryJoin(peer: PeerClient, bootstrap: Bootstrap): Promise<string> {
+  const { options, log } = bootstrap;
+  const self = selfOf(bootstrap);
   try {
     const list = await peer.members();
     const listing = listingStatusOf(list, self);
@@ -66,12 +62,7 @@ async function tryJoin(peer: PeerClient, self: NodeIdentity, options: StartOptio
     const role = options.role === "witness" ? options.role : undefined;
     if (role !== undefined || options.zone !== undefined)
       await requireRolesLevel(peer, role ? "--role witness" : "--zone");
-    await peer.addMember(
-      self.name,
-      self.address,
-      ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, "joining the cluster"),
-      role,
-    );
+    await peer.addMember(self.name, self.address, progressLogger(log, "joining the cluster"), role);
     return "admitted";
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;
@@ -84,12 +75,9 @@ async function tryJoin(peer: PeerClient, self: NodeIdentity, options: StartOptio
 }
 
 async function requireRolesLevel(peer: PeerClient, flag: string): Promise<void> {
-  const { level = rolesLevel } = await peer.identify();
-  if (level >= rolesLevel) return;
-  const requirement = `${flag} requires format level ${rolesLevel}, but the cluster has level ${Math.max(1, level)}`;
-  throw new StartRefusal(
-    ExitCode.error,
-    "MEMBER_OUTDATED",
-    `${requirement}; update all members, then run \`quorate upgrade\``,
-  );
+  const { level = featureLevels.roles } = await peer.identify();
+  if (level >= featureLevels.roles) return;
+  const next = "update all members, then run `quorate upgrade`";
+  const requirement = `${flag} requires format level ${featureLevels.roles}, but the cluster has level ${Math.max(1, level)}`;
+  throw new StartRefusal(ExitCode.error, "MEMBER_OUTDATED", `${requirement}; ${next}`);
 }

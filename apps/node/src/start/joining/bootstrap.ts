@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { levelOf, findMember, rolesLevel } from "@quorate/membership";
+import { levelOf, findMember, type Configuration, featureLevels, supports } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
@@ -30,7 +30,7 @@ export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "op
   const member = configuration === undefined ? undefined : findMember(configuration, store);
   if (member !== undefined && member.node !== options.name) throw foreignDirectoryError(member.node, store, options);
   if (stage.kind === "member" && member !== undefined && configuration !== undefined) {
-    checkMemberFlags(options, member.role === "witness" ? "witness" : "voter", levelOf(configuration));
+    checkMemberFlags(options, member.role === "witness" ? "witness" : "voter", configuration);
   }
   if (stage.kind === "retired" && stage.removed) {
     const message = `${options.name} was removed from its cluster (store ${store}). To join again, start it with an empty --data-dir.`;
@@ -46,16 +46,17 @@ export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "op
 function checkMemberFlags(
   { name, role, zone }: Bootstrap["options"],
   actual: "voter" | "witness",
-  level: number,
+  configuration: Configuration,
 ): void {
   if (role !== undefined && role !== "standby" && role !== actual) {
     const next = "to change its role, start it with an empty --data-dir and run `quorate member replace`";
     throw new UsageError(`${name} is a ${actual} of its cluster, got --role ${role}; ${next}`);
   }
-  if (level < rolesLevel && (zone !== undefined || role === "standby")) {
+  if (!supports(configuration, "roles") && (zone !== undefined || role === "standby")) {
     const flag = zone === undefined ? "--role standby" : "--zone";
     const next = "start without it, update all members, then run `quorate upgrade`";
-    throw new UsageError(`${flag} requires format level ${rolesLevel}, but the cluster has level ${level}; ${next}`);
+    const levels = `format level ${featureLevels.roles}, but the cluster has level ${levelOf(configuration)}`;
+    throw new UsageError(`${flag} requires ${levels}; ${next}`);
   }
 }
 

@@ -1,6 +1,18 @@
-import { type CallOptions, type ClientReadableStream, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { type ChangeProgressReceived, type MemberListResponseReceived, clients } from "@quorate/protos/contract";
+import {
+  type CallOptions,
+  type ClientReadableStream,
+  Metadata,
+  type ServiceError,
+  type ClientUnaryCall,
+} from "@grpc/grpc-js";
+import {
+  type ChangeProgressReceived,
+  type MemberListResponseReceived,
+  clients,
+  type StatusResponseReceived,
+} from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
+import type { Logger } from "../../base/log.ts";
 
 const requestTimeoutMs = 2_000;
 
@@ -16,6 +28,15 @@ export class PeerRequestError extends Error {
   }
 }
 
+type OnProgress = (progress: ChangeProgressReceived) => void;
+
+/** Returns a listener that logs the progress of a membership change with this message. */
+export function progressLogger(log: Logger, message: string): OnProgress {
+  return ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, message);
+}
+
+type UnaryCallback<Response> = (error: ServiceError | null, response?: Response) => void;
+
 /** A client of another node's membership service, used during startup. */
 export interface PeerClient {
   /** Returns that node's member list. Rejects with {@link PeerRequestError}. */
@@ -28,14 +49,9 @@ export interface PeerClient {
     readonly stage?: string;
   }>;
   /** Adds a member and resolves when the change is complete. Rejects with {@link PeerRequestError}. */
-  addMember(
-    name: string,
-    peerUrl: string,
-    onProgress: (progress: ChangeProgressReceived) => void,
-    role?: "witness",
-  ): Promise<void>;
+  addMember(name: string, peerUrl: string, onProgress: OnProgress, role?: "witness"): Promise<void>;
   /** Replaces a member's store with the new store of the same node. Resolves like {@link addMember}. */
-  replace(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
+  replace(name: string, peerUrl: string, onProgress: OnProgress): Promise<void>;
   /** Changes to these members if the current configuration has this epoch. Resolves like {@link addMember}. */
   reconfigure(members: readonly NamedUrl[], expectedEpoch: string): Promise<void>;
   close(): void;
@@ -112,15 +128,20 @@ function createPeerClient(
     if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
     return headers;
   };
-  const followChange = (
-    call: ClientReadableStream<ChangeProgressReceived>,
-    onProgress: (progress: ChangeProgressReceived) => void,
-  ): Promise<void> =>
+  const followChange = (call: ClientReadableStream<ChangeProgressReceived>, onProgress: OnProgress): Promise<void> =>
     new Promise((resolve, reject) => {
       cancelOnAbort(signal, call);
       call.on("data", onProgress);
       call.on("error", (error: ServiceError) => reject(toPeerRequestError(url, error)));
       call.on("end", resolve);
+    });
+  const unary = <Response>(send: (options: CallOptions, done: UnaryCallback<Response>) => ClientUnaryCall) =>
+    new Promise<Response>((resolve, reject) => {
+      const call = send({ deadline: Date.now() + requestTimeoutMs }, (error, response) => {
+        if (error === null && response !== undefined) resolve(response);
+        else reject(toPeerRequestError(url, error));
+      });
+      cancelOnAbort(signal, call);
     });
   const target = targetOf(url);
   // Each client gets its own credentials, because clients that share a connection do not learn why it failed.
@@ -134,23 +155,18 @@ function createPeerClient(
   const client = new clients.Cluster(target, credentials(), options);
   const maintenance = new clients.Maintenance(target, credentials(), options);
   return {
-    members: () =>
-      new Promise((resolve, reject) => {
-        const call = client.memberList({}, metadata(), callOptionsWithTimeout(requestTimeoutMs), (error, response) => {
-          if (error === null && response !== undefined) resolve(response);
-          else reject(toPeerRequestError(url, error));
-        });
-        cancelOnAbort(signal, call);
-      }),
-    identify: () =>
-      new Promise((resolve, reject) => {
-        const call = maintenance.status({}, metadata(), callOptionsWithTimeout(requestTimeoutMs), (error, response) => {
-          if (error !== null || response === undefined) return reject(toPeerRequestError(url, error));
-          const { storeId, header, level, stage } = response;
-          resolve({ storeId, member: header?.member ?? "", level: Number(level), stage });
-        });
-        cancelOnAbort(signal, call);
-      }),
+    members: () => unary((options, done) => client.memberList({}, metadata(), options, done)),
+    identify: async () => {
+      const status = await unary<StatusResponseReceived>((options, done) =>
+        maintenance.status({}, metadata(), options, done),
+      );
+      return {
+        storeId: status.storeId,
+        member: status.header?.member ?? "",
+        level: Number(status.level),
+        stage: status.stage,
+      };
+    },
     addMember: (name, peerUrl, onProgress, role) =>
       followChange(
         role === undefined
@@ -170,10 +186,6 @@ function createPeerClient(
       maintenance.close();
     },
   };
-}
-
-function callOptionsWithTimeout(timeoutMs: number): CallOptions {
-  return { deadline: Date.now() + timeoutMs };
 }
 
 function cancelOnAbort(

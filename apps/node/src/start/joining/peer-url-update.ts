@@ -4,8 +4,8 @@ import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
 import { PeerRequestError, type PeerClient, fetchMembers, connectToPeer } from "./peer-client.ts";
 import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
-import { backoff } from "./backoff.ts";
-import type { Bootstrap } from "./context.ts";
+import { retryWithBackoff } from "./backoff.ts";
+import { type Bootstrap, selfOf } from "./context.ts";
 
 const retryMaxMs = 5_000;
 /** The timeout of the change in a single-member cluster, which waits for no peer. */
@@ -24,22 +24,16 @@ export async function updatePeerUrlIfChanged(bootstrap: Bootstrap): Promise<void
     `the peer URL of ${options.name} has changed; updating the cluster membership`,
   );
   const peers = new Map<string, PeerClient>();
-  const pause = backoff(retryMaxMs, signal);
-  let lastLogged: string | undefined;
+  const logProblem = (problem: string): void =>
+    log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${problem}`);
   try {
-    for (;;) {
+    await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
       const problem = await tryUpdateViaAnyPeer(bootstrap, peers);
-      signal.throwIfAborted();
-      if (problem === undefined) {
-        log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
-        return;
-      }
-      // Log each distinct error once, not on every attempt.
-      if (problem !== lastLogged)
-        log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${problem}`);
-      lastLogged = problem;
-      await pause();
-    }
+      if (problem !== undefined) report(problem);
+      return problem === undefined;
+    });
+    signal.throwIfAborted();
+    log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
   } finally {
     for (const peer of peers.values()) peer.close();
   }
@@ -83,22 +77,18 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap, peers: Map<string, Peer
   return problems.join("; ");
 }
 
-async function tryUpdateViaPeer(
-  peer: PeerClient,
-  { replica, options, address }: Bootstrap,
-): Promise<string | undefined> {
-  const { store, cluster } = replica.status();
-  const self = { name: options.name, store, address };
+async function tryUpdateViaPeer(peer: PeerClient, bootstrap: Bootstrap): Promise<string | undefined> {
+  const { store, cluster } = bootstrap.replica.status();
   try {
     const list = await peer.members();
     const { header } = list;
     if (header === null || header.clusterId !== cluster)
       return `the peer belongs to another cluster, ${header?.clusterId}`;
-    if (listingStatusOf(list, self).kind !== "listed")
+    if (listingStatusOf(list, selfOf(bootstrap)).kind !== "listed")
       return "the peer's member list does not contain this node's store";
     const members = list.members.map(({ name, peerUrl, storeId }) => ({
       name,
-      peerUrl: storeId === store ? address : peerUrl,
+      peerUrl: storeId === store ? bootstrap.address : peerUrl,
     }));
     await peer.reconfigure(members, header.epoch);
     return undefined;
@@ -116,12 +106,9 @@ async function updateAsSoleVoter(
   const { store } = replica.status();
   const target = members.map((member) => (member.store === store ? { ...member, address } : member));
   const request = { target, replace: [], expectedEpoch: epoch, dryRun: false };
+  const deadline = performance.now() + Math.max(soleVoterTimeoutMs, options.requestTimeoutMs);
   try {
-    await replica.reconfigure(
-      request,
-      () => undefined,
-      performance.now() + Math.max(soleVoterTimeoutMs, options.requestTimeoutMs),
-    );
+    await replica.reconfigure(request, () => undefined, deadline);
     return undefined;
   } catch (error) {
     if (error instanceof OperationError) return error.message;

@@ -1,13 +1,12 @@
 import { ExitCode } from "../../base/exit-code.ts";
 import { readMemberToken } from "../security/member-token.ts";
-import type { Logger } from "../../base/log.ts";
-import { type NodeIdentity, listingStatusOf, storeMismatchError } from "./identity.ts";
-import { PeerRequestError, type PeerClient, connectToPeer } from "./peer-client.ts";
+import { listingStatusOf, storeMismatchError } from "./identity.ts";
+import { PeerRequestError, type PeerClient, connectToPeer, progressLogger } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../metadata-files.ts";
 import { recordSuccessor } from "../recovery/recovery.ts";
-import { backoff } from "./backoff.ts";
+import { retryWithBackoff } from "./backoff.ts";
 import { type Bootstrap, selfOf } from "./context.ts";
 
 const retryMaxMs = 5_000;
@@ -23,14 +22,13 @@ export async function replaceDamagedStore(bootstrap: Bootstrap, lost: Membership
   // A member that was down when authentication was enabled has no token of its own.
   const token = (await readMemberToken(options.dataDirectory)) ?? options.token;
   const peers = lost.others.map((address) => connectToPeer(address, signal, encrypt, token));
-  const pause = backoff(retryMaxMs, signal);
-  let lastLogged: string | undefined;
+  const logProblem = (problem: string): void => log.warn(`cannot replace the damaged store yet, retrying: ${problem}`);
   try {
-    for (;;) {
+    await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
       const results: ReplaceResult[] = [];
       for (const peer of peers) {
-        const result = await tryReplace(peer, lost, selfOf(bootstrap), options, log);
-        if (result === "replaced") return;
+        const result = await tryReplace(peer, lost, bootstrap);
+        if (result === "replaced") return true;
         signal.throwIfAborted();
         results.push(result);
       }
@@ -38,24 +36,17 @@ export async function replaceDamagedStore(bootstrap: Bootstrap, lost: Membership
       if (results.filter((result) => result === "unknown").length > results.length / 2)
         throw removedMemberError(lost, options);
       const obstacles = results.flatMap((result) => (typeof result === "object" ? [result.obstacle] : []));
-      const why = [...new Set(obstacles)].join("; ");
-      // Log each distinct error once, not on every attempt.
-      if (why !== lastLogged) log.warn(`cannot replace the damaged store yet, retrying: ${why}`);
-      lastLogged = why;
-      await pause();
-    }
+      report([...new Set(obstacles)].join("; "));
+      return false;
+    });
   } finally {
     for (const peer of peers) peer.close();
   }
 }
 
-async function tryReplace(
-  peer: PeerClient,
-  lost: Membership,
-  self: NodeIdentity,
-  options: StartOptions,
-  log: Logger,
-): Promise<ReplaceResult> {
+async function tryReplace(peer: PeerClient, lost: Membership, bootstrap: Bootstrap): Promise<ReplaceResult> {
+  const { options, log } = bootstrap;
+  const self = selfOf(bootstrap);
   try {
     const list = await peer.members();
     if (list.header?.clusterId !== lost.cluster) {
@@ -66,9 +57,7 @@ async function tryReplace(
     if (listing.kind === "listed") return { obstacle: "the membership change is being committed" };
     if (!lost.stores.includes(listing.member.storeId)) throw storeMismatchError(list, listing.member, self, options);
     await recordSuccessor(options.dataDirectory, self.store);
-    await peer.replace(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
-      log.info({ phase, keysDone, keysTotal }, "replacing the damaged store"),
-    );
+    await peer.replace(self.name, self.address, progressLogger(log, "replacing the damaged store"));
     return "replaced";
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;

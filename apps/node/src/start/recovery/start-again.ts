@@ -1,4 +1,6 @@
 import type { AcceptorStore } from "@quorate/replica";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../../base/exit-code.ts";
 import { killMachineProcesses } from "../../sandbox/machine-process.ts";
 import type { ProcessLogger } from "../../base/log.ts";
@@ -13,8 +15,8 @@ const closeMs = 5_000;
  */
 export async function restartProcess(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
   // The new process would inherit open files and child processes.
-  await waitWithTimeout(store.close());
-  await waitWithTimeout(killMachineProcesses());
+  await withTimeout(systemClock, closeMs, store.close()).catch(() => undefined);
+  await withTimeout(systemClock, closeMs, killMachineProcesses()).catch(() => undefined);
   if (process.platform !== "win32" && process.execve !== undefined) {
     log.warn("the node is restarting itself, with the same arguments, to recover from a storage failure");
     try {
@@ -25,9 +27,4 @@ export async function restartProcess(store: Pick<AcceptorStore, "close">, log: P
   }
   log.fatal("exiting; restart this node to continue its recovery");
   process.exit(ExitCode.error);
-}
-
-async function waitWithTimeout(end: Promise<void>): Promise<void> {
-  const timeout = new Promise((resolve) => setTimeout(resolve, closeMs));
-  await Promise.race([end.catch(() => undefined), timeout]);
 }

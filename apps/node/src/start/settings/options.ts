@@ -2,6 +2,7 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { NodeId, Target } from "@quorate/membership";
 import * as v from "valibot";
+import { messageOf } from "@quorate/primitives";
 import { type BackupFiles, stdioFileName } from "../../backup/files.ts";
 import { type LogFormat, type LogLevel, logFormats, logLevels } from "../../base/log.ts";
 import {
@@ -271,7 +272,7 @@ function parsedWith<Value>(parse: (text: string) => Value): v.GenericSchema<unkn
       try {
         return parse(dataset.value);
       } catch (error) {
-        addIssue({ message: error instanceof Error ? error.message : String(error) });
+        addIssue({ message: messageOf(error) });
         return NEVER;
       }
     }),

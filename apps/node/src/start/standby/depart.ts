@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { findMember, membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
+import { withTimeout } from "@quorate/primitives";
 import type { GrpcServer } from "../../grpc/server.ts";
 import type { Host } from "../host.ts";
 import { standbyFile } from "../metadata-files.ts";
@@ -31,7 +31,7 @@ export async function announceDeparture(
   if (role.current === "standby") await unregisterStandby(services, context);
   if (!isLeaving) return;
   // The program's pending calls need this node to be a member.
-  await Promise.race([context.host.begun, sleep(withdrawMs, undefined, { ref: false })]);
+  await withTimeout(clock, withdrawMs, Promise.resolve(context.host.begun));
   const before = services.replica().status();
   if (await autopilot.leave(clock.now() + leaveMs)) return await saveStandbyRegistration(services, context, before);
   const next =
@@ -62,7 +62,7 @@ async function unregisterStandby(
 ): Promise<void> {
   // Voters reject the calls of a standby that is not listed, so its clients must move first.
   health.stop();
-  await Promise.race([host.begun, sleep(withdrawMs, undefined, { ref: false })]);
+  await withTimeout(clock, withdrawMs, Promise.resolve(host.begun));
   grpc.drain();
   watchers.drain();
   relay.drain();

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { levelOf, rolesLevel } from "@quorate/membership";
+import { supports } from "@quorate/membership";
 import { type Retirement, queryRetirement, viewOf } from "@quorate/services/internal";
 import { damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
 import type { Contacts, StandbyNode } from "./serve.ts";
@@ -15,11 +15,12 @@ type RemovedNode = Pick<StandbyNode, "services" | "replica" | "options">;
 
 /** Whether a removed member becomes a standby: it was started as one, or autopilot replaced it. Otherwise it exits. */
 export async function shouldReturnAsStandby(node: RemovedNode): Promise<boolean> {
-  const { configuration } = node.replica.status();
-  if (configuration === undefined || levelOf(configuration) < rolesLevel) return false;
+  if (!supports(node.replica.status().configuration, "roles")) return false;
   const { role, dataDirectory } = node.options;
   // If the standby file exists, the node had decided to return but stopped before it erased its store.
-  return role === "standby" || (await standbyFile.read(dataDirectory)) !== undefined || (await ask(node)).isInvited;
+  return (
+    role === "standby" || (await standbyFile.read(dataDirectory)) !== undefined || (await queryMembers(node)).isInvited
+  );
 }
 
 /**
@@ -30,8 +31,8 @@ export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
   const { replica, options, address, signal, log } = node;
   const { dataDirectory: directory, name } = options;
   log.info(`${name} was removed from the cluster; it becomes a standby once the members have confirmed that`);
-  let retirement = await ask(node);
-  for (let isLogged = false; !retirement.mayErase; retirement = await ask(node)) {
+  let retirement = await queryMembers(node);
+  for (let isLogged = false; !retirement.mayErase; retirement = await queryMembers(node)) {
     if (retirement.isRejected && !isLogged) {
       isLogged = true;
       log.warn(
@@ -58,7 +59,7 @@ export async function eraseRemovedStore(node: StandbyNode): Promise<Contacts> {
   return { cluster, seeds };
 }
 
-function ask(node: RemovedNode): Promise<Retirement> {
+function queryMembers(node: RemovedNode): Promise<Retirement> {
   const { relay, access } = node.services;
   const { cluster = "", configuration, store } = node.replica.status();
   if (configuration === undefined) throw new Error("internal error: a removed store has no configuration");

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceError, Services } from "@quorate/services/internal";
+import { BoundedMap } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Bootstrap } from "../joining/context.ts";
@@ -84,7 +85,7 @@ class RegistrationFailures {
   readonly #node: StandbyNode;
   readonly #isFirst: () => boolean;
   /** The last logged reason, by URL. */
-  readonly #logged = new Map<string, string>();
+  readonly #logged = new BoundedMap<string, string>(256);
   #takenSince: number | undefined;
 
   constructor(node: StandbyNode, isFirst: () => boolean) {
@@ -102,7 +103,6 @@ class RegistrationFailures {
       this.fatalError = new StartRefusal(ExitCode.error, reason, `${options.name} cannot become a standby: ${message}`);
     }
     if (this.#logged.get(url) === reason || this.fatalError !== undefined) return;
-    if (this.#logged.size >= 256) this.#logged.clear();
     this.#logged.set(url, reason);
     const isDenied = reason === "UNAUTHENTICATED" || reason === "PERMISSION_DENIED";
     const hint = isDenied ? "; to register, set QUORATE_TOKEN_FILE to a file with an administrator's token" : "";
