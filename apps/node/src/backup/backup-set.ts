@@ -54,14 +54,9 @@ export async function diffAgainstFullBackup(
 ): Promise<{ readonly since: BackupIdentity; readonly entries: AsyncIterable<readonly Entry[]> }> {
   const { metadata, entries } = await openBackup(readChunks(file), passphrase);
   const next = "pass the latest full backup of this cluster";
-  if (metadata.since !== undefined)
-    throw new BackupError("BACKUPS_APART", `${file} is a differential backup, not a full one`, next);
+  if (metadata.since !== undefined) throw mismatchError(`${file} is a differential backup, not a full one`, next);
   if (metadata.cluster !== cluster) {
-    throw new BackupError(
-      "BACKUPS_APART",
-      `${file} is a backup of cluster ${metadata.cluster}, not of ${cluster}`,
-      next,
-    );
+    throw mismatchError(`${file} is a backup of cluster ${metadata.cluster}, not of ${cluster}`, next);
   }
   return { since: { id: metadata.id, takenAt: metadata.takenAt }, entries: computeDifferential(entries, present) };
 }
@@ -70,26 +65,24 @@ export async function diffAgainstFullBackup(
  * Returns the index of the full backup, then that of the differential backup. Throws if they do not belong together.
  */
 function orderBackups(found: readonly BackupMetadata[], files: readonly string[]): readonly number[] {
-  const fullIndexes = found.flatMap(({ since }, index) => (since === undefined ? [index] : []));
-  const [full = -1] = fullIndexes;
-  const differentialIndexes = found.flatMap(({ since }, index) => (since === undefined ? [] : [index]));
-  const [differential] = differentialIndexes;
-  if (fullIndexes.length === 1 && differentialIndexes.length === 0) return [full];
-  const { since } = found[differential ?? -1] ?? {};
+  const indexes = [...found.keys()];
+  const [full, ...otherFull] = indexes.filter((index) => found[index]?.since === undefined);
+  const [differential, ...otherDifferential] = indexes.filter((index) => found[index]?.since !== undefined);
+  const since = found[differential ?? -1]?.since;
   const from = since && `backup ${since.id} taken at ${since.takenAt}`;
-  if (fullIndexes.length === 0) {
+  if (full === undefined) {
     const what = `${files[differential ?? 0]} is a differential backup and requires ${from}`;
-    throw new BackupError("BACKUPS_APART", what, "pass the full and the differential backup as FULL,DIFFERENTIAL");
+    throw mismatchError(what, "pass the full and the differential backup as FULL,DIFFERENTIAL");
   }
-  if (fullIndexes.length === 1 && differentialIndexes.length === 1 && found[full]?.id === since?.id)
-    return [full, differential ?? -1];
-  const what =
-    differentialIndexes.length === 1 && fullIndexes.length === 1
-      ? `${files[differential ?? 0]} is based on ${from}, but ${files[full]} is a different backup`
-      : "the files must be one full backup and at most one differential backup";
-  throw new BackupError(
-    "BACKUPS_APART",
-    what,
-    "pass one full backup and, optionally, one differential backup based on it",
-  );
+  const next = "pass one full backup and, optionally, one differential backup based on it";
+  if (otherFull.length > 0 || otherDifferential.length > 0) {
+    throw mismatchError("the files must be one full backup and at most one differential backup", next);
+  }
+  if (differential === undefined) return [full];
+  if (found[full]?.id === since?.id) return [full, differential];
+  throw mismatchError(`${files[differential]} is based on ${from}, but ${files[full]} is a different backup`, next);
+}
+
+function mismatchError(what: string, next: string): BackupError {
+  return new BackupError("BACKUPS_APART", what, next);
 }

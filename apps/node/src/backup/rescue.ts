@@ -28,8 +28,10 @@ export interface RescueOptions {
 }
 
 export interface RescueResult {
-  readonly about: BackupMetadata;
+  readonly metadata: BackupMetadata;
   readonly totals: BackupTotals;
+  /** The size of the file, after compression. */
+  readonly fileBytes: number;
   readonly survey: Survey<SurvivingStore>;
   /** Whether the backup contains every acknowledged write. */
   readonly isWhole: boolean;
@@ -68,7 +70,7 @@ async function writeRescuedBackup(
 ): Promise<RescueResult> {
   const { cluster, configuration } = survey;
   const members = membersWithData(survey);
-  const about: BackupMetadata = {
+  const metadata: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: new Date(Math.max(...members.map(({ store }) => store.writtenAt.getTime()))).toISOString(),
     cluster,
@@ -77,13 +79,14 @@ async function writeRescuedBackup(
     writtenBy: options.writtenBy,
     rescued: describePossibleLosses(survey),
   };
-  const writer = await BackupWriter.begin(target, about, options.passphrase, levelOf(configuration));
+  const writer = await BackupWriter.begin(target, metadata, options.passphrase, levelOf(configuration));
   const settling = new BackupResolver();
   for await (const page of mergeStoreRegisters(members.map(({ store }) => store))) {
     await writer.add(page.flatMap(({ key, content }) => settling.settle(key, content) ?? []).map(withoutPeerKeys));
     options.onProgress(writer.count);
   }
-  return { about, totals: await writer.end(), survey, isWhole: about.rescued?.length === 0 };
+  const totals = await writer.end();
+  return { metadata, totals, fileBytes: writer.bytes, survey, isWhole: metadata.rescued?.length === 0 };
 }
 
 /** A witness's store only helps to identify the newest configuration. */

@@ -47,15 +47,12 @@ export async function flushLog(): Promise<void> {
 /** Formats a JSON record for the console: time, level, message, then the remaining fields as `key=value`. */
 export function formatConsoleLine(record: string): string {
   const { level, time, msg, node, err, ...fields } = JSON.parse(record) as Record<string, unknown>;
+  const message = typeof msg === "string" ? msg : "";
   const clock = String(time).slice(11, 23);
   const rest = Object.entries(fields)
     .map(([key, value]) => ` ${key}=${formatField(value)}`)
     .join("");
-  return `${clock} ${levelName(level).padEnd(5)} ${formatField(node)}: ${messageText(msg)}${rest}${formatStack(err)}\n`;
-}
-
-function messageText(message: unknown): string {
-  return typeof message === "string" ? message : "";
+  return `${clock} ${levelName(level).padEnd(5)} ${formatField(node)}: ${message}${rest}${formatStack(err)}\n`;
 }
 
 function levelName(level: unknown): string {

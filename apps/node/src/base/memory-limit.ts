@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
+import { tryReadFile } from "./try.ts";
 
 /** The memory that this process may use: its lowest cgroup limit, or else the machine's memory. */
 export function memoryBytes(): number {
@@ -28,12 +28,4 @@ export function cgroupMemoryLimit(root: string): number {
     }
   }
   return Math.min(...limits.filter((bytes) => bytes > 0), Number.POSITIVE_INFINITY);
-}
-
-function tryReadFile(file: string): string | undefined {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return undefined;
-  }
 }

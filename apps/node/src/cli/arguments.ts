@@ -10,8 +10,6 @@ export interface NamedUrl {
   readonly peerUrl: string;
 }
 
-const WRITE_OUTS: readonly string[] = ["simple", "json", "table"];
-
 /** Parses a duration. Every parser in this file throws commander's InvalidArgumentError, which exits with code 64. */
 export function parseDurationArgument(text: string): number {
   return parseArgument(parseDurationMs, text);
@@ -19,8 +17,8 @@ export function parseDurationArgument(text: string): number {
 
 /** Reads `simple`, `json` or `table`. */
 export function parseWriteOutArgument(text: string): WriteOut {
-  if (!WRITE_OUTS.includes(text)) throw new InvalidArgumentError(`It must be simple, json or table, got "${text}".`);
-  return text as WriteOut;
+  if (text === "simple" || text === "json" || text === "table") return text;
+  throw new InvalidArgumentError(`It must be simple, json or table, got "${text}".`);
 }
 
 /** Reads `ascend` or `descend`, in any case. */
@@ -61,19 +59,17 @@ export function parseMembersArgument(text: string): NamedUrl[] {
 
 /** Parses a positive integer. */
 export function parseCountArgument(text: string): number {
-  const count = /^\d{1,15}$/.test(text) ? Number(text) : 0;
-  if (count < 1) throw new InvalidArgumentError(`It must be a positive integer, got "${text}".`);
-  return count;
+  return parsePositiveInteger(text, "");
 }
 
 /** Parses a configuration epoch, which is a positive integer. */
 export function parseEpochArgument(text: string): number {
-  const epoch = /^\d{1,15}$/.test(text) ? Number(text) : 0;
-  if (epoch < 1)
-    throw new InvalidArgumentError(
-      `It must be a positive integer, got "${text}". \`quorate member list\` shows the current epoch.`,
-    );
-  return epoch;
+  return parsePositiveInteger(text, " `quorate member list` shows the current epoch.");
+}
+
+function parsePositiveInteger(text: string, hint: string): number {
+  if (/^\d{1,15}$/.test(text) && Number(text) >= 1) return Number(text);
+  throw new InvalidArgumentError(`It must be a positive integer, got "${text}".${hint}`);
 }
 
 /** Converts the errors of a shared parser to usage errors. */
@@ -84,4 +80,9 @@ function parseArgument<Value>(parse: (text: string) => Value, text: string): Val
     if (error instanceof UnitError || error instanceof UrlError) throw new InvalidArgumentError(error.message);
     throw error;
   }
+}
+
+/** Collects the values of a repeatable option. */
+export function collectRepeated(text: string, before: readonly string[] | undefined): readonly string[] {
+  return [...(before ?? []), text];
 }

@@ -87,12 +87,11 @@ export function resolveCommonOptions(command: Command, shell: Shell, kind: Comma
   const tls = resolveTlsOptions(command, shell);
   return {
     endpoints: findOptionValue<string[]>(command, "endpoints") ??
-      parseEnvironmentVariable(command, shell, "QUORATE_ENDPOINTS", parseEndpointsArgument) ?? [
+      parseVariable(command, shell, "QUORATE_ENDPOINTS", parseEndpointsArgument) ?? [
         tls === undefined ? DEFAULT_ENDPOINT : DEFAULT_TLS_ENDPOINT,
       ],
     discovery:
-      !hasNoDiscovery(command) &&
-      (parseEnvironmentVariable(command, shell, "QUORATE_DISCOVERY", parseBooleanArgument) ?? true),
+      !hasNoDiscovery(command) && (parseVariable(command, shell, "QUORATE_DISCOVERY", parseBooleanArgument) ?? true),
     timeoutMs: explicitTimeout(command, shell) ?? kind.timeoutMs,
     tls,
     writeOut: findOptionValue<WriteOut>(command, "writeOut"),
@@ -100,16 +99,14 @@ export function resolveCommonOptions(command: Command, shell: Shell, kind: Comma
 }
 
 function explicitTimeout(command: Command, shell: Shell): number | undefined {
-  return (
-    findOptionValue<number>(command, "timeout") ??
-    parseEnvironmentVariable(command, shell, "QUORATE_TIMEOUT", parseDurationArgument)
-  );
+  const flag = findOptionValue<number>(command, "timeout");
+  return flag ?? parseVariable(command, shell, "QUORATE_TIMEOUT", parseDurationArgument);
 }
 
 function resolveTlsOptions(command: Command, shell: Shell): TlsOptions | undefined {
   const tls = readTlsOptions((name) => findOptionValue<string | true>(command, name), shell.env);
   if (findOptionValue(command, "asNode") === undefined) return tls;
-  if (tls?.cert === undefined) failWithUsageError(command, "--as-node requires --cert and --key");
+  if (tls?.cert === undefined) failUsage(command, "--as-node requires --cert and --key");
   return { ...tls, serverName: peerServerName };
 }
 
@@ -137,7 +134,7 @@ export async function runWithClient(
 ): Promise<void> {
   const options = resolveCommonOptions(command, shell, kind);
   if (options.timeoutMs > REQUEST_MS_MAX && Number.isFinite(kind.timeoutMs)) {
-    failWithUsageError(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
+    failUsage(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
   }
   const connectMs = explicitTimeout(command, shell) ?? kind.connectTimeoutMs ?? kind.timeoutMs;
   let client: Client | undefined;
@@ -160,6 +157,11 @@ export async function runWithClient(
   }
 }
 
+/** Makes a read-only command without arguments run `action` with a client. */
+export function setReadAction(command: Command, shell: Shell, action: (session: Session) => Promise<void>): Command {
+  return command.action(() => runWithClient(command, shell, READ, "", action));
+}
+
 /** Creates a client, and reports unusable TLS files as invalid input. */
 async function connectClient(shell: Shell, options: ConnectOptions): Promise<Client> {
   try {
@@ -179,11 +181,11 @@ export function checkPrefix(command: Command, { argv }: Shell, prefix: string | 
   // The form --prefix=VALUE is unambiguous.
   if (prefix === undefined || !isFlag || argv.includes(`--prefix=${prefix}`)) return;
   const why = `--prefix requires a value, as in \`--prefix config/\`, got the flag ${prefix}`;
-  failWithUsageError(command, `${why}; if the keys really start with ${prefix}, write --prefix=${prefix}`);
+  failUsage(command, `${why}; if the keys really start with ${prefix}, write --prefix=${prefix}`);
 }
 
 /** Ends the command with exit code 64 and this message. */
-export function failWithUsageError(command: Command, problem: string): never {
+export function failUsage(command: Command, problem: string): never {
   return command.error(`error: ${problem}`, { code: "quorate.usage" });
 }
 
@@ -209,7 +211,7 @@ function findOptionValue<Value>(command: Command, name: string): Value | undefin
   return undefined;
 }
 
-function parseEnvironmentVariable<Value>(
+function parseVariable<Value>(
   command: Command,
   shell: Shell,
   name: string,
@@ -221,6 +223,6 @@ function parseEnvironmentVariable<Value>(
     return parse(text);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
-    failWithUsageError(command, `the environment variable ${name} is invalid. ${error.message}`);
+    failUsage(command, `the environment variable ${name} is invalid. ${error.message}`);
   }
 }

@@ -36,11 +36,11 @@ export interface Explanation {
 
 /** Input that the CLI rejects before sending anything. The exit code is 3. */
 export class InvalidInput extends Error {
+  override readonly name = "InvalidInput";
   readonly next: string;
 
   constructor(message: string, next: string) {
     super(message);
-    this.name = "InvalidInput";
     this.next = next;
   }
 }

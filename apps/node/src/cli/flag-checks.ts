@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { failWithUsageError } from "./command.ts";
+import { failUsage } from "./command.ts";
 import type { Sink } from "./shell.ts";
 
 /** Flags that select data or set a condition. With two values, ignoring the first would give a wrong result. */
@@ -25,7 +25,7 @@ export function checkFlags(program: Command, start: Command, stderr: Sink): void
     const problem = `${misplaced.long} has no effect before the word "${name}"; server flags go after it: quorate ${name} [flags]`;
     // Only a warning for `start`, because release 0.2.0 accepted such a command line.
     if (command === start) warn(problem);
-    else failWithUsageError(command, problem);
+    else failUsage(command, problem);
   });
   program.hook("preAction", (_, command) => {
     const writeOut: unknown = command.getOptionValue("writeOut") ?? command.optsWithGlobals()["writeOut"] ?? "simple";
@@ -49,11 +49,11 @@ function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (
         warn("--lease is empty and is ignored, so the key does not expire");
       } else if (value === "" && !name.endsWith("prefix")) {
         // An empty prefix is valid and matches every key. Any other empty value is a mistake.
-        failWithUsageError(command, `--${name} must not be empty`);
+        failUsage(command, `--${name} must not be empty`);
       }
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));
       if (isList || overridable.has(name) || values.has(value) || values.add(value).size !== 2) return;
-      if (singleValued.test(name)) failWithUsageError(command, `--${name} must be given only once`);
+      if (singleValued.test(name)) failUsage(command, `--${name} must be given only once`);
       warn(`--${name} is given more than once; the last value is used`);
     });
   }

@@ -43,7 +43,7 @@ export function writeRows(sink: Sink, writeOut: WriteOut | undefined, rows: Rows
 
 /** Draws a table with a frame of ASCII characters, ending in a newline. */
 export function drawTable({ columns, rows: given }: Rows): string {
-  const rows = given.map((row) => row.map(escapeControlCharacters));
+  const rows = given.map((row) => row.map(escapeControls));
   const widths = columns.map((name, index) => Math.max(name.length, ...rows.map((row) => (row[index] ?? "").length)));
   const rule = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
   const line = (cells: readonly string[]): string =>
@@ -52,7 +52,7 @@ export function drawTable({ columns, rows: given }: Rows): string {
 }
 
 /** Escapes control characters as JSON does, so that a cell cannot break its line or control the terminal. */
-export function escapeControlCharacters(text: string): string {
+export function escapeControls(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, (character) => {
     const escaped = JSON.stringify(character).slice(1, -1);
     return escaped === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}` : escaped;

@@ -71,7 +71,7 @@ async function checkCertificates(findings: Findings, options: StartOptions): Pro
       ...securityFindings(options.name, describeTrust(certificates, Date.now()).security),
     ];
   } catch (error) {
-    findings.actionRequired(
+    findings.fail(
       "certificate",
       firstLineOf(error),
       "fix the file, or create new certificates; see `quorate cert --help`",
@@ -86,7 +86,7 @@ function checkBootstrapFlags(findings: Findings, options: StartOptions): void {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {
     if (options.bootstrapMode.kind === "none") findings.note("flags", firstLineOf(error));
-    else findings.actionRequired("flags", firstLineOf(error), "fix the flags");
+    else findings.fail("flags", firstLineOf(error), "fix the flags");
   }
 }
 
@@ -99,7 +99,7 @@ function checkDataDirectory(findings: Findings, { dataDirectory }: StartOptions)
     refuseLeftovers(dataDirectory, names);
     reportOk("is empty");
   } catch (error) {
-    findings.actionRequired("directory", firstLineOf(error), "use an empty or different --data-dir");
+    findings.fail("directory", firstLineOf(error), "use an empty or different --data-dir");
   }
 }
 
@@ -112,7 +112,7 @@ async function checkPort(findings: Findings, flag: string, url: NodeUrl, timeout
     findings.ok("port", `${flag} ${formatUrl(url)} is free`);
   } catch (error) {
     const todo = `${explainListenError(error)}; if this node is already running, use \`quorate doctor --endpoints URL\``;
-    findings.actionRequired("port", `cannot listen on ${flag} ${formatUrl(url)}`, todo);
+    findings.fail("port", `cannot listen on ${flag} ${formatUrl(url)}`, todo);
   } finally {
     listener.close();
   }
@@ -125,13 +125,13 @@ async function checkAdvertisedAddress(findings: Findings, options: StartOptions,
   const url = parseListenUrl(address);
   const advertise = "set an --advertise-url that the other hosts can reach";
   if (isWildcard(url))
-    return findings.actionRequired(
+    return findings.fail(
       "address",
       `the node would advertise the wildcard address ${address}, which other nodes cannot connect to`,
       advertise,
     );
   if (isLoopback(url) && others.some((other) => !isLoopback(other))) {
-    return findings.actionRequired(
+    return findings.fail(
       "address",
       `the node would advertise the loopback URL ${address}, which nodes on other hosts cannot reach`,
       advertise,
@@ -141,7 +141,7 @@ async function checkAdvertisedAddress(findings: Findings, options: StartOptions,
     await resolveHost(url, timeoutMs);
     findings.ok("address", `the node will advertise ${address}`);
   } catch (error) {
-    findings.actionRequired(
+    findings.fail(
       "address",
       `${url.host} does not resolve: ${firstLineOf(error)}`,
       "fix the host name or its DNS record",

@@ -1,7 +1,8 @@
-import { readFileSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs } from "@quorate/primitives";
 import { handleSignals, killOnParentExit } from "./supervision.ts";
+import { tryOrUndefined, tryReadFile } from "../base/try.ts";
 
 /** The processes of a command that was started as the leader of a new group. */
 export class ProcessGroup {
@@ -51,20 +52,10 @@ export class ProcessGroup {
   /** In a container without an init process, orphans are never reaped and stay in their group. */
   #hasOnlyZombies(): boolean {
     const states = tryOrUndefined(() => readdirSync("/proc"))?.flatMap((entry) => {
-      const stat = /^\d+$/.test(entry)
-        ? tryOrUndefined(() => readFileSync(`/proc/${entry}/stat`, "latin1"))
-        : undefined;
+      const stat = /^\d+$/.test(entry) ? tryReadFile(`/proc/${entry}/stat`) : undefined;
       const [state, , group] = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
       return Number(group) === this.#id ? [state] : [];
     });
     return states !== undefined && states.length > 0 && states.every((state) => state === "Z");
-  }
-}
-
-function tryOrUndefined<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
   }
 }

@@ -5,7 +5,7 @@ import { findMisspelledVariable } from "./misspelled-variables.ts";
 import { writeJson } from "./output.ts";
 import { createShell, type Shell, type ProcessContext } from "./shell.ts";
 import { loadCommands } from "./command-table.ts";
-import { defineCommand, failWithUsageError } from "./command.ts";
+import { defineCommand, failUsage } from "./command.ts";
 import { packageVersion } from "../base/version.ts";
 
 const EXIT_CODES = `
@@ -49,7 +49,7 @@ export async function buildProgram(shell: Shell, { argv, env }: ProcessContext, 
   checkFlags(program, start, shell.stderr);
   program.hook("preAction", (_, command) => {
     const problem = findMisspelledVariable(env);
-    if (problem !== undefined) failWithUsageError(command, problem);
+    if (problem !== undefined) failUsage(command, problem);
   });
   return program;
 }

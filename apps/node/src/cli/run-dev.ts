@@ -18,6 +18,7 @@ import { assembleNode, openNode } from "../start/open.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type CommandLine, UsageError, mergeFlagSources } from "../start/settings/sources.ts";
 import { exitAfterStartError, handleUncaughtErrors } from "./run-node.ts";
+import { tryOrUndefined } from "../base/try.ts";
 
 // Re-exported because the bundled CLI has its own copy of this class, and `dev` throws this one.
 export { UsageError };
@@ -44,7 +45,8 @@ function buildDevOptions(files: readonly string[], commandLine: CommandLine): St
   if (missing !== undefined) throw new UsageError(`${missing}: no such file`);
   for (const flag of ["listen-url", "listen-http-url"]) {
     const url = commandLine[flag];
-    if (typeof url === "string" && isExposed(url)) {
+    // `readOptions` reports a malformed URL.
+    if (typeof url === "string" && tryOrUndefined(() => isLoopback(parseListenUrl(url))) === false) {
       throw new UsageError(
         `--${flag} must be a loopback address, got ${url}; use \`quorate start\` to serve other hosts`,
       );
@@ -60,15 +62,6 @@ function buildDevOptions(files: readonly string[], commandLine: CommandLine): St
     "log-format": "console",
   };
   return readOptions(mergeFlagSources(flags, {}));
-}
-
-function isExposed(url: string): boolean {
-  try {
-    return !isLoopback(parseListenUrl(url));
-  } catch {
-    // `readOptions` reports a malformed URL.
-    return false;
-  }
 }
 
 async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLogger): Promise<void> {

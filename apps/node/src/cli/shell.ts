@@ -1,5 +1,5 @@
 import type { Client, ConnectOptions } from "@quorate/client";
-import type { RunOptions } from "./execute.ts";
+import type { execute, runTo } from "./execute.ts";
 import { ExitCode } from "../base/exit-code.ts";
 
 /** A stream the command line writes to. */
@@ -24,19 +24,11 @@ export interface ProcessContext {
    * Runs a program with extra environment variables and input. Resolves with a description of its failure, if it
    * failed.
    */
-  readonly execute: (
-    program: readonly string[],
-    variables: Readonly<Record<string, string>>,
-    input: Uint8Array,
-  ) => Promise<string | undefined>;
+  readonly execute: typeof execute;
   /**
    * Runs a program with extra environment variables until it and its children have exited. Resolves with its exit code.
    */
-  readonly runTo: (
-    program: readonly string[],
-    variables: Readonly<Record<string, string>>,
-    options: RunOptions,
-  ) => Promise<number>;
+  readonly runTo: typeof runTo;
   /** After this call, SIGINT, SIGTERM and SIGHUP abort the returned signal instead of ending the process. */
   readonly interruption: () => AbortSignal;
   /** Sleeps for this many milliseconds. */

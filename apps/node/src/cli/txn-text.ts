@@ -1,6 +1,7 @@
 import type { TxnComparison, TxnOperation, TxnRequest } from "@quorate/client";
 import { parseDurationMs } from "@quorate/services/values";
 import { InvalidInput } from "./failure.ts";
+import { readInput } from "./json-input.ts";
 
 /** The parts of a transaction, in the order in which they are written. An empty line ends each. */
 const parts = ["compare", "then", "else"] as const;
@@ -22,13 +23,7 @@ const forms = {
 export class TxnTextParser {
   readonly #compare: TxnComparison[] = [];
   readonly #operations: { readonly then: TxnOperation[]; readonly else: TxnOperation[] } = { then: [], else: [] };
-  readonly #parseInput: (json: string) => unknown;
   #partIndex = 0;
-
-  /** `parseInput` parses the JSON input of a transition. */
-  constructor(parseInput: (json: string) => unknown) {
-    this.#parseInput = parseInput;
-  }
 
   /** The part that the next line belongs to. Undefined once the transaction is complete. */
   get part(): Part | undefined {
@@ -62,7 +57,7 @@ export class TxnTextParser {
     if (name === "del" && given.length === 1) return { delete: { key: first } };
     if (name === "execute" && (given.length === 3 || given.length === 4)) {
       const execution = { machine: first, id: second, transition: third };
-      return { execute: input === undefined ? execution : { ...execution, input: this.#parseInput(input) } };
+      return { execute: input === undefined ? execution : { ...execution, input: readInput(input) } };
     }
     throw invalidOperation(line);
   }

@@ -1,4 +1,5 @@
 import type { MachineFacts } from "@quorate/services/runner";
+import { describeType } from "../base/text.ts";
 
 type Facts = Pick<MachineFacts, "name" | "initial" | "version">;
 
@@ -26,7 +27,7 @@ export function reloadWarnings(before: readonly Facts[], after: readonly Facts[]
 function describeShapeChanges(before: unknown, after: unknown, path: string): readonly string[] {
   // Null is the usual initial value of an optional field of any type.
   if (before === null || after === null) return [];
-  const [from, to] = [typeOf(before), typeOf(after)];
+  const [from, to] = [describeType(before), describeType(after)];
   if (from !== to) return [`${path} changed from ${from} to ${to}`];
   if (from !== "object") return [];
   const [old, next] = [new Map(Object.entries(before as object)), new Map(Object.entries(after as object))];
@@ -35,8 +36,4 @@ function describeShapeChanges(before: unknown, after: unknown, path: string): re
     if (!next.has(key)) return [`${path}.${key} was removed`];
     return describeShapeChanges(old.get(key), next.get(key), `${path}.${key}`);
   });
-}
-
-function typeOf(value: unknown): string {
-  return Array.isArray(value) ? "array" : typeof value;
 }

@@ -2,7 +2,7 @@ import type { AutopilotStatus, Examined, Member, NodeStatus } from "@quorate/cli
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
 import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
-import { type ClusterCondition, canReconfigure, isVoter, memberAdvice } from "./recovery-advice.ts";
+import { type ClusterCondition, canReconfigure, isVoter, memberAdvice, namesOf } from "./recovery-advice.ts";
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
@@ -35,19 +35,19 @@ const skewMsNoted = 200;
  * will be started on this host, so that the local clock is compared too.
  */
 export function clusterFindings(survey: ClusterReport, localNodeName?: string): readonly Finding[] {
-  const reports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
-  const clusterReports = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
-  const alive = runningStoreIds(survey, clusterReports);
+  const allReports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
+  const reports = allReports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
+  const alive = runningStoreIds(survey, reports);
   const { newest, standbys = [], autopilot } = survey;
-  const full = new Set(clusterReports.filter(isDiskFull).map(({ storeId }) => storeId));
+  const full = new Set(reports.filter(isDiskFull).map(({ storeId }) => storeId));
   const condition = { members: newest.members, alive, full };
   // The clock of a standby does not vote (R24), but it will after a promotion.
   const otherClocks = [
-    ...clusterReports.filter(isStandby),
+    ...reports.filter(isStandby),
     ...(localNodeName === undefined ? [] : [{ member: localNodeName, aheadMs: 0, unsureMs: 0 }]),
   ];
   const all = [
-    ...memberFindings(survey, clusterReports, condition),
+    ...memberFindings(survey, reports, condition),
     ...quorumFindings(newest, alive, full),
     ...zoneFindings(newest.joint ? newest.joining : newest.members),
     ...standbyFindings(standbys, alive),
@@ -56,13 +56,13 @@ export function clusterFindings(survey: ClusterReport, localNodeName?: string): 
       : autopilot instanceof Error
         ? [autopilotUnavailableFinding(autopilot)]
         : autopilotFindings(autopilot)),
-    ...pendingChangeFindings(newest, clusterReports, condition),
+    ...pendingChangeFindings(newest, reports, condition),
     ...clockFindings(
-      clusterReports.filter((report) => !isStandby(report)),
+      reports.filter((report) => !isStandby(report)),
       otherClocks,
     ),
-    ...uniformityFindings(clusterReports),
-    ...reports.flatMap((report) => nodeFindings(report, newest, clusterReports)),
+    ...uniformityFindings(reports),
+    ...allReports.flatMap((report) => nodeFindings(report, newest, reports)),
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
@@ -86,28 +86,25 @@ function autopilotUnavailableFinding({ message }: Error): Finding {
  * The stores that are running: those that responded, those that only their peers can reach, and those of an older
  * release.
  */
-function runningStoreIds(
-  { newest, silent }: Survey<NodeReport>,
-  clusterReports: readonly NodeReport[],
-): ReadonlySet<string> {
+function runningStoreIds({ newest, silent }: Survey<NodeReport>, reports: readonly NodeReport[]): ReadonlySet<string> {
   // A standby has no peer connections, so it cannot vouch for a member.
-  const members = clusterReports.filter((report) => !isStandby(report));
+  const members = reports.filter((report) => !isStandby(report));
   const presumedRunning = allMembers(newest).filter(({ peerUrl }) => {
     const reason = silent.find(({ endpoint }) => endpoint === peerUrl)?.error.reason;
     const isReached = members.length > 0 && members.every(({ unreached }) => !unreached.includes(peerUrl));
     return reason === "UNIMPLEMENTED" || (reason === "UNREACHABLE" && isReached);
   });
-  return new Set([...clusterReports, ...presumedRunning].map(({ storeId }) => storeId));
+  return new Set([...reports, ...presumedRunning].map(({ storeId }) => storeId));
 }
 
 function memberFindings(
   { newest, answers, silent, standbys = [] }: ClusterReport,
-  clusterReports: readonly NodeReport[],
+  reports: readonly NodeReport[],
   condition: ClusterCondition,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
   const members = allMembers(newest);
-  const responded = new Set(clusterReports.map(({ storeId }) => storeId));
+  const responded = new Set(reports.map(({ storeId }) => storeId));
   for (const member of members.filter(({ storeId }) => !responded.has(storeId))) {
     const { name, peerUrl, storeId } = member;
     const error = silent.find(({ endpoint }) => endpoint === peerUrl)?.error;
@@ -121,14 +118,14 @@ function memberFindings(
       const todo = newest.members.includes(member)
         ? memberAdvice(member, other !== undefined || error?.reason === "NOT_READY", condition)
         : "restart it, or wait until the membership change is aborted";
-      findings.actionRequired("members", `${name} did not respond: ${why}`, todo);
+      findings.fail("members", `${name} did not respond: ${why}`, todo);
     } else if (error?.reason === "UNIMPLEMENTED") {
       findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
       // The others still reach it only because their connections are older than its certificate.
       const todo =
         "renew its certificate with a trusted CA before any node restarts, or add its CA to --cacert and to every node";
-      findings.actionRequired("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
+      findings.fail("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
     } else {
       const todo = "run doctor from a host that can reach the member, or add a reachable URL for it to --endpoints";
       findings.note("members", `${name} is reachable from the other members, but not from here: ${why}`, todo);
@@ -136,42 +133,32 @@ function memberFindings(
   }
   for (const { endpoint, error } of silent) {
     if ([...members, ...standbys].some(({ peerUrl }) => peerUrl === endpoint)) continue;
-    findings.actionRequired("endpoints", `${endpoint}: ${error.message}`, "fix --endpoints, or start the node");
+    findings.fail("endpoints", `${endpoint}: ${error.message}`, "fix --endpoints, or start the node");
   }
   return findings.all;
 }
 
 function pendingChangeFindings(
   newest: NodeReport,
-  clusterReports: readonly NodeReport[],
+  reports: readonly NodeReport[],
   condition: ClusterCondition,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
   const { joint, epoch, members, joining } = newest;
   if (joint) {
-    const to = joining.map(({ name }) => name).join(", ");
     const missing = allMembers(newest).filter(({ storeId }) => !condition.alive.has(storeId));
-    const found = `the membership is changing from ${members.map(({ name }) => name).join(", ")} to ${to}`;
+    const found = `the membership is changing from ${namesOf(members)} to ${namesOf(joining)}`;
     const advice = canReconfigure(condition)
       ? "check `quorate reconfig status`, or roll back with `quorate reconfig abort`"
       : "restart the members that are down; without them the change can neither finish nor be aborted";
     if (missing.length === 0) findings.note("change", found, advice);
-    else
-      findings.actionRequired(
-        "change",
-        `${found}, and ${missing.map(({ name }) => name).join(", ")} did not respond`,
-        advice,
-      );
+    else findings.fail("change", `${found}, and ${namesOf(missing)} did not respond`, advice);
   } else findings.ok("change", `no membership change is in progress, epoch ${epoch}`);
-  const levels = clusterReports.map(({ status }) => status);
+  const levels = reports.map(({ status }) => status);
   const upgrading = levels.filter(({ level, storeLevel }) => storeLevel > level && level > 0);
   if (upgrading.length > 0) {
-    const who = upgrading.map(({ member }) => member).join(", ");
-    findings.actionRequired(
-      "formats",
-      `a format upgrade was started on ${who} but not completed`,
-      "run `quorate upgrade` again",
-    );
+    const found = `a format upgrade was started on ${membersIn(upgrading)} but not completed`;
+    findings.fail("formats", found, "run `quorate upgrade` again");
   } else findings.ok("formats", `the cluster uses format level ${newest.status.level}`);
   return findings.all;
 }
@@ -179,10 +166,10 @@ function pendingChangeFindings(
 type Clock = Pick<NodeReport, "member" | "aheadMs" | "unsureMs">;
 
 /** Compares every clock with the median of the members' clocks. */
-function clockFindings(clusterReports: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
+function clockFindings(reports: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
   const findings = new Findings("cluster");
-  const median = clusterReports.toSorted((a, b) => a.aheadMs - b.aheadMs)[Math.floor((clusterReports.length - 1) / 2)];
-  const compared = [...clusterReports, ...others].filter((clock) => clock !== median);
+  const median = reports.toSorted((a, b) => a.aheadMs - b.aheadMs)[Math.floor((reports.length - 1) / 2)];
+  const compared = [...reports, ...others].filter((clock) => clock !== median);
   if (median === undefined || compared.length === 0) return [];
   const todo =
     "synchronize the clocks with NTP, for example with chrony: an alarm fires once a majority of the clocks has passed its time";
@@ -191,7 +178,7 @@ function clockFindings(clusterReports: readonly Clock[], others: readonly Clock[
     const minimumSkewMs = Math.abs(skewMs) - unsureMs - median.unsureMs;
     if (minimumSkewMs < skewMsNoted) continue;
     const found = `the clock of ${member} is ${formatSeconds(skewMs)} ${skewMs > 0 ? "ahead of" : "behind"} that of ${median.member}`;
-    if (minimumSkewMs >= skewMsMax) findings.actionRequired("clocks", found, todo);
+    if (minimumSkewMs >= skewMsMax) findings.fail("clocks", found, todo);
     else findings.note("clocks", found, todo);
   }
   if (findings.all.length === 0) findings.ok("clocks", "the members' clocks are in sync");
@@ -199,67 +186,56 @@ function clockFindings(clusterReports: readonly Clock[], others: readonly Clock[
 }
 
 /** Checks that all members run the same version and the same state machines. */
-function uniformityFindings(clusterReports: readonly NodeReport[]): readonly Finding[] {
+function uniformityFindings(reports: readonly NodeReport[]): readonly Finding[] {
   const findings = new Findings("cluster");
-  const versions = groupMemberNames(clusterReports, ({ status }) => status.version);
+  const versions = Map.groupBy(reports, ({ status }) => status.version);
   if (versions.size > 1) {
-    findings.note(
-      "versions",
-      formatGroups(versions),
-      "complete the rolling upgrade: `quorate upgrade` requires the new release on every member",
-    );
+    const found = [...versions].map(([version, group]) => `${membersIn(group)}: ${version}`).join("; ");
+    const todo = "complete the rolling upgrade: `quorate upgrade` requires the new release on every member";
+    findings.note("versions", found, todo);
   } else findings.ok("versions", `all members run ${[...versions.keys()].join()}`);
-  const machines = new Set(clusterReports.flatMap(({ status }) => status.machines));
+  const machines = new Set(reports.flatMap(({ status }) => status.machines));
   for (const machine of machines) {
     // A witness runs no transitions, and a standby runs none until it is promoted (G2).
-    const without = clusterReports.filter(
-      ({ status }) => status.role !== "witness" && !status.machines.includes(machine),
-    );
+    const without = reports.filter(({ status }) => status.role !== "witness" && !status.machines.includes(machine));
     if (without.length === 0) continue;
-    const found = `state machine ${machine} is not loaded on ${without.map(({ member }) => member).join(", ")}`;
+    const found = `state machine ${machine} is not loaded on ${membersIn(without)}`;
     const todo = "start every node with the same --machines";
     if (without.every(isStandby)) findings.note("machines", `${found}, which autopilot therefore cannot promote`, todo);
-    else findings.actionRequired("machines", found, todo);
+    else findings.fail("machines", found, todo);
   }
   return findings.all;
 }
 
-function nodeFindings(
-  report: NodeReport,
-  newest: NodeReport,
-  clusterReports: readonly NodeReport[],
-): readonly Finding[] {
+function nodeFindings(report: NodeReport, newest: NodeReport, reports: readonly NodeReport[]): readonly Finding[] {
   const { member, clusterId, status, host, stage, isServing, room } = report;
   const findings = new Findings(member);
   if (clusterId !== newest.clusterId) {
     const found = `the node belongs to cluster ${clusterId}, but ${newest.member} belongs to ${newest.clusterId}`;
-    findings.actionRequired("cluster", found, "fix --endpoints: they belong to different clusters");
+    findings.fail("cluster", found, "fix --endpoints: they belong to different clusters");
   }
   if (stage === "retired")
-    findings.actionRequired(
+    findings.fail(
       "member",
       "the node was removed from its cluster",
       "stop the node, and pass a current member in --endpoints",
     );
   else if (!isServing) {
-    findings.actionRequired(
+    findings.fail(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",
       "restart the members that are down, and check the network between the nodes",
     );
   } else findings.ok("quorum", "the node can reach a quorum");
-  if (!isStandby(report)) addConnectivityFindings(findings, report, allMembers(newest), clusterReports);
-  if (
-    status.role !== undefined &&
-    (status.zone !== undefined || !clusterReports.every((each) => isVoter(each.status)))
-  ) {
+  if (!isStandby(report)) addConnectivityFindings(findings, report, allMembers(newest), reports);
+  if (status.role !== undefined && (status.zone !== undefined || !reports.every((each) => isVoter(each.status)))) {
     findings.ok("role", `${status.role}${status.zone === undefined ? "" : ` in zone ${status.zone}`}`);
   }
   const standing = status.standings.find(({ storeId }) => storeId === status.storeId);
   if (standing?.state === "catching up") {
     const todo =
       "do not stop another member until this one has caught up; if it makes no progress, check its disk and network";
-    findings.actionRequired(
+    findings.fail(
       "behind",
       `the node is catching up${standing.missing > 0 ? `, with at least ${standing.missing} keys remaining` : ""}`,
       todo,
@@ -267,7 +243,7 @@ function nodeFindings(
   }
   const { waiting, blockedBy } = status.collection;
   // Until its next garbage collection attempt, the node keeps reporting a member that has since recovered.
-  const down = blockedBy.filter((name) => !clusterReports.some((each) => each.member === name));
+  const down = blockedBy.filter((name) => !reports.some((each) => each.member === name));
   const suspended = newest.members.find(({ role }) => role === "suspended");
   if (blockedBy.length > 0 && suspended !== undefined) {
     findings.note(
@@ -284,7 +260,7 @@ function nodeFindings(
   if (room !== "ample") {
     // Deletes reach only voters.
     const todo = isVoter(status) ? "delete keys or free up disk space" : "free up disk space";
-    findings.actionRequired("space", "the disk is full, so the node rejects new data", todo);
+    findings.fail("space", "the disk is full, so the node rejects new data", todo);
   }
   if (status.insecure)
     findings.note(
@@ -293,7 +269,7 @@ function nodeFindings(
       "enable TLS, or restrict access to the cluster's network",
     );
   const shown = certificateFindings(member, report.certificates, report.wallMs);
-  const security = [...securityFindings(member, report.security), ...mutualTrustFindings(report, clusterReports)];
+  const security = [...securityFindings(member, report.security), ...mutualTrustFindings(report, reports)];
   return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : hostFindings(member, host))];
 }
 
@@ -305,13 +281,13 @@ function addConnectivityFindings(
   findings: Findings,
   { unreached, storeId }: NodeReport,
   members: readonly Member[],
-  clusterReports: readonly NodeReport[],
+  reports: readonly NodeReport[],
 ): void {
-  const alive = members.filter((member) => clusterReports.some((report) => report.storeId === member.storeId));
+  const alive = members.filter((member) => reports.some((report) => report.storeId === member.storeId));
   const missed = alive.filter(({ peerUrl }) => unreached.includes(peerUrl));
   if (missed.length > 0) {
     const whom = missed.map(({ name, peerUrl }) => `${name} at ${peerUrl}`).join(", ");
-    findings.actionRequired(
+    findings.fail(
       "peers",
       `the node cannot reach ${whom}`,
       "check the firewall between the nodes, and the --advertise-url of the unreachable one",
@@ -321,7 +297,7 @@ function addConnectivityFindings(
   const isLocal = ({ peerUrl }: Member): boolean => isLoopback(parseListenUrl(peerUrl));
   if (self === undefined || !isLocal(self) || members.every(isLocal)) return;
   const todo = "restart the node with an --advertise-url that the other hosts can reach";
-  findings.actionRequired(
+  findings.fail(
     "address",
     `the node advertises the loopback URL ${self.peerUrl}, which members on other hosts cannot reach`,
     todo,
@@ -333,20 +309,11 @@ function allMembers({ members, joining }: Examined): readonly Member[] {
   return [...members, ...joining.filter(({ storeId }) => !present.has(storeId))];
 }
 
-function groupMemberNames(
-  clusterReports: readonly NodeReport[],
-  key: (report: NodeReport) => string,
-): ReadonlyMap<string, readonly string[]> {
-  const groups = new Map<string, string[]>();
-  for (const report of clusterReports) groups.set(key(report), [...(groups.get(key(report)) ?? []), report.member]);
-  return groups;
-}
-
-function formatGroups(groups: ReadonlyMap<string, readonly string[]>): string {
-  return [...groups].map(([value, names]) => `${names.join(", ")}: ${value}`).join("; ");
-}
-
 function formatSeconds(ms: number): string {
   const count = Math.abs(ms) / 1_000;
   return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} s`;
+}
+
+function membersIn(reports: readonly { readonly member: string }[]): string {
+  return reports.map(({ member }) => member).join(", ");
 }

@@ -20,7 +20,7 @@ export class Findings {
     this.#about = about;
   }
 
-  actionRequired(check: string, found: string, todo: string): void {
+  fail(check: string, found: string, todo: string): void {
     this.all.push({ urgency: "must", about: this.#about, check, found, todo });
   }
 
@@ -56,14 +56,14 @@ export function hostFindings(about: string, facts: HostFacts): readonly Finding[
   const files = `${filesOpen === 0 ? "" : `${filesOpen} open, `}file descriptor limit: ${filesMax === 0 ? "none" : filesMax}`;
   const raise = "raise `ulimit -n`, or the service's LimitNOFILE, to at least 1024, and restart the node";
   if (filesMax > 0 && filesOpen > usageWarningRatio * filesMax)
-    findings.actionRequired("files", `${files}; new connections will soon be refused`, raise);
+    findings.fail("files", `${files}; new connections will soon be refused`, raise);
   else if (filesMax > 0 && filesMax < recommendedFilesMax)
     findings.note("files", `${files}; each connection needs one`, raise);
   else findings.ok("files", files);
   const memory = `${memoryBytes === 0 ? "" : `${formatBytes(memoryBytes)} used of `}${formatBytes(memoryBytesMax)}`;
   if (memoryBytesMax < memoryBytesNeeded) {
     const needs = `the node needs ${formatBytes(memoryBytesNeeded)}`;
-    findings.actionRequired(
+    findings.fail(
       "memory",
       `${memory}: ${needs}`,
       "raise the memory limit or lower --max-value-bytes, and restart the node",
@@ -88,19 +88,19 @@ export function certificateFindings(
   for (const { name, fromMs, untilMs, unnamed } of certificates) {
     const end = new Date(untilMs).toISOString().slice(0, 10);
     const renew = "renew the certificate; the node reloads it automatically";
-    if (nowMs > untilMs) findings.actionRequired("certificate", `${name} expired on ${end}`, renew);
+    if (nowMs > untilMs) findings.fail("certificate", `${name} expired on ${end}`, renew);
     else if (nowMs < fromMs)
-      findings.actionRequired(
+      findings.fail(
         "certificate",
         `${name} is not valid yet`,
         "check the clocks of this node and of the host that issued the certificate",
       );
     else if (expiresSoon(fromMs, untilMs, nowMs)) {
-      findings.actionRequired("certificate", `${name} expires on ${end}`, renew);
+      findings.fail("certificate", `${name} expires on ${end}`, renew);
     } else if (unnamed === "") findings.ok("certificate", `${name} is valid until ${end}`);
     if (unnamed !== "") {
       const todo = `issue a certificate for ${unnamed} (see \`quorate cert --help\`), or change --advertise-url`;
-      findings.actionRequired("certificate", `${name} is not valid for the node's advertised host ${unnamed}`, todo);
+      findings.fail("certificate", `${name} is not valid for the node's advertised host ${unnamed}`, todo);
     }
   }
   return findings.all;
@@ -112,7 +112,7 @@ function addDiskFindings(
 ): void {
   const free = `${formatBytes(freeBytes)} free in ${directory}`;
   if (syncUs === undefined) {
-    findings.actionRequired(
+    findings.fail(
       "disk",
       `cannot write to ${directory}: ${problem}`,
       "make the directory writable for the node's user, and check its free space",
@@ -121,7 +121,7 @@ function addDiskFindings(
   }
   const sync = `sync latency is ${formatMilliseconds(syncUs)} (median), ${formatMilliseconds(syncUsMax)} (max)`;
   const advice = "reduce other I/O on this disk, or use a faster one: every write waits for a sync";
-  if (syncUs >= criticalSyncUs) findings.actionRequired("disk", sync, advice);
+  if (syncUs >= criticalSyncUs) findings.fail("disk", sync, advice);
   else if (syncUs >= slowSyncUs) findings.note("disk", sync, advice);
   else findings.ok("disk", sync);
   if (freeBytes < lowSpaceBytes)

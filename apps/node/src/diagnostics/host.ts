@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { HostFacts } from "@quorate/client";
@@ -7,6 +7,7 @@ import { descriptorsMax } from "../net/descriptors.ts";
 import { minimumMemoryBytes } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
 import type { HostDiagnostics, HostReport } from "@quorate/services/internal";
+import { tryOrUndefined, tryReadFile } from "../base/try.ts";
 
 /** Makes concurrent callers share one measurement. */
 export function coalesceConcurrentCalls(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
@@ -35,16 +36,13 @@ const probeMsMax = 500;
 /** Measures the disk and reads this process's limits. Takes up to a second, and never rejects. */
 export async function examineHost({ directory, valueBytesMax, hasMachines }: ResourceSettings): Promise<HostFacts> {
   const disk = await measureSyncLatency(directory);
-  const free = await statfs(directory).then(
-    ({ bavail, bsize }) => bavail * bsize,
-    () => 0,
-  );
+  const space = await statfs(directory).catch(() => undefined);
   const filesMax = descriptorsMax();
   return {
     directory,
     ...disk,
-    freeBytes: free,
-    filesOpen: countOpenFiles(),
+    freeBytes: space === undefined ? 0 : space.bavail * space.bsize,
+    filesOpen: tryOrUndefined(() => readdirSync("/proc/self/fd").length) ?? 0,
     filesMax: Number.isFinite(filesMax) ? filesMax : 0,
     memoryBytes: anonymousMemoryBytes(),
     memoryBytesMax: memoryBytes(),
@@ -78,21 +76,9 @@ async function measureSyncLatency(directory: string): Promise<Pick<HostFacts, "s
   }
 }
 
-function countOpenFiles(): number {
-  try {
-    return readdirSync("/proc/self/fd").length;
-  } catch {
-    return 0;
-  }
-}
-
 /** The resident memory without file mappings, which the kernel can reclaim. */
 function anonymousMemoryBytes(): number {
-  try {
-    const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
-    if (kibibytes !== undefined) return Number(kibibytes) * 1_024;
-  } catch {
-    // Only Linux reports anonymous memory separately.
-  }
-  return process.memoryUsage.rss();
+  // Only Linux reports anonymous memory separately.
+  const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(tryReadFile("/proc/self/status") ?? "") ?? [];
+  return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1_024;
 }

@@ -3,6 +3,7 @@ import { majority } from "@quorate/synod";
 import { type Finding, Findings } from "./finding.ts";
 import { type ClusterCondition, canReconfigure, disasterAdvice, isVoter, namesOf } from "./recovery-advice.ts";
 import type { ConfigurationView } from "./survey.ts";
+import { pluralize } from "../base/text.ts";
 
 /** Checks whether the running members form a quorum, and how many more failures the cluster tolerates. */
 export function quorumFindings(
@@ -50,10 +51,10 @@ function addMajorityFindings(
     const todo = canReconfigure(condition)
       ? `restart ${namesOf(down)}, or roll back with \`quorate reconfig abort\``
       : disasterAdvice(condition);
-    findings.actionRequired("quorum", `${summary}, but a quorum is ${needed}: reads and writes fail`, todo);
+    findings.fail("quorum", `${summary}, but a quorum is ${needed}: reads and writes fail`, todo);
   } else if (spare < 0) {
     const found = `${summary}${butFull}, but a quorum is ${needed}: writes fail`;
-    findings.actionRequired("quorum", found, `free up disk space on ${namesOf(full)}`);
+    findings.fail("quorum", found, `free up disk space on ${namesOf(full)}`);
   } else if (needed < count) {
     const tolerated = pluralize(spare, "more failure");
     findings.ok("spare", `${summary}${butFull}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
@@ -75,9 +76,9 @@ function addSoleVoterFindings(findings: Findings, voter: Member, condition: Clus
   if (!alive.has(voter.storeId)) {
     const stale = suspended === undefined ? "" : `, and the data of ${suspended.name} is stale`;
     const found = `the only voter, ${voter.name}, did not respond${stale}: reads and writes fail`;
-    findings.actionRequired("quorum", found, disasterAdvice(condition));
+    findings.fail("quorum", found, disasterAdvice(condition));
   } else if (!canReconfigure(condition)) {
-    findings.actionRequired(
+    findings.fail(
       "quorum",
       `only ${voter.name} responded: membership changes and backups fail, and it will not serve again after a restart`,
       `while ${voter.name} serves, save its keys with \`quorate export FILE\`; ${disasterAdvice(condition)}`,
@@ -89,7 +90,7 @@ function addSoleVoterFindings(findings: Findings, voter: Member, condition: Clus
     const returns = full.has(storeId)
       ? `${name} returns once its disk has free space`
       : `${name} returns automatically; if \`quorate reconfig status\` shows no progress, check its disk and network`;
-    findings.actionRequired(
+    findings.fail(
       "suspended",
       `${name} is suspended: ${voter.name} has the only current copy of the data, so the cluster tolerates 0 more failures`,
       `do not stop ${voter.name}; ${alive.has(storeId) ? returns : `restart ${name} or replace it`}`,
@@ -149,7 +150,7 @@ export function autopilotFindings({ state, reason, explanation, nodes, history }
   if (state === "off") return [];
   if (state === "blocked") {
     const todo = blockedAdvice[reason] ?? startStandby;
-    findings.actionRequired("autopilot", `autopilot is blocked: ${explanation}`, todo);
+    findings.fail("autopilot", `autopilot is blocked: ${explanation}`, todo);
     return findings.all;
   }
   if (state === "paused") {
@@ -169,8 +170,4 @@ export function autopilotFindings({ state, reason, explanation, nodes, history }
     findings.note("autopilot", found, `check \`quorate autopilot status\` and the log of ${latest.coordinator}`);
   }
   return findings.all;
-}
-
-function pluralize(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

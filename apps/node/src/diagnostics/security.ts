@@ -64,11 +64,7 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   });
   if (distrusting.length > 0) {
     const names = distrusting.map((other) => other.member).join(", ");
-    findings.actionRequired(
-      "certificate",
-      `the CA of the node's peer certificate is not trusted by ${names}`,
-      untrustedCaAdvice,
-    );
+    findings.fail("certificate", `the CA of the node's peer certificate is not trusted by ${names}`, untrustedCaAdvice);
   }
   const missing = all
     .filter((other) => other.member !== member)
@@ -77,11 +73,7 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   if (missing !== undefined) {
     const todo =
       "renew the certificate with serverAuth and clientAuth, from a CA that allows both; open connections keep working, but new ones fail";
-    findings.actionRequired(
-      "certificate",
-      `other members reject the node's peer certificate, because ${missing}`,
-      todo,
-    );
+    findings.fail("certificate", `other members reject the node's peer certificate, because ${missing}`, todo);
   }
   return findings.all;
 }

@@ -11,11 +11,11 @@ import { type RunningNode, assembleNode, openNode } from "../start/open.ts";
 import { EmbeddedHost } from "./embedded-host.ts";
 import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
-import { describeType } from "./object.ts";
 import { type OpenOptions, type OpenSettings, readOpenOptions } from "./options.ts";
 import { toOpenError } from "./open-error.ts";
 import { embeddedTransport } from "./transport.ts";
 import { systemClock } from "@quorate/transport-grpc/system";
+import { describeType } from "../base/text.ts";
 
 /** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };

@@ -4,10 +4,11 @@ import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type FlagValue, UsageError } from "../start/settings/sources.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
-import { isOptionsObject, describeType } from "./object.ts";
+import { isOptionsObject } from "./object.ts";
 import { type OpenTls, tlsOptionsToFlags, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
 import type { LogLevel } from "../base/log.ts";
+import { describeType } from "../base/text.ts";
 
 /** The options of {@link open}. Most correspond to a flag of `quorate start`, and all are optional. */
 export interface OpenOptions {
@@ -93,14 +94,7 @@ const flagByOption = {
   logLevel: "log-level",
 } as const satisfies Partial<Record<keyof OpenOptions, FlagName>>;
 
-const optionsWithoutFlag = [
-  "machines",
-  "tls",
-  "token",
-  "timeoutMs",
-  "log",
-  "signal",
-] as const satisfies readonly (keyof OpenOptions)[];
+const optionsWithoutFlag: readonly (keyof OpenOptions)[] = ["machines", "tls", "token", "timeoutMs", "log", "signal"];
 const knownOptions: readonly string[] = [...Object.keys(flagByOption), ...optionsWithoutFlag];
 
 /** Validates the options of `open()`. Throws a {@link UsageError}. */
@@ -113,9 +107,8 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
     }
   }
   const { name, peers, join, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
-  const bootstrap = Object.entries({ peers, join, standby: standby || undefined }).filter(
-    ([, mode]) => mode !== undefined,
-  );
+  const modes = Object.entries({ peers, join, standby: standby || undefined });
+  const bootstrap = modes.filter(([, mode]) => mode !== undefined);
   if (bootstrap.length > 1) throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} cannot be combined`);
   const given = new Map<FlagName, FlagValue>();
   for (const [option, flag] of Object.entries(flagByOption) as [keyof typeof flagByOption, FlagName][]) {
@@ -128,7 +121,7 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
     const own = name === undefined ? undefined : peers[name];
     if (listen === undefined && own !== undefined) given.set("listen-url", { value: own, origin: "peers" });
   }
-  for (const [flag, value, origin] of tlsOptionsToFlags(options.tls)) given.set(flag, { value, origin });
+  for (const [flag, value] of tlsOptionsToFlags(options.tls)) given.set(flag, value);
   if (bootstrap.length === 0 && (options.role === "standby" || options.role === "witness")) {
     throw new UsageError(`role "${options.role}" requires \`join\` with the URL of a running node of the cluster`);
   }
@@ -145,14 +138,8 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
     ...(http === undefined && { listenHttp: undefined }),
   };
   requireBootstrapModeIfEmpty(startOptions);
-  return {
-    startOptions,
-    definitions: validateMachines(options),
-    timeoutMs: checkTimeout(timeoutMs),
-    signal,
-    log,
-    logLevel,
-  };
+  const definitions = validateMachines(options);
+  return { startOptions, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
 }
 
 function formatPeerList(peers: unknown): readonly string[] {

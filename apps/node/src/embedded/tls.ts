@@ -1,6 +1,7 @@
-import { type TlsFlagName, tlsFlags } from "../start/settings/tls-flags.ts";
-import { UsageError } from "../start/settings/sources.ts";
-import { isOptionsObject, describeType } from "./object.ts";
+import { type FlagName, camelCase, tlsFlags } from "../start/settings/flags.ts";
+import { UsageError, type FlagValue } from "../start/settings/sources.ts";
+import { isOptionsObject } from "./object.ts";
+import { describeType } from "../base/text.ts";
 
 /**
  * The TLS options of an embedded node, named after the flags of `quorate start`. Files are reloaded when they change.
@@ -33,9 +34,7 @@ export interface OpenTls {
 }
 
 /** Maps the options to their flags. Throws a {@link UsageError} for an unknown option. */
-export function tlsOptionsToFlags(
-  tls: OpenTls = {},
-): readonly (readonly [flag: TlsFlagName, value: unknown, origin: string])[] {
+export function tlsOptionsToFlags(tls: OpenTls = {}): readonly (readonly [FlagName, FlagValue])[] {
   // A malformed value must not silently disable TLS.
   if (!isOptionsObject(tls))
     throw new UsageError(
@@ -44,19 +43,14 @@ export function tlsOptionsToFlags(
   return Object.entries(tls).flatMap(([option, value]) => {
     const flag = tlsFlags.find(({ name }) => camelCase(name) === option);
     if (flag === undefined) {
-      throw new UsageError(
-        `unknown option tls.${option}; the options are ${tlsFlags.map(({ name }) => camelCase(name)).join(", ")}`,
-      );
+      const known = tlsFlags.map(({ name }) => camelCase(name)).join(", ");
+      throw new UsageError(`unknown option tls.${option}; the options are ${known}`);
     }
-    return value === undefined ? [] : [[flag.name, value, `tls.${option}`] as const];
+    return value === undefined ? [] : [[flag.name, { value, origin: `tls.${option}` }] as const];
   });
 }
 
 /** The name of the option for a TLS flag; undefined for other flags. */
 export function tlsOptionOf(flag: string): string | undefined {
   return tlsFlags.some(({ name }) => name === flag) ? `tls.${camelCase(flag)}` : undefined;
-}
-
-function camelCase(flag: string): string {
-  return flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }

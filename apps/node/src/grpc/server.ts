@@ -9,7 +9,7 @@ import { systemClock } from "@quorate/transport-grpc/system";
 import { addMethods, guardStream } from "./adapter.ts";
 import { ampleMemoryBytes } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
-import type { ConnectionLimiter } from "../net/connection-limiter.ts";
+import { type ConnectionLimiter, remoteAddressOf } from "../net/connection-limiter.ts";
 import { isolateErrors } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
@@ -95,7 +95,7 @@ export function createGrpcServer(
     if (certificates === undefined) return plaintextOnly(node.log, (socket) => injector.injectConnection(socket));
     return terminateTls(certificates, node.log, (socket, isNode) => {
       if (!isNode || peerInjector === undefined) return injector.injectConnection(socket);
-      limiter.markAsPeer(`${socket.remoteAddress}:${socket.remotePort}`);
+      limiter.markAsPeer(remoteAddressOf(socket));
       peerInjector.injectConnection(socket);
     });
   };

@@ -17,6 +17,7 @@ import { readQuery } from "./query.ts";
 import { isProxiable, encodeProxiedRequest } from "./proxied-requests.ts";
 import { type Decoded, type Route, methodsOf, accessRuleOf } from "./route.ts";
 import { decodeKeyFromPath } from "./target.ts";
+import { remoteAddressOf } from "../net/connection-limiter.ts";
 
 /** Registers the routes. Whatever a handler throws reaches the server's error handler. */
 export function addRoutes(server: FastifyInstance, services: Services, routes: readonly Route[]): void {
@@ -76,13 +77,8 @@ async function serve(
   warnOfIgnoredQuery(pipeline, route, request);
   const toRelayed = () => {
     const query = route.query === undefined ? {} : request.query;
-    return encodeProxiedRequest(route, {
-      params: decoded.params,
-      query,
-      headers,
-      body: bodyOf(request),
-      idempotencyKey,
-    });
+    const { params } = decoded;
+    return encodeProxiedRequest(route, { params, query, headers, body: bodyOf(request), idempotencyKey });
   };
   const output = await pipeline.invoke(context, operation, route.input(decoded), {
     name: nameOf(request),
@@ -139,7 +135,7 @@ function credentialsOf({ headers, raw: { socket } }: FastifyRequest): Credential
   return {
     authorization: headers.authorization,
     certified: () => verifiedCommonName(socket as TLSSocket),
-    from: () => `${socket.remoteAddress}:${socket.remotePort}`,
+    from: () => remoteAddressOf(socket),
   };
 }
 

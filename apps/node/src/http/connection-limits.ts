@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
-import type { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { ServiceError, type Services } from "@quorate/services/internal";
+import { type ConnectionLimiter, remoteAddressOf, tooManyConnectionsError } from "../net/connection-limiter.ts";
+import type { Services } from "@quorate/services/internal";
 
 /** Probes and metrics are also served on the spare connections. */
 const alwaysServedPaths: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
@@ -23,14 +23,6 @@ export function limitConnections(server: FastifyInstance, node: Services, limite
     if (spare.size === 0 || !spare.has(remoteAddressOf(raw.socket))) return;
     reply.header("connection", "close");
     if (alwaysServedPaths.has(raw.url ?? "")) return;
-    throw new ServiceError(
-      "OVERLOADED",
-      `${node.name} has too many connections; use another node or open fewer connections`,
-    );
+    throw tooManyConnectionsError(node);
   });
-}
-
-/** Identifies a connection, with or without TLS. */
-export function remoteAddressOf({ remoteAddress, remotePort }: Socket): string {
-  return `${remoteAddress}:${remotePort}`;
 }

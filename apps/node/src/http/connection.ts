@@ -4,6 +4,7 @@ import { waitForCallback } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { HttpError } from "./problem.ts";
 import { splitTarget } from "./target.ts";
+import { tryOrUndefined } from "../base/try.ts";
 
 /** How long the headers of the next request may take to arrive after their first byte. */
 const headersMsMax = 1_000;
@@ -161,11 +162,7 @@ export function isSafeMethod({ method }: Pick<IncomingMessage, "method">): boole
 
 function resourceOf({ url = "" }: IncomingMessage): string {
   const { path } = splitTarget(url);
-  try {
-    return decodeURIComponent(path).replace(/^(\/v1\/machines\/.*)\/execute$/s, "$1");
-  } catch {
-    return path;
-  }
+  return tryOrUndefined(() => decodeURIComponent(path))?.replace(/^(\/v1\/machines\/.*)\/execute$/s, "$1") ?? path;
 }
 
 /** Resolves when the response to a request has been sent. */

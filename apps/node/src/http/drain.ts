@@ -1,7 +1,7 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { inProgressOn } from "./connection.ts";
-import { remoteAddressOf } from "./connection-limits.ts";
+import { remoteAddressOf } from "../net/connection-limiter.ts";
 
 /**
  * Returns a function that starts draining: each connection is closed as soon as it has no request in progress. Node.js

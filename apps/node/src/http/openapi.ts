@@ -4,6 +4,7 @@ import type { GenericSchema } from "valibot";
 import { problemSchema, problemType } from "./problem.ts";
 import type { Body } from "./request-body.ts";
 import { type Route, publicAccess, pathParameters, accessRuleOf } from "./route.ts";
+import { tryOrUndefined } from "../base/try.ts";
 
 const requestHeaders = {
   "If-Match": "Proceed only if the revision is one of these entity tags; `*` requires that the resource exists.",
@@ -74,12 +75,7 @@ function describeOperation(route: Route, path: string): object {
 
 /** Calls the route's own parser, so that the document cannot disagree with it. */
 function acceptsEmpty(body: Body<unknown>): boolean {
-  try {
-    body.read(new Uint8Array());
-    return true;
-  } catch {
-    return false;
-  }
+  return tryOrUndefined(() => body.read(new Uint8Array())) !== undefined;
 }
 
 function successResponsesOf({ statuses, result, hasEtag }: Route): object {

@@ -40,13 +40,8 @@ export function encodeProxiedRequest(route: Route, { body, headers, ...rest }: R
 export function proxiedRequestDecoder(routes: readonly Route[]): (request: Buffer) => ReceivedOperation {
   return (request) => {
     const end = request.indexOf("\n");
-    const {
-      route: id,
-      params: given,
-      query,
-      headers,
-      idempotencyKey,
-    } = parseEnvelope(request.subarray(0, Math.max(0, end)));
+    const head = request.subarray(0, Math.max(0, end));
+    const { route: id, params: given, query, headers, idempotencyKey } = parseEnvelope(head);
     const route = routes.find((each) => each.id === id);
     const unknown = Object.keys(query).find((name) => !Object.hasOwn(route?.query ?? {}, name));
     if (route === undefined || !("operation" in route) || !isProxiable(route) || unknown !== undefined) {

@@ -1,5 +1,6 @@
 import { once, setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
+import { ServiceError } from "@quorate/services/internal";
 import type { Logger } from "../base/log.ts";
 
 /** The connection limits of a node. */
@@ -43,7 +44,7 @@ export class ConnectionLimiter {
     if (this.#open.size >= clients + spare) return "none";
     this.#open.set(socket, performance.now());
     const slot = this.#open.size > clients ? "spare" : "served";
-    const remote = `${socket.remoteAddress}:${socket.remotePort}`;
+    const remote = remoteAddressOf(socket);
     if (slot === "spare") this.#rejected.set(remote, socket);
     socket.once("close", () => {
       this.#open.delete(socket);
@@ -95,4 +96,14 @@ export class ConnectionLimiter {
       "too many connections; rejecting new clients. Raise the open file limit (ulimit -n) or the memory limit",
     );
   }
+}
+
+/** Identifies a connection, with or without TLS. */
+export function remoteAddressOf({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress}:${remotePort}`;
+}
+
+/** The error for a request on a spare connection. */
+export function tooManyConnectionsError({ name }: { readonly name: string }): ServiceError {
+  return new ServiceError("OVERLOADED", `${name} has too many connections; use another node or open fewer connections`);
 }

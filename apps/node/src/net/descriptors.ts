@@ -1,13 +1,10 @@
-import { readFileSync } from "node:fs";
+import { tryReadFile } from "../base/try.ts";
 
 /** The limit on open file descriptors of this process; Infinity if it is unknown. */
 export function descriptorsMax(): number {
-  try {
-    const [, soft = ""] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
-    return soft === "" ? Number.POSITIVE_INFINITY : Number(soft);
-  } catch {
-    return limitFromProcessReport();
-  }
+  const limits = tryReadFile("/proc/self/limits");
+  if (limits === undefined) return limitFromProcessReport();
+  return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY);
 }
 
 /** Outside Linux, only the diagnostic report of Node.js has the limit; it takes a few milliseconds. */

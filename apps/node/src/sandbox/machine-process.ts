@@ -1,6 +1,5 @@
 import { ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,6 +10,7 @@ import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import type { ModuleSnapshot } from "./module-record.ts";
 import { type Request, type Response, unpackResult } from "./messages.ts";
+import { tryReadFile } from "../base/try.ts";
 
 /** The memory limit of one process. */
 export const memoryBytesMax: number = 256 * 1024 * 1024;
@@ -159,16 +159,13 @@ export class MachineProcess {
 
   /** Returns the CPU time and memory of the process, or undefined if the system does not report them. */
   usage(): Usage | undefined {
-    const { pid } = this.#process;
-    try {
-      const [, fields = ""] = readFileSync(`/proc/${pid}/stat`, "latin1").split(") ");
-      const values = fields.split(" ").map(Number);
-      const ticks = (values[11] ?? 0) + (values[12] ?? 0);
-      const bytes = (values[21] ?? 0) * pageBytes;
-      return { cpuMs: (ticks * 1_000) / ticksPerSecond, bytes, isWaiting: !fields.startsWith("R") };
-    } catch {
-      return undefined;
-    }
+    const stat = tryReadFile(`/proc/${this.#process.pid}/stat`);
+    if (stat === undefined) return undefined;
+    const [, fields = ""] = stat.split(") ");
+    const values = fields.split(" ").map(Number);
+    const ticks = (values[11] ?? 0) + (values[12] ?? 0);
+    const bytes = (values[21] ?? 0) * pageBytes;
+    return { cpuMs: (ticks * 1_000) / ticksPerSecond, bytes, isWaiting: !fields.startsWith("R") };
   }
 
   #load({ files, timeoutMs, sources, supervisor }: LoadOptions): Promise<Loaded> {

@@ -1,9 +1,10 @@
-import { realpathSync, statSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as Tsconfig from "get-tsconfig";
 import { pathsInAncestors } from "./module-record.ts";
+import { absentStamp, fileStampOf } from "./file-stamp.ts";
 
 // Node only strips types: it rejects enums and namespaces, keeps imports of types, and needs exact file names in imports.
 
@@ -45,7 +46,7 @@ export function findImport(specifier: string, parentUrl: string, dependOn: (path
   const paths = isPath ? [fileURLToPath(new URL(specifier, parentUrl))] : resolvePathAliases(specifier, parentUrl);
   const found = paths.flatMap(candidateFilesOf).find((path) => {
     dependOn(path);
-    return isFile(path);
+    return fileStampOf(path) !== absentStamp;
   });
   return found === undefined ? undefined : pathToFileURL(realpathSync(found)).href;
 }
@@ -67,12 +68,4 @@ function resolvePathAliases(specifier: string, parentUrl: string): readonly stri
 function candidateFilesOf(path: string): readonly string[] {
   const completed = [path, join(path, "index")].flatMap((base) => [`${base}.ts`, `${base}.js`]);
   return [path, path.replace(/\.([cm]?)js$/, ".$1ts"), ...completed];
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }

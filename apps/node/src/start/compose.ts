@@ -2,7 +2,7 @@ import { getHeapStatistics } from "node:v8";
 import { hostname } from "node:os";
 import { membersOf } from "@quorate/membership";
 import { http2Transport } from "@quorate/client/local";
-import type { Replica } from "@quorate/replica";
+import type { Replica, ReplicaStatus } from "@quorate/replica";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { type GrpcTransport, type PeerIdentity, createGrpcTransport, peerServerOptions } from "@quorate/transport-grpc";
 import { pageFolder } from "@quorate/visualizer";
@@ -67,6 +67,7 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
   let replica: Replica | undefined;
   const status = () => replica?.status();
   const peers = new PeerMonitor(status, log);
+  const sources = { peers, status, certificates };
   const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
   const network = http2Transport(proxyEncryption(certificates));
   const node: Services = createServices({
@@ -75,10 +76,10 @@ export function composeNode(options: StartOptions, { host, certificates, ...give
     connect: (url) => network.connect(url),
     peerKeys: () => peerSecurity.authenticator.credential(),
     hasPeerCa: verified !== "nothing",
-    host: hostDiagnostics(options, { peers, status, certificates }),
+    host: hostDiagnostics(options, sources),
     onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
-  const metrics = createNodeMetrics(node, options, { peers, status, certificates });
+  const metrics = createNodeMetrics(node, options, sources);
   const peerSecurity: PeerSecurity = new PeerSecurity(node, {
     directory: options.dataDirectory,
     certificates,
@@ -149,21 +150,18 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
 /** The sources of metrics and diagnostics besides the services. */
 interface DiagnosticSources extends Pick<NodeDependencies, "certificates"> {
   readonly peers: PeerMonitor;
-  readonly status: () => ReturnType<Replica["status"]> | undefined;
+  readonly status: () => ReplicaStatus | undefined;
 }
 
-function createNodeMetrics(
-  node: Services,
-  options: StartOptions,
-  { peers, status, certificates }: DiagnosticSources,
-): Metrics {
-  const watch = new FailoverMonitor(node.log);
-  const onAdopted = (): void => watch.observe(status()?.configuration);
-  // The first role change is the opening of the store, which gives the watch its baseline.
+function createNodeMetrics(node: Services, options: StartOptions, sources: DiagnosticSources): Metrics {
+  const { peers, status, certificates } = sources;
+  const monitor = new FailoverMonitor(node.log);
+  const onAdopted = (): void => monitor.observe(status()?.configuration);
+  // The first role change is the opening of the store, which gives the monitor its baseline.
   node.role.onChange(onAdopted);
   return createMetrics({
     work: node,
-    roles: { ...node, failovers: () => watch.failovers, unreached: () => node.host.unreached() },
+    roles: { ...node, failovers: () => monitor.failovers, unreached: () => node.host.unreached() },
     onAdopted,
     version: node.version,
     status,
@@ -210,10 +208,7 @@ function originOptionsOf(options: StartOptions): Required<OriginOptions> {
  * The identity that this node presents to peers. The process ID is for their logs; ballots carry the replica's own
  * (R1).
  */
-function peerIdentityProvider(
-  node: string,
-  status: () => ReturnType<Replica["status"]> | undefined,
-): () => PeerIdentity {
+function peerIdentityProvider(node: string, status: () => ReplicaStatus | undefined): () => PeerIdentity {
   const process = crypto.randomUUID() as string as ProposerId;
   return () => {
     const current = status();

@@ -1,7 +1,6 @@
 import type { Failpoint } from "@quorate/replica";
 import { sleep } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
-
 import { UsageError, type Environment } from "./settings/sources.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { tryReadFile } from "../base/try.ts";
 
 const sigint = 2;
 const sigterm = 15;
@@ -20,10 +20,6 @@ export function hasMissedSignal(): boolean {
 
 /** The bit mask of signals that this process handles; undefined if the system does not report it. */
 function caughtSignals(): bigint | undefined {
-  try {
-    const [, caught] = /^SigCgt:\s*([\da-f]+)$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
-    return caught === undefined ? undefined : BigInt(`0x${caught}`);
-  } catch {
-    return undefined;
-  }
+  const [, caught] = /^SigCgt:\s*([\da-f]+)$/m.exec(tryReadFile("/proc/self/status") ?? "") ?? [];
+  return caught === undefined ? undefined : BigInt(`0x${caught}`);
 }

@@ -4,7 +4,7 @@ import { TlsError } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../base/exit-code.ts";
 import { FailureLog, type Machines, type Tracing, inlineMachines } from "@quorate/services/internal";
-import { formatUrl } from "@quorate/services/values";
+import { formatUrl, type NodeUrl } from "@quorate/services/values";
 import { openMachines } from "../sandbox/hosted-machines.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
@@ -66,13 +66,8 @@ export async function assembleNode(
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;
   });
-  const parts = composeNode(options, {
-    ...others,
-    machines,
-    isSoleCode: reloadable !== undefined,
-    failureLog,
-    certificates,
-  });
+  const isSoleCode = reloadable !== undefined;
+  const parts = composeNode(options, { ...others, machines, isSoleCode, failureLog, certificates });
   parts.exits.stopping.addEventListener("abort", certificates.watch(others.clock), { once: true });
   if (hasCertificate(options.tls) && options.listen.secure !== true) {
     log.info(
@@ -89,7 +84,7 @@ export async function openNode(
   failpoint: Failpoint,
 ): Promise<RunningNode> {
   // Bind the ports first, because the replica needs its final address.
-  const listening = await listen(parts, requested);
+  const listening = await startListening(parts, requested);
   const { replica, options } = await openStore(parts, { options: listening, failpoint });
   try {
     await loadMemberToken(parts.node, options.dataDirectory);
@@ -115,21 +110,19 @@ export async function openNode(
   return { replica, options, address, httpUrl, encrypt: encryptWith(certificates), stopping: parts.exits.stopping };
 }
 
-async function listen({ grpc, http }: NodeComponents, requested: StartOptions): Promise<StartOptions> {
-  const port = await awaitBoundPort("--listen-url", formatUrl(requested.listen), grpc.listen(requested.listen));
-  const listening = { ...requested, listen: { ...requested.listen, port } };
-  const { listenHttp } = requested;
-  if (listenHttp === undefined) return listening;
-  const httpPort = await awaitBoundPort("--listen-http-url", formatUrl(listenHttp), http.listenAt(listenHttp));
-  return { ...listening, listenHttp: { ...listenHttp, port: httpPort } };
+/** Returns the options with the ports that were actually bound. */
+async function startListening({ grpc, http }: NodeComponents, options: StartOptions): Promise<StartOptions> {
+  const listen = await bind("--listen-url", options.listen, (url) => grpc.listen(url));
+  const listenHttp =
+    options.listenHttp && (await bind("--listen-http-url", options.listenHttp, (url) => http.listenAt(url)));
+  return { ...options, listen, listenHttp };
 }
 
-async function awaitBoundPort(flag: string, url: string, port: Promise<number>): Promise<number> {
+async function bind(flag: string, url: NodeUrl, listenAt: (url: NodeUrl) => Promise<number>): Promise<NodeUrl> {
   try {
-    return await port;
-  } catch (error) {
-    throw new StartRefusal(ExitCode.error, "CANNOT_LISTEN", `${flag} ${url}: ${explainListenError(error)}`, {
-      cause: error,
-    });
+    return { ...url, port: await listenAt(url) };
+  } catch (cause) {
+    const message = `${flag} ${formatUrl(url)}: ${explainListenError(cause)}`;
+    throw new StartRefusal(ExitCode.error, "CANNOT_LISTEN", message, { cause });
   }
 }

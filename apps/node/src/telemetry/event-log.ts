@@ -3,24 +3,17 @@ import type { Logger } from "../base/log.ts";
 
 /** Logs the replica events that matter to an operator; the rest only feed metrics. */
 export function logEvent(event: ReplicaEvent, log: Logger): void {
-  switch (event.kind) {
-    case "adopted":
-      log.info({ epoch: event.epoch, joint: event.joint }, "adopted a new membership configuration");
-      return;
-    case "change":
-      log.info(`membership change: ${event.detail}`);
-      return;
-    case "absurd-counter":
-      log.error(
-        { counter: event.counter, highest: event.highest },
-        "rejected a peer message with an implausibly high ballot counter (Paxos proposal number); the peer may be faulty",
-      );
-      return;
-    case "unfit-link":
-      log.error({ epoch: event.epoch }, `rejected an invalid membership configuration: ${event.detail} (rule R3)`);
-      return;
-    default:
-      return;
+  if (event.kind === "adopted") {
+    log.info({ epoch: event.epoch, joint: event.joint }, "adopted a new membership configuration");
+  } else if (event.kind === "change") {
+    log.info(`membership change: ${event.detail}`);
+  } else if (event.kind === "absurd-counter") {
+    log.error(
+      { counter: event.counter, highest: event.highest },
+      "rejected a peer message with an implausibly high ballot counter (Paxos proposal number); the peer may be faulty",
+    );
+  } else if (event.kind === "unfit-link") {
+    log.error({ epoch: event.epoch }, `rejected an invalid membership configuration: ${event.detail} (rule R3)`);
   }
 }
 

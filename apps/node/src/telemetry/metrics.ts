@@ -1,11 +1,10 @@
-import type { X509Certificate } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { unreachable } from "@quorate/synod";
 import { type ReplicaEvent, type ReplicaStatus, levelOf } from "@quorate/replica";
 import { Registry, collectDefaultMetrics } from "prom-client";
 import { type Watchers, membershipOf } from "@quorate/services/internal";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { authoritiesInUse } from "../net/tls/chain.ts";
+import { certificatesInUse } from "../net/tls/chain.ts";
 import { MetricRegistry, type Sample } from "./registry.ts";
 import { RequestMetrics } from "./request-metrics.ts";
 import { type RoleSources, addRoleMetrics } from "./role-metrics.ts";
@@ -305,7 +304,7 @@ function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSour
 function addCertificateMetrics(registry: MetricRegistry, { certificates }: MetricsSources): void {
   const gauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
     const read = (): Sample[] =>
-      (certificates === undefined ? [] : certificatesInUse(certificates)).map(({ origin: source, certificate }) => {
+      (certificates === undefined ? [] : certificatesInUse(certificates.now)).map(({ origin: source, certificate }) => {
         // Undefined for a certificate that has only alternative names.
         const subject = (certificate.subject as string | undefined)?.replaceAll("\n", ", ") ?? "";
         return [{ source, subject, serial: certificate.serialNumber }, Date.parse(certificate[field]) / 1_000];
@@ -318,11 +317,4 @@ function addCertificateMetrics(registry: MetricRegistry, { certificates }: Metri
     "validFrom",
   );
   gauge("quorate_tls_certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", "validTo");
-}
-
-function certificatesInUse({
-  now,
-}: Pick<Certificates, "now">): readonly { origin: string; certificate: X509Certificate }[] {
-  const own = [now.clients, now.peers].flatMap(({ credentials }) => credentials.own ?? []);
-  return [...own, ...authoritiesInUse(now)];
 }

@@ -48,7 +48,7 @@ export class BackupCipher {
   static async fromParameters(
     passphrase: Uint8Array | undefined,
     text: string,
-    canDecrypt: (seal: BackupCipher) => boolean,
+    canDecrypt: (cipher: BackupCipher) => boolean,
   ): Promise<BackupCipher> {
     const found = v.safeParse(v.pipe(v.string(), v.parseJson(), params), text);
     if (!found.success) throw corruptBackupError("its encryption parameters are invalid");
@@ -57,8 +57,8 @@ export class BackupCipher {
       throw new BackupError("PASSPHRASE_MISSING", "the backup is encrypted", next);
     }
     for (const variant of passphraseVariants(passphrase)) {
-      const seal = new BackupCipher(await deriveKey(variant, found.output), text);
-      if (canDecrypt(seal)) return seal;
+      const cipher = new BackupCipher(await deriveKey(variant, found.output), text);
+      if (canDecrypt(cipher)) return cipher;
     }
     const next =
       "use the file that the backup was saved with; spaces, a byte order mark and further lines are part of the passphrase";

@@ -8,8 +8,8 @@ import { BackupError, truncatedBackupError, corruptBackupError } from "./backup-
  */
 export const frameKinds = {
   /** The encryption parameters, in plaintext. */
-  seal: 1,
-  about: 2,
+  cipher: 1,
+  metadata: 2,
   contents: 3,
   end: 4,
 } as const;
@@ -40,14 +40,14 @@ export class FrameWriter {
   }
 
   encode(kind: number, body: Uint8Array): Buffer {
-    const encode = Buffer.allocUnsafe(headerBytes + body.length + checksumBytes);
-    encode.writeUInt32LE(body.length, 0);
-    encode[4] = kind;
-    encode.set(body, headerBytes);
-    const checked = encode.subarray(0, headerBytes + body.length);
+    const frame = Buffer.allocUnsafe(headerBytes + body.length + checksumBytes);
+    frame.writeUInt32LE(body.length, 0);
+    frame[4] = kind;
+    frame.set(body, headerBytes);
+    const checked = frame.subarray(0, headerBytes + body.length);
     this.#checksum = crc32(checked, this.#checksum);
-    encode.writeUInt32LE(this.#checksum, checked.length);
-    return encode;
+    frame.writeUInt32LE(this.#checksum, checked.length);
+    return frame;
   }
 }
 

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { tryOrUndefined } from "../../base/try.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
 export const newestFormat = 3;
@@ -106,18 +107,9 @@ const trailerSchema: v.GenericSchema<unknown, BackupTrailer> = v.object({ totals
 
 /** Ignores unknown fields, which later releases may add within a format. Returns undefined for invalid input. */
 export function parseMetadata(json: string): BackupMetadata | undefined {
-  return parseWithSchema(metadataSchema, json);
+  return tryOrUndefined(() => v.parse(metadataSchema, JSON.parse(json)));
 }
 
 export function parseTrailer(json: string): BackupTrailer | undefined {
-  return parseWithSchema(trailerSchema, json);
-}
-
-function parseWithSchema<Content>(schema: v.GenericSchema<unknown, Content>, json: string): Content | undefined {
-  try {
-    const found = v.safeParse(schema, JSON.parse(json));
-    return found.success ? found.output : undefined;
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => v.parse(trailerSchema, JSON.parse(json)));
 }

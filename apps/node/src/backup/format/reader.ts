@@ -43,7 +43,7 @@ export async function verifyBackup(
 }
 
 async function readMetadata(decoder: FrameDecoder): Promise<BackupMetadata> {
-  const body = await decoder.next(frameKinds.about);
+  const body = await decoder.next(frameKinds.metadata);
   const metadata = body && parseMetadata(body.toString());
   if (metadata === undefined) throw corruptBackupError("its metadata is invalid");
   return metadata;
@@ -91,7 +91,7 @@ class FrameDecoder {
   /** Returns the next body, which must be of this kind; undefined at the end of a complete backup. */
   async next(kind: number): Promise<Buffer | undefined> {
     let frame = await this.#frame();
-    if (frame.kind === frameKinds.seal && this.#count === 0) {
+    if (frame.kind === frameKinds.cipher && this.#count === 0) {
       const [parameters, first] = [frame.body.toString(), await this.#frame()];
       const canDecrypt = (cipher: BackupCipher): boolean => cipher.decrypt(0, first.kind, first.body) !== undefined;
       this.#cipher = await BackupCipher.fromParameters(this.#passphrase, parameters, canDecrypt);

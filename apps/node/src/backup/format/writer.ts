@@ -46,8 +46,8 @@ export class BackupWriter {
     const writer = new BackupWriter(sink, cipher, firstLine);
     await writer.#write(firstLine);
     if (cipher !== undefined)
-      await writer.#write(writer.#frames.encode(frameKinds.seal, Buffer.from(cipher.parameters)));
-    await writer.#writeFrame(frameKinds.about, Buffer.from(JSON.stringify(metadata)));
+      await writer.#write(writer.#frames.encode(frameKinds.cipher, Buffer.from(cipher.parameters)));
+    await writer.#writeFrame(frameKinds.metadata, Buffer.from(JSON.stringify(metadata)));
     return writer;
   }
 

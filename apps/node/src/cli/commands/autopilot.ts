@@ -2,8 +2,8 @@ import type { Autopilot, AutopilotAttempt, AutopilotStatus } from "@quorate/clie
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
 import { parseCountArgument, parseDurationArgument } from "../arguments.ts";
-import { READ, type Session, WRITE, defineCommand, runWithClient } from "../command.ts";
-import { escapeControlCharacters, drawTable, writeReport } from "../output.ts";
+import { type Session, WRITE, defineCommand, runWithClient, setReadAction } from "../command.ts";
+import { escapeControls, drawTable, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 
 interface SetFlags {
@@ -61,11 +61,9 @@ function statusCommand(shell: Shell): Command {
     "autopilot status",
     "autopilot status -w json",
   ]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-      const status = await client.autopilot.status();
-      writeReport(shell.stdout, writeOut, status, describeStatus(status));
-    });
+  return setReadAction(command, shell, async ({ client, writeOut }) => {
+    const status = await client.autopilot.status();
+    writeReport(shell.stdout, writeOut, status, describeStatus(status));
   });
 }
 
@@ -88,7 +86,7 @@ function describeStatus(status: AutopilotStatus): string {
   });
   return [
     `${describeSettings(status)}\n`,
-    `${explanation.startsWith(`${state};`) ? "" : heading}${escapeControlCharacters(explanation)}\n`,
+    `${explanation.startsWith(`${state};`) ? "" : heading}${escapeControls(explanation)}\n`,
     drawTable({ columns: ["NAME", "ROLE", "ZONE", "HEALTH", "NOTE"], rows }),
     ...history.map(describeAttempt),
   ].join("");
@@ -96,6 +94,6 @@ function describeStatus(status: AutopilotStatus): string {
 
 function describeAttempt({ action: { cause, add, remove }, outcome, startedMs, error }: AutopilotAttempt): string {
   const change = [remove && `remove ${remove}`, add && `add ${add}`].filter(Boolean).join(", ");
-  const result = error === undefined ? outcome : `${outcome}: ${escapeControlCharacters(error)}`;
+  const result = error === undefined ? outcome : `${outcome}: ${escapeControls(error)}`;
   return `${new Date(startedMs).toISOString()} ${cause} (${change}): ${result}\n`;
 }

@@ -5,7 +5,11 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { type WriteOut, parseWriteOutArgument } from "../arguments.ts";
-import { failWithUsageError } from "../command.ts";
+import { failUsage } from "../command.ts";
+import type { IssueRequest, IssuedFiles } from "../../net/tls/issuing.ts";
+
+/** A node with the host names and IP addresses for its certificate. */
+type NodeSpec = IssueRequest["nodes"][number];
 
 const epilogue = `
 Specify each node as NAME=HOST[,HOST], with the host names and IP addresses at which it is reached. Every certificate is also
@@ -47,20 +51,16 @@ export function certCommand(shell: Shell): Command {
     const writeOut = own.writeOut ?? command.optsWithGlobals<Options>().writeOut;
     const clients = client ?? (nodes.length > 0 ? ["client"] : []);
     if (clients.length === 0) {
-      failWithUsageError(
-        command,
-        "at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`",
-      );
+      failUsage(command, "at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`");
     }
     const names = [...nodes.map(({ name }) => name), ...clients];
     const duplicate = names.find((name, index) => names.indexOf(name) !== index);
-    if (duplicate !== undefined)
-      failWithUsageError(command, `certificate names must be unique, got "${duplicate}" twice`);
+    if (duplicate !== undefined) failUsage(command, `certificate names must be unique, got "${duplicate}" twice`);
     // Imported lazily to keep the startup of other commands fast.
     const { writeCertificates } = await import("../../net/tls/issuing.ts");
     try {
       const written = await writeCertificates({ folder: out, nodes, clients, days });
-      writeReport(shell.stdout, writeOut, written, describeResult(written.authority, written.certificates, nodes[0]));
+      writeReport(shell.stdout, writeOut, written, describeResult(written, nodes[0]));
     } catch (error) {
       shell.stderr.write(`quorate cert: ${messageOf(error)}\n`);
       shell.exitCode = ExitCode.error;
@@ -68,24 +68,7 @@ export function certCommand(shell: Shell): Command {
   });
 }
 
-/** A node with the host names and IP addresses for its certificate. */
-interface NodeSpec {
-  readonly name: string;
-  readonly hosts: readonly string[];
-}
-
-interface WrittenCertificate {
-  readonly name: string;
-  readonly cert: string;
-  readonly key: string;
-  readonly until: string;
-}
-
-function describeResult(
-  authority: string,
-  certificates: readonly WrittenCertificate[],
-  first: NodeSpec | undefined,
-): string {
+function describeResult({ authority, certificates }: IssuedFiles, first: NodeSpec | undefined): string {
   const lines = certificates.map(
     ({ name, cert, key, until }) => `${name}: ${cert}, ${key}, until ${until.slice(0, 10)}`,
   );

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { type FlagName, flags } from "../../start/settings/flags.ts";
-import { failWithUsageError } from "../command.ts";
+import { failUsage } from "../command.ts";
 import { optionsByFlagName, toCommanderOption } from "./start.ts";
 
 /** The flags of `quorate start` that `quorate dev` accepts with the same meaning. */
@@ -32,7 +32,7 @@ export function devCommand(): Command {
       await dev(files, optionsByFlagName(command, parsed));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      failWithUsageError(command, error.message);
+      failUsage(command, error.message);
     }
   });
 }

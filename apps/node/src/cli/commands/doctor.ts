@@ -11,9 +11,9 @@ import { isEmptyDirectory } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { explainError, connectionHint } from "../failure.ts";
-import { escapeControlCharacters, writeJson, writeRows } from "../output.ts";
+import { escapeControls, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
+import { READ, type Session, defineCommand, setReadAction } from "../command.ts";
 import { restrictToPermittedUrls } from "../permitted-urls.ts";
 
 const authFailures: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
@@ -30,16 +30,14 @@ export function doctorCommand(shell: Shell): Command {
   );
   for (const flag of flags) command.addOption(toCommanderOption(flag));
   command.option("--config-file <file>", "the configuration file that `quorate start` will use");
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async (session) => {
-      const given = optionsByFlagName(command, command.opts());
-      const isLocal = ["config-file", ...flags.map(({ name }) => name)].some((name) => given[name] !== undefined);
-      const local = isLocal ? await checkBeforeStart(session, given) : [];
-      const { endpoints } = session;
-      if (!isLocal) printFindings(session, await examineCluster(session, endpoints));
-      else if (given["endpoints"] === undefined) printFindings(session, local);
-      else printFindings(session, [...local, ...(await examineClusterAfterLocalChecks(session, endpoints, "must"))]);
-    });
+  return setReadAction(command, shell, async (session) => {
+    const given = optionsByFlagName(command, command.opts());
+    const isLocal = ["config-file", ...flags.map(({ name }) => name)].some((name) => given[name] !== undefined);
+    const local = isLocal ? await checkBeforeStart(session, given) : [];
+    const { endpoints } = session;
+    if (!isLocal) printFindings(session, await examineCluster(session, endpoints));
+    else if (given["endpoints"] === undefined) printFindings(session, local);
+    else printFindings(session, [...local, ...(await examineOrReport(session, endpoints, "must"))]);
   });
 }
 
@@ -59,15 +57,8 @@ async function examineCluster(
     return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: roundTripMs / 2 };
   };
   try {
-    return clusterFindings(
-      await collectClusterReport(
-        client,
-        endpoints,
-        restrictToPermittedUrls(endpoints, discovery, examineNode),
-        options,
-      ),
-      localName,
-    );
+    const examinePermitted = restrictToPermittedUrls(endpoints, discovery, examineNode);
+    return clusterFindings(await collectClusterReport(client, endpoints, examinePermitted, options), localName);
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;
@@ -109,7 +100,7 @@ async function collectClusterReport(
  * Examines the cluster after local checks. A rejected request becomes a finding, so that it does not hide the local
  * ones.
  */
-async function examineClusterAfterLocalChecks(
+async function examineOrReport(
   session: Session,
   endpoints: readonly string[],
   urgency: Finding["urgency"],
@@ -119,14 +110,8 @@ async function examineClusterAfterLocalChecks(
     return await examineCluster(session, endpoints, localName);
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    const { timeoutMs } = session;
-    const { message, next } = explainError(error, {
-      command: "doctor",
-      subject: "",
-      effect: "read",
-      endpoints,
-      timeoutMs,
-    });
+    const context = { ...READ, command: "doctor", subject: "", endpoints, timeoutMs: session.timeoutMs };
+    const { message, next } = explainError(error, context);
     return [{ urgency, about: "cluster", check: "access", found: message, todo: next }];
   }
 }
@@ -164,7 +149,7 @@ async function examineNeighbours(
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
     // Only a node that has yet to join needs credentials.
     const urgency = bootstrapMode.kind === "join" && isEmptyDirectory(dataDirectory) ? "must" : "note";
-    return await examineClusterAfterLocalChecks({ ...session, client }, endpoints, urgency, name);
+    return await examineOrReport({ ...session, client }, endpoints, urgency, name);
   } catch (error) {
     // Unusable TLS files have already been reported as findings.
     if (client !== undefined || !(error instanceof TypeError)) throw error;
@@ -191,8 +176,8 @@ function printFindings({ shell, writeOut }: Session, findings: readonly Finding[
     return writeRows(shell.stdout, writeOut, { columns: ["", "ABOUT", "CHECK", "FOUND", "DO"], rows });
   }
   for (const { urgency, about, check, found, todo } of findings) {
-    const advice = todo === undefined ? "" : `      fix: ${escapeControlCharacters(todo)}\n`;
-    shell.stdout.write(`${urgency.padEnd(4)}  ${about} ${check}: ${escapeControlCharacters(found)}\n${advice}`);
+    const advice = todo === undefined ? "" : `      fix: ${escapeControls(todo)}\n`;
+    shell.stdout.write(`${urgency.padEnd(4)}  ${about} ${check}: ${escapeControls(found)}\n${advice}`);
   }
   const summary =
     toDo === 0 ? "no action required" : toDo === 1 ? "1 problem requires action" : `${toDo} problems require action`;

@@ -6,7 +6,8 @@ import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { reportFailure } from "../failure.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
+import { READ, type Session, defineCommand, setReadAction } from "../command.ts";
+import { pluralize } from "../../base/text.ts";
 
 interface Health {
   readonly endpoint: string;
@@ -61,21 +62,14 @@ function healthCommand(shell: Shell): Command {
     "check that each endpoint can serve requests and has caught up; exits with code 5 otherwise",
     ["endpoint health", "endpoint health --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w json"],
   );
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async (session) => {
-      const all = await Promise.all(session.endpoints.map((endpoint) => checkEndpointHealth(session, endpoint)));
-      if (all.some(({ healthy }) => !healthy)) shell.exitCode = ExitCode.notHealthy;
-      if (session.writeOut === undefined || session.writeOut === "simple") {
-        return void shell.stdout.write(all.map(formatHealth).join(""));
-      }
-      const rows = all.map((one) => [one.endpoint, String(one.healthy), formatDurationMs(one.tookMs), one.error]);
-      return writeRows(
-        shell.stdout,
-        session.writeOut,
-        { columns: ["ENDPOINT", "HEALTHY", "TOOK", "ERROR"], rows },
-        all,
-      );
-    });
+  return setReadAction(command, shell, async (session) => {
+    const all = await Promise.all(session.endpoints.map((endpoint) => checkEndpointHealth(session, endpoint)));
+    if (all.some(({ healthy }) => !healthy)) shell.exitCode = ExitCode.notHealthy;
+    if (session.writeOut === undefined || session.writeOut === "simple") {
+      return void shell.stdout.write(all.map(formatHealth).join(""));
+    }
+    const rows = all.map((one) => [one.endpoint, String(one.healthy), formatDurationMs(one.tookMs), one.error]);
+    writeRows(shell.stdout, session.writeOut, { columns: ["ENDPOINT", "HEALTHY", "TOOK", "ERROR"], rows }, all);
   });
 }
 
@@ -84,35 +78,33 @@ function statusCommand(shell: Shell): Command {
     "endpoint status",
     "endpoint status --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w table",
   ]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async (session) => {
-      const responses = await Promise.all(session.endpoints.map((endpoint) => fetchEndpointStatus(session, endpoint)));
-      const found = responses.flatMap((response) => (response === undefined ? [] : [response]));
-      const isTable = session.writeOut === undefined ? shell.stdout.isTTY === true : session.writeOut === "table";
-      const rows = found.map(({ endpoint, status }) => [
-        endpoint,
-        status.member,
-        status.version,
-        status.stage,
-        String(status.epoch),
-        String(status.joint),
-        String(status.members),
-        String(status.registers),
-        String(status.collection.waiting),
-        status.collection.blockedBy.join(" ") || "-",
-        String(status.pendingOperations),
-        String(status.insecure),
-        status.storeId,
-        status.standings
-          .filter(isBehind)
-          .map(({ name, missing }) => `${name}:${missing}`)
-          .join(" ") || "-",
-        formatLevel(status),
-        ...(isTable ? [status.role ?? "-", status.zone ?? "-", String(status.failuresTolerated ?? "-")] : []),
-      ]);
-      const documents = found.map(({ endpoint, status }) => ({ endpoint, ...status }));
-      writeRows(shell.stdout, session.writeOut, { columns: [...STATUS_COLUMNS, ...ROLE_COLUMNS], rows }, documents);
-    });
+  return setReadAction(command, shell, async (session) => {
+    const responses = await Promise.all(session.endpoints.map((endpoint) => fetchEndpointStatus(session, endpoint)));
+    const found = responses.filter((response) => response !== undefined);
+    const isTable = session.writeOut === undefined ? shell.stdout.isTTY === true : session.writeOut === "table";
+    const rows = found.map(({ endpoint, status }) => [
+      endpoint,
+      status.member,
+      status.version,
+      status.stage,
+      String(status.epoch),
+      String(status.joint),
+      String(status.members),
+      String(status.registers),
+      String(status.collection.waiting),
+      status.collection.blockedBy.join(" ") || "-",
+      String(status.pendingOperations),
+      String(status.insecure),
+      status.storeId,
+      status.standings
+        .filter(isBehind)
+        .map(({ name, missing }) => `${name}:${missing}`)
+        .join(" ") || "-",
+      formatLevel(status),
+      ...(isTable ? [status.role ?? "-", status.zone ?? "-", String(status.failuresTolerated ?? "-")] : []),
+    ]);
+    const documents = found.map(({ endpoint, status }) => ({ endpoint, ...status }));
+    writeRows(shell.stdout, session.writeOut, { columns: [...STATUS_COLUMNS, ...ROLE_COLUMNS], rows }, documents);
   });
 }
 
@@ -164,7 +156,7 @@ function isBehind({ state }: MemberStanding): boolean {
 
 /** A lagging node serves clients normally, but the data that it lacks has one replica fewer (R29). */
 function describeLag({ missing }: MemberStanding): string {
-  const known = missing === 0 ? "" : `, ${missing} ${missing === 1 ? "key" : "keys"} remaining`;
+  const known = missing === 0 ? "" : `, ${pluralize(missing, "key")} remaining`;
   return `the node is serving, but is still catching up with the other members${known} [CATCHING_UP]`;
 }
 

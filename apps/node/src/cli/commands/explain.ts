@@ -3,11 +3,12 @@ import type { Command } from "commander";
 import type { CopyStatus, MemberResponse } from "../../diagnostics/explanation.ts";
 import { type Survey, surveyCluster } from "../../diagnostics/survey.ts";
 import { encodeValueForJson } from "../../base/json-value.ts";
-import { type Rows, escapeControlCharacters, writeJson, writeRows } from "../output.ts";
+import { type Rows, escapeControls, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, runWithClient, type Session, defineCommand } from "../command.ts";
 import { restrictToPermittedUrls } from "../permitted-urls.ts";
 import { type MemberStatus, buildMemberRows } from "./member-list.ts";
+import { pluralize } from "../../base/text.ts";
 
 interface ExplainOptions {
   readonly showValues?: true;
@@ -73,9 +74,9 @@ async function printExplanation(
     const { chosen = null, next } = explained;
     return writeJson(shell.stdout, { ...what, epoch, joint, members: shown, chosen, next });
   }
-  const count = `${observations.length} ${observations.length === 1 ? "member" : "members"}`;
+  const count = pluralize(observations.length, "member");
   shell.stdout.write(
-    `${escapeControlCharacters(subject)}: ${count}, epoch ${epoch}${joint ? ", membership change in progress" : ""}\n`,
+    `${escapeControls(subject)}: ${count}, epoch ${epoch}${joint ? ", membership change in progress" : ""}\n`,
   );
   const ballot = createBallotFormatter(answers);
   writeRows(shell.stdout, writeOut, buildMemberTable(observations, ballot, withValue));
@@ -88,7 +89,7 @@ async function printExplanation(
     ...describeRegisterMetadata(register, formatRegisterName),
     `next: ${next}`,
   ];
-  shell.stdout.write(lines.map((line) => `${escapeControlCharacters(line)}\n`).join(""));
+  shell.stdout.write(lines.map((line) => `${escapeControls(line)}\n`).join(""));
 }
 
 interface MemberObservation extends MemberResponse {

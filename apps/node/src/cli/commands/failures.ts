@@ -4,9 +4,9 @@ import { mapConcurrently } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseCountArgument } from "../arguments.ts";
-import { READ, type Session, WRITE, defineCommand, runWithClient, failWithUsageError } from "../command.ts";
+import { READ, type Session, WRITE, defineCommand, runWithClient, failUsage } from "../command.ts";
 import { CommandError } from "../failure.ts";
-import { escapeControlCharacters, writeReport, writeRows } from "../output.ts";
+import { escapeControls, writeReport, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 
 interface Filter extends Pick<ListFailuresOptions, "id" | "kind" | "limit"> {
@@ -45,9 +45,8 @@ function addFilterOptions(command: Command): Command {
 
 function parseFilter(command: Command, { machine, id, kind, limit, json }: Filter): ListFailuresOptions {
   const writeOut = String(command.getOptionValue("writeOut"));
-  if (json === true && writeOut !== "json")
-    failWithUsageError(command, `--json cannot be used with --write-out ${writeOut}`);
-  if (id !== undefined && machine === undefined) failWithUsageError(command, "--id requires --machine");
+  if (json === true && writeOut !== "json") failUsage(command, `--json cannot be used with --write-out ${writeOut}`);
+  if (id !== undefined && machine === undefined) failUsage(command, "--id requires --machine");
   return { machine, id, kind, limit };
 }
 
@@ -74,7 +73,7 @@ function failureToRow(failure: Failure): string[] {
   const subject = to === undefined ? name : `to ${to.machine} ${to.id}`;
   const work = `${kind} ${subject}: ${transition ?? type}`;
   const cause = code === undefined ? reason : `${reason} (${code})`;
-  return [failureId, work, failedAt.toISOString(), String(count), cause, message].map(escapeControlCharacters);
+  return [failureId, work, failedAt.toISOString(), String(count), cause, message].map(escapeControls);
 }
 
 function resolveCommand(shell: Shell, action: Action, description: string): Command {
@@ -87,9 +86,9 @@ function resolveCommand(shell: Shell, action: Action, description: string): Comm
     .option("--all", "all failures, or all that match --machine, --id and --kind")
     .action(async (ids: readonly string[], options: Filter & { readonly all?: true }) => {
       const filter = parseFilter(command, options);
-      if ((options.all === true) === ids.length > 0) failWithUsageError(command, "specify either failure IDs or --all");
+      if ((options.all === true) === ids.length > 0) failUsage(command, "specify either failure IDs or --all");
       if (ids.length > 0 && Object.values(filter).some((given) => given !== undefined)) {
-        failWithUsageError(command, "--machine, --id and --kind require --all");
+        failUsage(command, "--machine, --id and --kind require --all");
       }
       await runWithClient(command, shell, WRITE, "", async (session) => {
         const groups = ids.length > 0 ? [ids] : await listFailureIdsByInstance(session, filter);
@@ -162,7 +161,7 @@ function reportResults(
   writeReport(shell.stdout, writeOut, { [verb]: done, skipped }, `${verb} ${done}\n`);
   if (writeOut !== "json") {
     for (const { failureId, reason, message } of skipped)
-      shell.stderr.write(`${escapeControlCharacters(`${failureId}: ${message} [${reason}]`)}\n`);
+      shell.stderr.write(`${escapeControls(`${failureId}: ${message} [${reason}]`)}\n`);
   }
   if (fatal !== undefined) throw fatal;
   const [first] = skipped;

@@ -8,15 +8,7 @@ import { valueAsJson, writeJson, writeRows, writeReport } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
 import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
-import {
-  READ,
-  checkPrefix,
-  runWithClient,
-  type Session,
-  defineCommand,
-  WRITE,
-  failWithUsageError,
-} from "../command.ts";
+import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
 
 /** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
@@ -57,21 +49,15 @@ export function getCommand(shell: Shell): Command {
       checkPrefix(command, shell, prefix);
       checkKeyOrPrefix(command, key, prefix, flags);
       if (flags.snapshot === true && flags.limit !== undefined) {
-        failWithUsageError(command, "--snapshot cannot be used with --limit");
+        failUsage(command, "--snapshot cannot be used with --limit");
       }
+      const run = (subject: string, print: (session: Session) => Promise<void>): Promise<void> =>
+        runWithClient(command, shell, READ, subject, print);
       if (key === undefined) {
-        await runWithClient(command, shell, READ, `keys "${prefix}…"`, (session) =>
-          printKeysWithPrefix(session, prefix ?? "", flags),
-        );
+        await run(`keys "${prefix}…"`, (session) => printKeysWithPrefix(session, prefix ?? "", flags));
       } else if (others.length > 0) {
-        await runWithClient(command, shell, READ, `${keys.length} keys`, (session) =>
-          printKeysAtomically(session, keys, flags),
-        );
-      } else {
-        await runWithClient(command, shell, READ, `key "${key}"`, (session) =>
-          printKey(session, key, flags.printValueOnly === true),
-        );
-      }
+        await run(`${keys.length} keys`, (session) => printKeysAtomically(session, keys, flags));
+      } else await run(`key "${key}"`, (session) => printKey(session, key, flags.printValueOnly === true));
     });
 }
 
@@ -103,17 +89,7 @@ export function putCommand(shell: Shell): Command {
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
-    .action(async (key: string, value: string, { ifRevision, ifAbsent, ttl, lease, idempotencyKey }: PutFlags) => {
-      await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
-        const { client } = session;
-        const bytes = await readValueArgument(shell, value);
-        const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
-        if (ifRevision === undefined && ifAbsent === undefined)
-          return writeOk(session, await client.put(key, bytes, ...options));
-        const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
-        writeOk(session, await client.compareAndSet(key, expected, bytes, ...options));
-      });
-    });
+    .action((key: string, value: string, flags: PutFlags) => putKey(command, shell, key, value, flags));
 }
 
 /** `quorate del KEY` and `quorate del --prefix PREFIX`. */
@@ -137,7 +113,7 @@ export function delCommand(shell: Shell): Command {
       checkPrefix(command, shell, prefix);
       checkKeyOrPrefix(command, key, prefix, { ifRevision });
       if (prefix === "" && yes !== true) {
-        failWithUsageError(command, "an empty prefix matches every key; add --yes to delete them all");
+        failUsage(command, "an empty prefix matches every key; add --yes to delete them all");
       }
       const subject = key === undefined ? `keys "${prefix}…"` : `key "${key}"`;
       await runWithClient(command, shell, WRITE, subject, async (session) => {
@@ -169,13 +145,22 @@ export function casCommand(shell: Shell): Command {
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
-    .action(async (key: string, revision: string, value: string, { ttl, lease, idempotencyKey }: PutFlags) => {
-      await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
-        const bytes = await readValueArgument(shell, value);
-        const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
-        writeOk(session, await session.client.compareAndSet(key, { revision }, bytes, ...options));
-      });
-    });
+    .action((key: string, ifRevision: string, value: string, flags: PutFlags) =>
+      putKey(command, shell, key, value, { ...flags, ifRevision }),
+    );
+}
+
+async function putKey(command: Command, shell: Shell, key: string, value: string, flags: PutFlags): Promise<void> {
+  const { ifRevision, ifAbsent, ttl, lease, idempotencyKey } = flags;
+  await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
+    const { client } = session;
+    const bytes = await readValueArgument(shell, value);
+    const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
+    if (ifRevision === undefined && ifAbsent === undefined)
+      return writeOk(session, await client.put(key, bytes, ...options));
+    const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
+    writeOk(session, await client.compareAndSet(key, expected, bytes, ...options));
+  });
 }
 
 function ttlOption(): Option {
@@ -214,15 +199,13 @@ const prefixOnlyFlags: Readonly<Record<string, string>> = {
 
 /** Requires either a key or a prefix, and rejects flags that apply only to the other. */
 function checkKeyOrPrefix(command: Command, key: string | undefined, prefix: string | undefined, flags: object): void {
-  if (key === undefined && prefix === undefined)
-    failWithUsageError(command, "missing required argument 'key', or --prefix");
-  if (key !== undefined && prefix !== undefined)
-    failWithUsageError(command, "a key and --prefix cannot be used together");
+  if (key === undefined && prefix === undefined) failUsage(command, "missing required argument 'key', or --prefix");
+  if (key !== undefined && prefix !== undefined) failUsage(command, "a key and --prefix cannot be used together");
   const names = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   const forLists = Object.entries(prefixOnlyFlags).find(([name]) => names.includes(name));
-  if (key !== undefined && forLists !== undefined) failWithUsageError(command, `${forLists[1]} requires --prefix`);
+  if (key !== undefined && forLists !== undefined) failUsage(command, `${forLists[1]} requires --prefix`);
   if (key === undefined && names.includes("ifRevision"))
-    failWithUsageError(command, "--if-revision cannot be used with --prefix");
+    failUsage(command, "--if-revision cannot be used with --prefix");
 }
 
 async function printKey({ client, shell, writeOut }: Session, key: string, valueOnly: boolean): Promise<void> {
@@ -245,10 +228,8 @@ function writeOk({ shell, writeOut }: Session, { revision, version }: Written): 
 
 async function readValueArgument(shell: Shell, value: string): Promise<Uint8Array> {
   if (value !== "-") return new TextEncoder().encode(value);
-  return (await readAll(shell.stdin, valueBytesMax)) ?? (await throwValueTooLarge());
-}
-
-async function throwValueTooLarge(): Promise<never> {
+  const bytes = await readAll(shell.stdin, valueBytesMax);
+  if (bytes !== undefined) return bytes;
   const { QuorateError } = await import("@quorate/client");
   throw new QuorateError(`the value must be at most ${valueBytesMax} bytes, but standard input has more`, {
     reason: "VALUE_TOO_LARGE",

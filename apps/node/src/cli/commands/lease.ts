@@ -4,7 +4,7 @@ import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseDurationArgument } from "../arguments.ts";
 import { writeRows, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, WRITE, runWithClient, defineCommand } from "../command.ts";
+import { READ, WRITE, runWithClient, defineCommand, setReadAction } from "../command.ts";
 
 /** `quorate lease grant|keep-alive|revoke|timetolive|list`. */
 export function leaseCommand(shell: Shell): Command {
@@ -66,12 +66,7 @@ function revokeCommand(shell: Shell): Command {
   return command.argument("<id>", "the lease ID").action(async (id: string) => {
     await runWithClient(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
       const revoked = await client.leases.revoke(id);
-      writeReport(
-        shell.stdout,
-        writeOut,
-        { id, revoked },
-        revoked ? `lease ${id} revoked\n` : `lease ${id} not found\n`,
-      );
+      writeReport(shell.stdout, writeOut, { id, revoked }, `lease ${id} ${revoked ? "revoked" : "not found"}\n`);
     });
   });
 }
@@ -92,11 +87,9 @@ function timeToLiveCommand(shell: Shell): Command {
 
 function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the IDs of all leases", ["lease list"]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-      const ids: string[] = [];
-      for await (const id of client.leases.list()) ids.push(id);
-      writeRows(shell.stdout, writeOut ?? "simple", { columns: ["ID"], rows: ids.map((id) => [id]) }, { leases: ids });
-    });
+  return setReadAction(command, shell, async ({ client, writeOut }) => {
+    const ids: string[] = [];
+    for await (const id of client.leases.list()) ids.push(id);
+    writeRows(shell.stdout, writeOut ?? "simple", { columns: ["ID"], rows: ids.map((id) => [id]) }, { leases: ids });
   });
 }

@@ -6,7 +6,7 @@ import { exitCodeOfSignal } from "../execute.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, type Session, type CommandKind, runWithClient, defineCommand, failWithUsageError } from "../command.ts";
+import { READ, type Session, type CommandKind, runWithClient, defineCommand, failUsage } from "../command.ts";
 
 const ttlMsDefault = 10_000;
 
@@ -48,7 +48,7 @@ export function lockCommand(shell: Shell): Command {
     )
     .action(async (name: string, program: readonly string[], flags: LockFlags) => {
       const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
-      if (isForeground && program.length === 0) failWithUsageError(command, "--foreground requires a command");
+      if (isForeground && program.length === 0) failUsage(command, "--foreground requires a command");
       await runWithClient(command, shell, WAIT, `lock ${name}`, async (session) => {
         const { client, writeOut } = session;
         const timeoutMs = flags.try === true ? 0 : session.timeoutMs;

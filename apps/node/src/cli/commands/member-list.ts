@@ -1,22 +1,21 @@
 import type { Client, Member, Members } from "@quorate/client";
 import type { Rows } from "../output.ts";
-
-/** A member as the cluster lists it. */
-export type ListedMember = Member;
+import { pluralize } from "../../base/text.ts";
 
 /** A member's status in the current configuration. `joining` and `leaving` occur only during a membership change. */
 export type MemberStatus = "member" | "joining" | "leaving";
 
 /** Merges both member sets of a configuration: the current members first, then those that are joining. */
 export function buildMemberRows(
-  members: readonly ListedMember[],
-  joining: readonly ListedMember[],
+  members: readonly Member[],
+  joining: readonly Member[],
   joint: boolean,
-): readonly (ListedMember & { readonly status: MemberStatus })[] {
+): readonly (Member & { readonly status: MemberStatus })[] {
   const kept = new Set(joining.map(({ storeId }) => storeId));
+  const statusOf = ({ storeId }: Member): MemberStatus => (!joint || kept.has(storeId) ? "member" : "leaving");
   const present = new Set(members.map(({ storeId }) => storeId));
   return [
-    ...members.map((member) => ({ ...member, status: statusOf(!joint || kept.has(member.storeId)) })),
+    ...members.map((member) => ({ ...member, status: statusOf(member) })),
     ...joining
       .filter(({ storeId }) => !present.has(storeId))
       .map((member) => ({ ...member, status: "joining" as const })),
@@ -24,14 +23,14 @@ export function buildMemberRows(
 }
 
 /** A row of the member list. `data` is the member's replica lag, if it was requested and is known. */
-type MemberRow = ListedMember & {
+type MemberRow = Member & {
   readonly status: MemberStatus | "standby";
   readonly data?: string;
   readonly unreachable?: boolean;
 };
 
 /** Whether any node has a zone or a role other than voter. */
-export function hasRolesOrZones(nodes: readonly ListedMember[]): boolean {
+export function hasRolesOrZones(nodes: readonly Member[]): boolean {
   return nodes.some(({ role = "voter", zone }) => role !== "voter" || zone !== undefined);
 }
 
@@ -60,7 +59,7 @@ function formatStatusCell({ status, data, unreachable }: MemberRow): string {
 }
 
 /** The state of a member's data. Replica lag applies only to voters. */
-export function dataStateOf({ role, storeId }: ListedMember, lagByStore: ReadonlyMap<string, string>): string {
+export function dataStateOf({ role, storeId }: Member, lagByStore: ReadonlyMap<string, string>): string {
   if (role === "witness") return "none";
   return role === "suspended" ? "stale" : (lagByStore.get(storeId) ?? "unheard");
 }
@@ -78,7 +77,7 @@ export function describeTolerance(list: Members, hasQuorum: boolean): string {
   if (!hasQuorum)
     lines.push("no quorum: reads and writes fail, and this list may be out of date; run `quorate doctor`");
   else if (tolerated !== undefined) {
-    lines.push(`the cluster tolerates ${tolerated} more ${tolerated === 1 ? "failure" : "failures"}`);
+    lines.push(`the cluster tolerates ${pluralize(tolerated, "more failure")}`);
   }
   return lines.map((line) => `${line}\n`).join("");
 }
@@ -114,8 +113,4 @@ export async function fetchLagByStore(
   const responses = endpoints.map(async (endpoint) => (await client.status(endpoint)).standings);
   const standings = await Promise.any(responses).catch(() => []);
   return new Map(standings.map(({ storeId, state }) => [storeId, state]));
-}
-
-function statusOf(stays: boolean): MemberStatus {
-  return stays ? "member" : "leaving";
 }

@@ -15,7 +15,7 @@ import {
 } from "./member-list.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, runWithClient, defineCommand } from "../command.ts";
+import { defineCommand, setReadAction } from "../command.ts";
 
 interface PeerUrlFlags extends ChangeFlags {
   readonly peerUrls: string;
@@ -43,30 +43,28 @@ function listCommand(shell: Shell): Command {
     "list the members and standbys with their status, role and zone, and show how many failures the cluster tolerates",
     ["member list", "member list -w json"],
   );
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, endpoints, writeOut }) => {
-      const list = await client.members();
-      const { clusterId, epoch, joint, members, joining, standbys = [], failuresTolerated } = list;
-      const [data, hasQuorum] = await Promise.all([
-        fetchLagByStore(client, endpoints),
-        checkQuorum(client, endpoints, list),
-      ]);
-      const rows = buildMemberRows(members, joining, joint).map((row) => ({
-        ...row,
-        data: dataStateOf(row, data),
-        ...(list.unreachable?.includes(row.storeId) === true && { unreachable: true }),
-        ...(list.diskFull?.includes(row.storeId) === true && { diskFull: true }),
-      }));
-      const all = [...rows, ...standbys.map((standby) => ({ ...standby, status: "standby" as const }))];
-      // Keep the ROLE and ZONE columns even after the last standby is promoted or stops.
-      const isWide = list.usesRoles === true || hasRolesOrZones(all);
-      const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated, hasQuorum };
-      writeRows(shell.stdout, writeOut, buildMemberTable(all, epoch, isWide), document);
-      const isTable = writeOut === "table" || (writeOut === undefined && shell.stdout.isTTY === true);
-      // Scripts parse every line of standard output as a member, so the summary goes to standard error.
-      if (writeOut !== "json" && (isTable || isWide || !hasQuorum))
-        shell.stderr.write(describeTolerance(list, hasQuorum));
-    });
+  return setReadAction(command, shell, async ({ client, endpoints, writeOut }) => {
+    const list = await client.members();
+    const { clusterId, epoch, joint, members, joining, standbys = [], failuresTolerated } = list;
+    const [data, hasQuorum] = await Promise.all([
+      fetchLagByStore(client, endpoints),
+      checkQuorum(client, endpoints, list),
+    ]);
+    const rows = buildMemberRows(members, joining, joint).map((row) => ({
+      ...row,
+      data: dataStateOf(row, data),
+      ...(list.unreachable?.includes(row.storeId) === true && { unreachable: true }),
+      ...(list.diskFull?.includes(row.storeId) === true && { diskFull: true }),
+    }));
+    const all = [...rows, ...standbys.map((standby) => ({ ...standby, status: "standby" as const }))];
+    // Keep the ROLE and ZONE columns even after the last standby is promoted or stops.
+    const isWide = list.usesRoles === true || hasRolesOrZones(all);
+    const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated, hasQuorum };
+    writeRows(shell.stdout, writeOut, buildMemberTable(all, epoch, isWide), document);
+    const isTable = writeOut === "table" || (writeOut === undefined && shell.stdout.isTTY === true);
+    // Scripts parse every line of standard output as a member, so the summary goes to standard error.
+    if (writeOut !== "json" && (isTable || isWide || !hasQuorum))
+      shell.stderr.write(describeTolerance(list, hasQuorum));
   });
 }
 

@@ -107,10 +107,6 @@ function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string
   }
   const columns = ["PHASE", "EPOCH", "KEYS DONE", "KEYS TOTAL", "DRY RUN"];
   const row = [phase, String(epoch), String(keysDone), String(keysTotal), String(dryRun)];
-  writeRows(
-    shell.stdout,
-    writeOut,
-    { columns, rows: [row] },
-    { phase, epoch, keysDone, keysTotal, bytesDone, silent, dryRun, level },
-  );
+  const document = { phase, epoch, keysDone, keysTotal, bytesDone, silent, dryRun, level };
+  writeRows(shell.stdout, writeOut, { columns, rows: [row] }, document);
 }

@@ -1,11 +1,12 @@
 import type { Command } from "commander";
+import type { Member } from "@quorate/client";
 import { parseMembersArgument, type NamedUrl } from "../arguments.ts";
 import { type ChangeFlags, runChange, addChangeFlags } from "./membership-change.ts";
-import { type ListedMember, buildMemberRows, buildMemberTable } from "./member-list.ts";
+import { buildMemberRows, buildMemberTable } from "./member-list.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { CHANGE, READ, runWithClient, type Session, defineCommand, failWithUsageError } from "../command.ts";
+import { CHANGE, runWithClient, type Session, defineCommand, failUsage, setReadAction } from "../command.ts";
 
 interface ReconfigFlags extends ChangeFlags {
   readonly members?: readonly NamedUrl[];
@@ -36,7 +37,7 @@ export function reconfigCommand(shell: Shell): Command {
   command.hook("preSubcommand", (_, subcommand) => {
     const flag = ["members", "witness"].find((name) => command.getOptionValue(name) !== undefined);
     if (flag === undefined) return;
-    failWithUsageError(
+    failUsage(
       command,
       `--${flag} starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
     );
@@ -44,11 +45,11 @@ export function reconfigCommand(shell: Shell): Command {
   return command.action(async (flags: ReconfigFlags) => {
     const { members, witness } = flags;
     if (members === undefined) {
-      failWithUsageError(command, "--members is required, unless you run `reconfig status` or `reconfig abort`");
+      failUsage(command, "--members is required, unless you run `reconfig status` or `reconfig abort`");
     }
     const names = members.map(({ name }) => name).join(", ");
     if (witness !== undefined && !members.some(({ name }) => name === witness)) {
-      failWithUsageError(command, `--witness must name one of the --members (${names}), got "${witness}"`);
+      failUsage(command, `--witness must name one of the --members (${names}), got "${witness}"`);
     }
     const target = members.map((member) =>
       member.name === witness ? { ...member, role: "witness" as const } : member,
@@ -63,21 +64,19 @@ function statusCommand(shell: Shell): Command {
     "reconfig status",
     "reconfig status -w json",
   ]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async (session) => {
-      const status = await session.client.reconfigurationStatus();
-      if (session.writeOut === "json") return writeJson(shell.stdout, status);
-      if (!status.inProgress) {
-        // Scripts compare the line on stdout, so additional information goes to stderr.
-        if (status.lastEnd !== undefined)
-          shell.stderr.write(`result of the last change that this node coordinated: ${status.lastEnd}\n`);
-        return void shell.stdout.write("no change is running\n");
-      }
-      shell.stdout.write(
-        `a change is running: ${describeProgress(status.progress ?? { phase: "JOINT", epoch: status.epoch, keysDone: 0, keysTotal: 0, bytesDone: 0 })}\n`,
-      );
-      return writeMembers(session, status.old, status.new, status);
-    });
+  return setReadAction(command, shell, async (session) => {
+    const status = await session.client.reconfigurationStatus();
+    if (session.writeOut === "json") return writeJson(shell.stdout, status);
+    if (!status.inProgress) {
+      // Scripts compare the line on stdout, so additional information goes to stderr.
+      if (status.lastEnd !== undefined)
+        shell.stderr.write(`result of the last change that this node coordinated: ${status.lastEnd}\n`);
+      return void shell.stdout.write("no change is running\n");
+    }
+    shell.stdout.write(
+      `a change is running: ${describeProgress(status.progress ?? { phase: "JOINT", epoch: status.epoch, keysDone: 0, keysTotal: 0, bytesDone: 0 })}\n`,
+    );
+    return writeMembers(session, status.old, status.new, status);
   });
 }
 
@@ -97,8 +96,8 @@ function abortCommand(shell: Shell): Command {
 
 function writeMembers(
   { shell, writeOut }: Session,
-  members: readonly ListedMember[],
-  joining: readonly ListedMember[],
+  members: readonly Member[],
+  joining: readonly Member[],
   { epoch, inProgress }: { readonly epoch: number; readonly inProgress: boolean },
 ): void {
   writeRows(shell.stdout, writeOut, buildMemberTable(buildMemberRows(members, joining, inProgress), epoch));

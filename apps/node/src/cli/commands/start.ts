@@ -1,7 +1,8 @@
 import { Command, Option } from "commander";
-import { environmentName, flags } from "../../start/settings/flags.ts";
-import type { CommandLine, Environment } from "../../start/settings/sources.ts";
-import { failWithUsageError } from "../command.ts";
+import { environmentName, flags, type Flag } from "../../start/settings/flags.ts";
+import type { CommandLine } from "../../start/settings/sources.ts";
+import { failUsage } from "../command.ts";
+import { collectRepeated } from "../arguments.ts";
 
 const epilogue = `
 Every flag can also be set as an environment variable (--data-dir is ${environmentName("data-dir")}) or as a key of the JSON
@@ -26,34 +27,26 @@ export function startCommand(): Command {
     "for testing: list the fault injection points that QUORATE_FAILPOINT accepts, and exit",
   );
   command.addHelpText("after", epilogue);
-  command.action((parsed: Record<string, unknown>) =>
-    runStart(command, optionsByFlagName(command, parsed), process.env),
-  );
-  return command;
+  return command.action((parsed: Record<string, unknown>) => runStart(command, optionsByFlagName(command, parsed)));
 }
 
-async function runStart(command: Command, commandLine: CommandLine, environment: Environment): Promise<void> {
+async function runStart(command: Command, commandLine: CommandLine): Promise<void> {
   // Otherwise each copy of grpc-js would write unstructured lines into the log on stderr.
   process.env["GRPC_NODE_VERBOSITY"] = "NONE";
   // Imported lazily, so that client commands do not load the server.
   const { start, UsageError } = await import("../run-node.ts");
   try {
-    await start(commandLine, environment);
+    await start(commandLine, process.env);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    failWithUsageError(command, error.message);
+    failUsage(command, error.message);
   }
 }
 
 /** Converts a server flag to a commander option. */
-export function toCommanderOption(flag: (typeof flags)[number]): Option {
-  const option = new Option(
-    flag.value === undefined ? `--${flag.name}` : `--${flag.name} ${flag.value}`,
-    flag.description,
-  );
-  if ("repeatable" in flag)
-    option.argParser((value: string, earlier: string[] | undefined) => [...(earlier ?? []), value]);
-  return option;
+export function toCommanderOption({ name, value, description }: Flag): Option {
+  const option = new Option(value === undefined ? `--${name}` : `--${name} ${value}`, description);
+  return name === "machines" ? option.argParser(collectRepeated) : option;
 }
 
 /** Returns the parsed options, keyed by flag name. */

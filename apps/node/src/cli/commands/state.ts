@@ -1,19 +1,11 @@
 import type { Client, PendingWork } from "@quorate/client";
 import type { Command } from "commander";
 import { parseCountArgument, parseOrderArgument } from "../arguments.ts";
-import { escapeControlCharacters, writeJson, writeRows } from "../output.ts";
+import { escapeControls, writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
-import {
-  READ,
-  checkPrefix,
-  runWithClient,
-  type Session,
-  defineCommand,
-  WRITE,
-  failWithUsageError,
-} from "../command.ts";
+import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
 import { type ListFlags, printStates } from "./lists.ts";
 
 interface StateOptions extends ListFlags, IdempotencyFlag {
@@ -53,19 +45,18 @@ export function stateCommand(shell: Shell): Command {
       const { prefix, countOnly, limit, order, snapshot } = options;
       checkPrefix(command, shell, prefix);
       if (options.ifRevision !== undefined && options.delete !== true)
-        failWithUsageError(command, "--if-revision requires --delete");
+        failUsage(command, "--if-revision requires --delete");
       if (options.idempotencyKey !== undefined && options.delete !== true)
-        failWithUsageError(command, "--idempotency-key requires --delete");
+        failUsage(command, "--idempotency-key requires --delete");
       if (id === undefined) {
-        if (options.delete === true) failWithUsageError(command, "--delete requires an instance ID");
-        if (snapshot === true && limit !== undefined)
-          failWithUsageError(command, "--snapshot cannot be used with --limit");
+        if (options.delete === true) failUsage(command, "--delete requires an instance ID");
+        if (snapshot === true && limit !== undefined) failUsage(command, "--snapshot cannot be used with --limit");
         return await runWithClient(command, shell, READ, `machine "${machine}"`, (session) =>
           printStates(session, machine, prefix ?? "", options),
         );
       }
       if ([prefix, countOnly, limit, order, snapshot].some((given) => given !== undefined)) {
-        failWithUsageError(
+        failUsage(
           command,
           "--prefix, --count-only, --limit, --order and --snapshot cannot be used with an instance ID",
         );
@@ -90,9 +81,9 @@ async function printState({ client, shell, writeOut }: Session, machine: string,
   if (writeOut !== "table") {
     writeJson(shell.stdout, state);
     // Pending work goes to stderr, because scripts parse the state on stdout.
-    for (const line of formatPendingWork(work)) shell.stderr.write(`${escapeControlCharacters(line)}\n`);
+    for (const line of formatPendingWork(work)) shell.stderr.write(`${escapeControls(line)}\n`);
     const note = await describeFirstFailure(client, machine, id).catch(ignoreUnimplemented);
-    if (note !== undefined) shell.stderr.write(`${escapeControlCharacters(note)}\n`);
+    if (note !== undefined) shell.stderr.write(`${escapeControls(note)}\n`);
     return;
   }
   const row = [JSON.stringify(state), revision ?? "", String(version)];

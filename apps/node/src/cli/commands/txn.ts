@@ -5,12 +5,12 @@ import { txnResultToJson } from "../../base/txn-json.ts";
 import { writeEntry } from "../entry.ts";
 import { InvalidInput } from "../failure.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
-import { readInput, readJson } from "../json-input.ts";
+import { readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell, Sink } from "../shell.ts";
 import { type Part, TxnTextParser } from "../txn-text.ts";
-import { type Session, WRITE, runWithClient, defineCommand, failWithUsageError } from "../command.ts";
+import { type Session, WRITE, runWithClient, defineCommand, failUsage } from "../command.ts";
 
 /** Larger than any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
@@ -53,23 +53,19 @@ export function txnCommand(shell: Shell): Command {
     .addOption(idempotencyOption())
     .action(async (file: string | undefined, { interactive, idempotencyKey }: TxnFlags) => {
       if (file !== undefined && interactive === true) {
-        failWithUsageError(command, "a file and --interactive cannot be used together");
+        failUsage(command, "a file and --interactive cannot be used together");
       }
       await runWithClient(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
-        printResponse(
-          session,
-          request,
-          await session.client.txn(request, ...optionsArgument({ idempotencyKey })),
-          isJson,
-        );
+        const response = await session.client.txn(request, ...optionsArgument({ idempotencyKey }));
+        printResponse(session, request, response, isJson);
       });
     });
 }
 
 /** Prompts for the three parts, and stops reading after the last. */
 async function promptForTxn(shell: Shell): Promise<ParsedTxn> {
-  const text = new TxnTextParser(readInput);
+  const text = new TxnTextParser();
   let promptedPart: Part | undefined;
   const prompt = (): void => {
     if (text.part !== undefined && text.part !== promptedPart) shell.stderr.write(prompts[text.part]);
@@ -90,22 +86,17 @@ async function readTxn(shell: Shell, file: string): Promise<ParsedTxn> {
     const request = readJson("the transaction", written, jsonAdvice) as TxnRequest;
     return { request, isJson: true };
   }
-  const text = new TxnTextParser(readInput);
+  const text = new TxnTextParser();
   for (const line of written.trimEnd().split("\n")) text.add(line);
   return { request: nonEmptyRequestOf(text), isJson: false };
 }
 
 async function readText(stream: AsyncIterable<string | Uint8Array>, file: string): Promise<string> {
   const source = file === "-" ? "standard input" : file;
-  let bytes: Uint8Array | undefined;
-  try {
-    bytes = await readAll(stream, bytesMax);
-  } catch (error) {
-    throw new InvalidInput(
-      `cannot read ${source}: ${(error as Error).message}`,
-      'check the path, or pass "-" to read standard input',
-    );
-  }
+  const bytes = await readAll(stream, bytesMax).catch((error: Error) => {
+    const next = 'check the path, or pass "-" to read standard input';
+    throw new InvalidInput(`cannot read ${source}: ${error.message}`, next);
+  });
   if (bytes === undefined)
     throw new InvalidInput(`${source} must be at most ${bytesMax} bytes`, "split it into smaller transactions");
   try {

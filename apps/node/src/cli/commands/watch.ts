@@ -1,11 +1,11 @@
-import type { KeyEvent, StateEvent, Watching } from "@quorate/client";
+import type { KeyEvent, StateEvent, Watching, Client } from "@quorate/client";
 import type { Command } from "commander";
 import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { escapeControlCharacters, valueAsJson, writeJson } from "../output.ts";
+import { escapeControls, valueAsJson, writeJson } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, runWithClient, type Session, defineCommand, failWithUsageError } from "../command.ts";
+import { READ, checkPrefix, runWithClient, type Session, defineCommand, failUsage } from "../command.ts";
 
 interface WatchFlags {
   readonly prefix?: string;
@@ -37,45 +37,30 @@ export function watchCommand(shell: Shell): Command {
     .argument("[words...]", "the key, or with --machine an instance ID; after --, a command to run for each event")
     .option("--prefix <prefix>", 'watch all keys or instance IDs with this prefix; "" watches all')
     .option("--machine <name>", "watch the instances of this state machine instead of keys")
-    .action(async (words: readonly string[], { prefix, machine }: WatchFlags) => {
+    .action(async (words: readonly string[], flags: WatchFlags) => {
+      const { prefix, machine } = flags;
       const separator = shell.argv.indexOf("--");
       const program = separator < 0 ? [] : shell.argv.slice(separator + 1);
       const names = words.slice(0, words.length - program.length);
       const [name] = names;
       checkPrefix(command, shell, prefix);
       if (names.length > 1)
-        failWithUsageError(
-          command,
-          "watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`",
-        );
-      if (name !== undefined && prefix !== undefined)
-        failWithUsageError(command, "a key and --prefix cannot be used together");
+        failUsage(command, "watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`");
+      if (name !== undefined && prefix !== undefined) failUsage(command, "a key and --prefix cannot be used together");
       if (name === undefined && prefix === undefined && machine === undefined) {
-        failWithUsageError(command, "missing required argument 'key', or --prefix");
+        failUsage(command, "missing required argument 'key', or --prefix");
       }
-      const subject = name === undefined ? `keys "${prefix ?? ""}…"` : `key "${name}"`;
-      await runWithClient(
-        command,
-        shell,
-        READ,
-        machine === undefined ? subject : `machine ${machine}`,
-        async (session) => {
-          const events = startWatch(session, name, prefix, machine);
-          shell.stdoutClosed?.addEventListener("abort", () => events.close());
-          await (program.length === 0
-            ? printEvents(session, events)
-            : runProgramForEachEvent(session, events, program));
-        },
-      );
+      const keys = name === undefined ? `keys "${prefix ?? ""}…"` : `key "${name}"`;
+      const subject = machine === undefined ? keys : `machine ${machine}`;
+      await runWithClient(command, shell, READ, subject, (session) => {
+        const events = startWatch(session.client, name, flags);
+        shell.stdoutClosed?.addEventListener("abort", () => events.close());
+        return program.length === 0 ? printEvents(session, events) : runProgramForEachEvent(session, events, program);
+      });
     });
 }
 
-function startWatch(
-  { client }: Session,
-  name: string | undefined,
-  prefix: string | undefined,
-  machine: string | undefined,
-): Watching<AnyEvent> {
+function startWatch(client: Client, name: string | undefined, { prefix, machine }: WatchFlags): Watching<AnyEvent> {
   if (machine !== undefined) return client.watch({ machine, id: name, prefix });
   return client.watch(name === undefined ? { prefix: prefix ?? "" } : { key: name });
 }
@@ -116,7 +101,7 @@ async function runProgramForEachEvent(
 function formatRow(cells: readonly string[]): string {
   const widths = [6, 24, 24];
   return `${cells
-    .map((cell, index) => escapeControlCharacters(cell).padEnd(widths[index] ?? 0))
+    .map((cell, index) => escapeControls(cell).padEnd(widths[index] ?? 0))
     .join("  ")
     .trimEnd()}\n`;
 }

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { type Body, jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
 import { arrayOf, boolean, withDescription, integer, string, ttl } from "../schemas.ts";
+import { tryOrUndefined } from "../../base/try.ts";
 
 const { countMax, waitMsMax } = effectOperations;
 const id = string("The id of the instance.");
@@ -24,12 +25,7 @@ function tolerateUnstorableOutput<Content>(body: Body<Content>): Body<Content> {
     try {
       return body.read(bytes);
     } catch (error) {
-      let fields: unknown;
-      try {
-        fields = JSON.parse(Buffer.from(bytes).toString());
-      } catch {
-        throw error;
-      }
+      const fields = tryOrUndefined((): unknown => JSON.parse(Buffer.from(bytes).toString()));
       if (typeof fields !== "object" || fields === null || !("output" in fields)) throw error;
       // An error in another field is thrown again.
       const output = effectOperations.unstorableOutput(error as Error);

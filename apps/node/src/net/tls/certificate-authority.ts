@@ -1,6 +1,6 @@
 // oxlint-disable-next-line import/no-unassigned-import -- the library below needs it, and has to come after it
 import "reflect-metadata";
-import { createPrivateKey } from "node:crypto";
+import { createPrivateKey, KeyObject } from "node:crypto";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { type Pair, named, pairOf, untimely } from "@quorate/client/tls";
@@ -69,12 +69,7 @@ export async function makeAuthority(name: string, days: number): Promise<Authori
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
-  return {
-    certificate,
-    signingKey: keys.privateKey,
-    cert: certificateToPem(certificate),
-    key: await keyToPem(keys.privateKey),
-  };
+  return { certificate, signingKey: keys.privateKey, ...toPem(certificate, keys) };
 }
 
 /** Loads a CA that {@link makeAuthority} created. During a rotation, the file may contain two certificates. */
@@ -112,7 +107,7 @@ export async function issue(
     signingAlgorithm: algorithm,
     extensions: [...usageExtensionsOf(request), await AuthorityKeyIdentifierExtension.create(issuer)],
   });
-  return { cert: certificateToPem(certificate), key: await keyToPem(keys.privateKey) };
+  return toPem(certificate, keys);
 }
 
 /** Creates a self-signed certificate for this host. */
@@ -127,7 +122,8 @@ export async function createSelfSignedCertificate(name: string): Promise<Pair> {
     extensions: usageExtensionsOf({ name, hosts, days: 365 }),
   });
   const origin = "self-signed at startup";
-  return pairOf({ text: certificateToPem(certificate), origin }, { text: await keyToPem(keys.privateKey), origin });
+  const { cert, key } = toPem(certificate, keys);
+  return pairOf({ text: cert, origin }, { text: key, origin });
 }
 
 function usageExtensionsOf({ hosts }: CertificateRequest): Extension[] {
@@ -154,12 +150,7 @@ function subjectName(name: string): string {
   return new Name([{ CN: [name] }]).toString();
 }
 
-function certificateToPem(certificate: X509Certificate): string {
-  return `${certificate.toString("pem")}\n`;
-}
-
-async function keyToPem(key: Key): Promise<string> {
-  const bytes = Buffer.from(await crypto.subtle.exportKey("pkcs8", key));
-  const lines = bytes.toString("base64").replaceAll(/.{64}(?!$)/g, "$&\n");
-  return `-----BEGIN PRIVATE KEY-----\n${lines}\n-----END PRIVATE KEY-----\n`;
+function toPem(certificate: X509Certificate, { privateKey }: Keys): IssuedCertificate {
+  const key = KeyObject.from(privateKey).export({ type: "pkcs8", format: "pem" }).toString();
+  return { cert: `${certificate.toString("pem")}\n`, key };
 }

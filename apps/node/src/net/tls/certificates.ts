@@ -13,7 +13,7 @@ import {
 import type { Clock } from "@quorate/replica";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "../../base/log.ts";
-import { type AuthorityInFile, authoritiesInUse } from "./chain.ts";
+import { type CertificateInFile, certificatesInUse } from "./chain.ts";
 import type { Identities, Identity } from "./identities.ts";
 import { type TlsRoleSettings, type TlsSettings, effectiveClientSettings, effectivePeerSettings } from "./settings.ts";
 import { authorityExpiresSoon, expiresSoon } from "./expiry.ts";
@@ -30,7 +30,7 @@ export class Certificates {
   readonly #selfSigned: Pair | undefined;
   readonly #renewalCallbacks = new Set<() => void>();
   #now: Identities;
-  #authorities: readonly AuthorityInFile[];
+  #inUse: readonly CertificateInFile[];
   /** The inode, size and times of the files at the last reload; undefined before the first check. */
   #stamps: string | undefined;
   #lastReloadError: string | undefined;
@@ -43,7 +43,7 @@ export class Certificates {
     this.#selfSigned = selfSigned;
     this.#log = log;
     this.#now = this.#readIdentities();
-    this.#authorities = authoritiesInUse(this.#now);
+    this.#inUse = certificatesInUse(this.#now);
     this.#warnOfExpiry();
   }
 
@@ -89,7 +89,7 @@ export class Certificates {
     this.#lastReloadError = undefined;
     if (serializeIdentities(found) === serializeIdentities(this.#now)) return;
     this.#now = found;
-    this.#authorities = authoritiesInUse(found);
+    this.#inUse = certificatesInUse(found);
     for (const { certificate, origin } of this.#own()) {
       this.#log.info({ until: moment(new Date(certificate.validTo)) }, `reloaded ${named(certificate, origin)}`);
     }
@@ -164,7 +164,7 @@ export class Certificates {
   /** Warns about expiry here, where the certificate can be renewed; other nodes only see failed handshakes. */
   #warnOfExpiry(): void {
     const now = new Date();
-    for (const { certificate, origin } of [...this.#own(), ...this.#authorities]) {
+    for (const { certificate, origin } of this.#inUse) {
       const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
       const why = untimely(certificate, now);
       const isSoon = (certificate.ca ? authorityExpiresSoon : expiresSoon)(from, to, now.getTime());

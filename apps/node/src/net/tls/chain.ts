@@ -2,8 +2,8 @@ import { X509Certificate } from "node:crypto";
 import { certificatesIn, lacksUsage, named } from "@quorate/client/tls";
 import type { Identities } from "./identities.ts";
 
-/** A CA certificate and the file that it was read from. */
-export interface AuthorityInFile {
+/** A certificate and the file that it was read from. */
+export interface CertificateInFile {
   readonly certificate: X509Certificate;
   readonly origin: string;
 }
@@ -34,7 +34,7 @@ export function issuersOf(
  * The CAs whose expiry would stop this node from serving: the issuers of its own certificates, and in each file of trusted
  * CAs the one that expires last. An old CA that stays in a file after a rotation is not among them.
  */
-export function authoritiesInUse({ clients, peers }: Identities): readonly AuthorityInFile[] {
+export function authoritiesInUse({ clients, peers }: Identities): readonly CertificateInFile[] {
   const found = [clients, peers].flatMap(({ credentials: { own }, authorities }) => {
     const trusted = parseCertificates(authorities?.text ?? "");
     const chain = parseCertificates(own?.chain ?? "");
@@ -78,4 +78,10 @@ function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): bool
 
 function lastToExpire(certificates: readonly X509Certificate[]): X509Certificate | undefined {
   return certificates.toSorted((a, b) => Date.parse(a.validTo) - Date.parse(b.validTo)).at(-1);
+}
+
+/** The node's own certificates, and the CAs that it depends on. */
+export function certificatesInUse(identities: Identities): readonly CertificateInFile[] {
+  const own = [identities.clients, identities.peers].flatMap(({ credentials }) => credentials.own ?? []);
+  return [...own, ...authoritiesInUse(identities)];
 }

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
 import { isolateErrors } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
-import { type VerificationResult, verifyClient, verifyPeer, presentedCertificateOf } from "./verify-caller.ts";
+import { type Rejection, verifyClient, verifyPeer, presentedCertificateOf } from "./verify-caller.ts";
 import type { Certificates } from "./certificates.ts";
 import { explainHandshakeFailure } from "./handshake-failures.ts";
 import { dispatchByFirstByte, rejectWithHttp400 } from "./first-byte.ts";
@@ -29,7 +29,7 @@ export interface ClientVerifierOptions {
   readonly takesPeers: boolean;
 }
 
-function verifyCaller(socket: TLSSocket, { now, settings }: ClientVerifierOptions["certificates"]): VerificationResult {
+function verifyCaller(socket: TLSSocket, { now, settings }: Certificates): Rejection {
   const presented = presentedCertificateOf(socket);
   return isPeer(socket)
     ? verifyPeer(presented, now.peers, settings.peers.allowedNames)
@@ -37,14 +37,9 @@ function verifyCaller(socket: TLSSocket, { now, settings }: ClientVerifierOption
 }
 
 /** Verifies the certificates of callers, and logs why a connection was rejected. */
-export function createClientVerifier({
-  certificates,
-  log,
-  protocols,
-  takesPeers,
-}: ClientVerifierOptions): ClientVerifier {
-  const { settings } = certificates;
-  const requiresCertificate = settings.clients.certAuth;
+export function createClientVerifier(given: ClientVerifierOptions): ClientVerifier {
+  const { certificates, log, protocols, takesPeers } = given;
+  const requiresCertificate = certificates.settings.clients.certAuth;
   const { clients: first, peers: firstPeers } = certificates.now;
   const requestsPeerCertificates = takesPeers && firstPeers.authorities !== undefined;
   const rejections = new RejectionLog(log);
@@ -91,9 +86,9 @@ export function createClientVerifier({
         dispatchByFirstByte(socket, log, { secure: proceed, plain }),
       );
       interceptEvent<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
-        const result = verifyCaller(socket, certificates);
-        if (result.kind === "welcome") return proceed(socket);
-        rejections.report(socket.remoteAddress, result.why);
+        const rejection = verifyCaller(socket, certificates);
+        if (rejection === undefined) return proceed(socket);
+        rejections.report(socket.remoteAddress, rejection);
         socket.destroy();
       });
       // The HTTP server's own listener would send a response before the handshake has finished.

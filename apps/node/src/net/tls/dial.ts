@@ -14,13 +14,11 @@ export function encryptWith(certificates: Certificates): Encrypt {
 /** Like {@link encryptWith}, for a client in the node's own process. */
 export function encryptionOf(certificates: Certificates, { access }: Pick<RequestContext, "access">): Encryption {
   return {
+    ...proxyEncryption(certificates),
     // This is a getter because authentication may be enabled at any time.
     get token() {
       return access.pass;
     },
-    isGiven: hasCertificate(certificates.settings),
-    serverName: peerServerName,
-    current: () => certificates.now.peers.credentials,
   };
 }
 

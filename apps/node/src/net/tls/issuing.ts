@@ -45,11 +45,8 @@ export async function writeCertificates({ folder, nodes, clients, days }: IssueR
   for (const one of wanted) {
     const issued = await issue(authority, one);
     const files = await writePair(folder, one.name, issued);
-    certificates.push({
-      name: one.name,
-      ...files,
-      until: new Date(new X509Certificate(issued.cert).validTo).toISOString(),
-    });
+    const until = new Date(new X509Certificate(issued.cert).validTo).toISOString();
+    certificates.push({ name: one.name, ...files, until });
   }
   return { authority: join(folder, "ca.pem"), certificates };
 }
@@ -82,11 +79,7 @@ async function writePair(
   issued: IssuedCertificate,
 ): Promise<{ readonly cert: string; readonly key: string }> {
   const files = { cert: join(folder, `${name}.pem`), key: join(folder, `${name}.key`) };
-  for (const [file, text, mode] of [
-    [files.key, issued.key, 0o600],
-    [files.cert, issued.cert, 0o644],
-  ] as const) {
-    await writeSmallFile(file, text, { mode });
-  }
+  await writeSmallFile(files.key, issued.key, { mode: 0o600 });
+  await writeSmallFile(files.cert, issued.cert, { mode: 0o644 });
   return files;
 }

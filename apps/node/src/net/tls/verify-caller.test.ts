@@ -64,7 +64,7 @@ describe("loading a certificate and its key", () => {
       () => pairOf(pem(node.cert), pem(client.key, "b.key")),
       /b\.key does not match .*CN=n1 \(file\.pem\)/,
     ],
-    ["exchanged", () => pairOf(pem(node.key), pem(node.cert)), /private key.*swapped/],
+    ["swapped certificate and key files", () => pairOf(pem(node.key), pem(node.cert)), /private key.*swapped/],
     [
       "a truncated certificate",
       () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)),
@@ -121,22 +121,21 @@ describe("verifying a TLS caller", () => {
     isAuthorized: issued !== undefined && problem === undefined,
     problem: String(problem),
   });
-  const rejected = (why: RegExp) => ({ kind: "refused", why: expect.stringMatching(why) as string });
-  const accepted = { kind: "welcome" };
+  const rejected = (why: RegExp) => expect.stringMatching(why) as string;
 
   it("requires a client certificate only if configured, and always rejects an invalid one", () => {
     expect(verifyClient(presented(undefined), known, true)).toEqual(rejected(/--client-cert-auth/));
-    expect(verifyClient(presented(undefined), known, false)).toEqual(accepted);
-    expect(verifyClient(presented(client), known, true)).toEqual(accepted);
+    expect(verifyClient(presented(undefined), known, false)).toBeUndefined();
+    expect(verifyClient(presented(client), known, true)).toBeUndefined();
     expect(verifyClient(presented(old, "CERT_HAS_EXPIRED"), known, false)).toEqual(rejected(/CN=n0 expired/));
   });
 
   it("accepts a peer only with a server certificate whose common name is allowed", () => {
-    expect(verifyPeer(presented(node), known, undefined)).toEqual(accepted);
+    expect(verifyPeer(presented(node), known, undefined)).toBeUndefined();
     expect(verifyPeer(presented(client), known, undefined)).toEqual(rejected(/CN=alice is a client certificate/));
     expect(verifyPeer(presented(undefined), known, undefined)).toEqual(rejected(/no certificate/));
     expect(verifyPeer(presented(node), known, ["n2", "n3"])).toEqual(rejected(/CN=n1 .*--peer-cert-allowed-cn/));
-    expect(verifyPeer(presented(node), known, ["n1"])).toEqual(accepted);
+    expect(verifyPeer(presented(node), known, ["n1"])).toBeUndefined();
   });
 
   it("reports the verification error of a failed handshake even if the certificate is unavailable", () => {

@@ -3,11 +3,8 @@ import type { TLSSocket } from "node:tls";
 import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 
-/** The result of verifying a caller after the TLS handshake. */
-export type VerificationResult =
-  | { readonly kind: "welcome" }
-  /** The reason for the rejection, for the log. */
-  | { readonly kind: "refused"; readonly why: string };
+/** The reason why a caller is rejected after the TLS handshake, for the log; undefined if it is accepted. */
+export type Rejection = string | undefined;
 
 /** The certificate that a caller presented, and its verification result. */
 export interface PresentedCertificate {
@@ -18,7 +15,6 @@ export interface PresentedCertificate {
   readonly problem: string;
 }
 
-const accepted: VerificationResult = { kind: "welcome" };
 const serverAuth = "1.3.6.1.5.5.7.3.1";
 
 /** Verifies a client's certificate. */
@@ -26,12 +22,10 @@ export function verifyClient(
   presented: PresentedCertificate,
   { authorities }: Pick<Identity, "authorities">,
   isCertificateRequired: boolean,
-): VerificationResult {
-  if (authorities === undefined) return accepted;
+): Rejection {
+  if (authorities === undefined) return undefined;
   if (presented.certificate !== undefined) return verifyChain(presented, authorities.origin);
-  return isCertificateRequired
-    ? rejected("the client sent no certificate, but --client-cert-auth requires one")
-    : accepted;
+  return isCertificateRequired ? "the client sent no certificate, but --client-cert-auth requires one" : undefined;
 }
 
 /** Verifies a caller that connects as a peer. */
@@ -39,20 +33,17 @@ export function verifyPeer(
   presented: PresentedCertificate,
   { authorities }: Pick<Identity, "authorities">,
   allowedNames: readonly string[] | undefined,
-): VerificationResult {
-  if (authorities === undefined) return accepted;
+): Rejection {
+  if (authorities === undefined) return undefined;
   const { certificate } = presented;
-  if (certificate === undefined) return rejected("the caller connected as a peer but sent no certificate");
+  if (certificate === undefined) return "the caller connected as a peer but sent no certificate";
   const result = verifyChain(presented, authorities.origin);
-  if (result.kind === "refused") return result;
+  if (result !== undefined) return result;
   const lack = whyNotServerCertificate(certificate);
-  if (lack !== undefined)
-    return rejected(`${named(certificate)} is a client certificate and cannot identify a peer: it ${lack}`);
+  if (lack !== undefined) return `${named(certificate)} is a client certificate and cannot identify a peer: it ${lack}`;
   const names = commonNamesOf(certificate);
-  if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return accepted;
-  return rejected(
-    `the common name of ${named(certificate)} is not in --peer-cert-allowed-cn (${allowedNames.join(", ")})`,
-  );
+  if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return undefined;
+  return `the common name of ${named(certificate)} is not in --peer-cert-allowed-cn (${allowedNames.join(", ")})`;
 }
 
 /** With a shared CA, this distinguishes node certificates, which are server certificates, from client certificates. */
@@ -63,15 +54,8 @@ function whyNotServerCertificate(certificate: X509Certificate): string | undefin
   return hostsOf(certificate).length > 0 ? undefined : "has no subject alternative names";
 }
 
-function verifyChain(
-  { certificate, isAuthorized, problem }: PresentedCertificate,
-  authorities: string,
-): VerificationResult {
-  return isAuthorized ? accepted : rejected(refusal(problem, { certificate, authorities, now: new Date() }));
-}
-
-function rejected(why: string): VerificationResult {
-  return { kind: "refused", why };
+function verifyChain({ certificate, isAuthorized, problem }: PresentedCertificate, authorities: string): Rejection {
+  return isAuthorized ? undefined : refusal(problem, { certificate, authorities, now: new Date() });
 }
 
 /** The certificate of the remote end of a connection. */

@@ -157,15 +157,10 @@ function createPeerClient(
   return {
     members: () => unary((options, done) => client.memberList({}, metadata(), options, done)),
     identify: async () => {
-      const status = await unary<StatusResponseReceived>((options, done) =>
+      const { storeId, header, level, stage } = await unary<StatusResponseReceived>((options, done) =>
         maintenance.status({}, metadata(), options, done),
       );
-      return {
-        storeId: status.storeId,
-        member: status.header?.member ?? "",
-        level: Number(status.level),
-        stage: status.stage,
-      };
+      return { storeId, member: header?.member ?? "", level: Number(level), stage };
     },
     addMember: (name, peerUrl, onProgress, role) =>
       followChange(

@@ -138,21 +138,11 @@ async function* withProgressLog(
 }
 
 function toStartError(error: unknown, dataDirectory: string): unknown {
-  if (error instanceof BackupError) {
-    const { reason, message, next } = error;
-    return new StartRefusal(ExitCode.invalidInput, reason, `${message}; nothing was restored.\nNext: ${next}.`, {
-      cause: error,
-    });
-  }
+  const restoreError = (exitCode: ExitCode, reason: string, message: string, next: string): StartRefusal =>
+    new StartRefusal(exitCode, reason, `${message}; nothing was restored.\nNext: ${next}.`, { cause: error });
+  if (error instanceof BackupError) return restoreError(ExitCode.invalidInput, error.reason, error.message, error.next);
   const isFull = error instanceof StoreError ? error.code === "NOSPACE" : error instanceof OperationError;
   if (!isFull) return error;
-  const message = `not enough disk space in ${dataDirectory} for the backup; nothing was restored.`;
-  return new StartRefusal(
-    ExitCode.error,
-    "NOSPACE",
-    `${message}\nNext: free up disk space, or use another --data-dir.`,
-    {
-      cause: error,
-    },
-  );
+  const message = `not enough disk space in ${dataDirectory} for the backup`;
+  return restoreError(ExitCode.error, "NOSPACE", message, "free up disk space, or use another --data-dir");
 }

@@ -9,16 +9,12 @@ const ampleMemoryBytes = 4096 * mebibyte;
  * these variables.
  */
 export function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const isSetByUser =
-    environment["MALLOC_MMAP_THRESHOLD_"] !== undefined || /malloc\.mmap_threshold/.test(glibcTunables(environment));
+  const tunables = environment["GLIBC_TUNABLES"] ?? "";
+  const isSetByUser = environment["MALLOC_MMAP_THRESHOLD_"] !== undefined || /malloc\.mmap_threshold/.test(tunables);
   if (memory >= ampleMemoryBytes || isSetByUser) return {};
   return {
     MALLOC_MMAP_THRESHOLD_: String(mebibyte / 8),
     // Otherwise the heap would grow and shrink every few small allocations.
     MALLOC_TRIM_THRESHOLD_: environment["MALLOC_TRIM_THRESHOLD_"] ?? String(4 * mebibyte),
   };
-}
-
-function glibcTunables(environment: NodeJS.ProcessEnv): string {
-  return environment["GLIBC_TUNABLES"] ?? "";
 }

@@ -4,6 +4,7 @@ import { isReplaceable, findMember, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
 import { type Damage, type Membership, damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
+import { tryOrUndefined } from "../../base/try.ts";
 
 /** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
 const keptMax = 3;
@@ -16,11 +17,7 @@ export function isDamage(error: unknown): boolean {
 
 /** The subdirectories that contain damaged stores. */
 export function listDamagedStores(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).filter((name) => name.startsWith(asidePrefix));
-  } catch {
-    return [];
-  }
+  return tryOrUndefined(() => readdirSync(directory))?.filter((name) => name.startsWith(asidePrefix)) ?? [];
 }
 
 /** Explains why a damaged store cannot be replaced automatically, and what the operator can do. */

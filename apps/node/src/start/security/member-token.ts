@@ -13,11 +13,7 @@ const retryMs = 1_000;
 
 /** The member token in a data directory; undefined if authentication has never been enabled. */
 export async function readMemberToken(directory: string): Promise<string | undefined> {
-  try {
-    return (await readFile(join(directory, fileName), "utf8")).trim() || undefined;
-  } catch {
-    return undefined;
-  }
+  return (await readFile(join(directory, fileName), "utf8").catch(() => "")).trim() || undefined;
 }
 
 /** Gives the node its saved token, or a new one. */

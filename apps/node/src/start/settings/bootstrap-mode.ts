@@ -67,14 +67,13 @@ export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
   return problem === undefined ? bootstrapMode : { kind: "wrong", problem };
 }
 
-/** Throws a {@link UsageError} unless there is a valid bootstrap mode. */
-export function requireBootstrapMode({
-  bootstrapMode,
-  dataDirectory,
-}: {
+interface DirectoryOptions {
   readonly bootstrapMode: BootstrapMode;
   readonly dataDirectory: string;
-}): void {
+}
+
+/** Throws a {@link UsageError} unless there is a valid bootstrap mode. */
+export function requireBootstrapMode({ bootstrapMode, dataDirectory }: DirectoryOptions): void {
   if (bootstrapMode.kind === "wrong") throw new UsageError(bootstrapMode.problem);
   if (bootstrapMode.kind === "none") {
     throw new UsageError(`${dataDirectory} does not belong to a cluster yet; pass one of ${modesHelp}`);
@@ -82,10 +81,7 @@ export function requireBootstrapMode({
 }
 
 /** Makes the same check before anything is opened, if the directory is empty or missing. */
-export function requireBootstrapModeIfEmpty(options: {
-  readonly bootstrapMode: BootstrapMode;
-  readonly dataDirectory: string;
-}): void {
+export function requireBootstrapModeIfEmpty(options: DirectoryOptions): void {
   if (isEmptyDirectory(options.dataDirectory)) requireBootstrapMode(options);
 }
 
@@ -157,8 +153,7 @@ export function isEmptyDirectory(directory: string): boolean {
   try {
     return readdirSync(directory).every((name) => name === "lost+found");
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return true;
-    // Opening the store reports the cause.
-    return false;
+    // Opening the store reports any other error.
+    return (error as NodeJS.ErrnoException).code === "ENOENT";
   }
 }

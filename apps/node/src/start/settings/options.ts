@@ -72,15 +72,12 @@ const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 const nameHelp = "must be 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit";
 
 const text = v.string(({ input }) => `must be a string, got ${formatValue(input)}`);
-const name = v.pipe(
-  text,
-  v.regex(namePattern, ({ input }) => `${nameHelp}, got "${input}"`),
-);
+const name = matching(namePattern, nameHelp);
 const booleanFlag = v.union(
   [
     v.boolean(),
     v.pipe(
-      oneOfValues(["true", "1", "false", "0"]),
+      oneOf(["true", "1", "false", "0"]),
       v.transform((text) => text === "true" || text === "1"),
     ),
   ],
@@ -142,23 +139,9 @@ const schema = v.partial(
     "peer-cert-allowed-cn": listOf(text),
     "peer-auto-tls": booleanFlag,
     "tls-min-version": oneOf(["tls1.2", "tls1.3"]),
-    "allowed-hosts": listOf(
-      v.pipe(
-        text,
-        v.regex(
-          /^(\*|[a-z0-9._-]{1,253})$/i,
-          ({ input }) => `must be a host name without scheme or port, got "${input}"`,
-        ),
-      ),
-    ),
+    "allowed-hosts": listOf(matching(/^(\*|[a-z0-9._-]{1,253})$/i, "must be a host name without scheme or port")),
     cors: listOf(
-      v.pipe(
-        text,
-        v.regex(
-          /^(\*|[a-z][a-z0-9+.-]*:\/\/[^/\s]+)\/?$/i,
-          ({ input }) => `must be an origin such as https://app.example.com, got "${input}"`,
-        ),
-      ),
+      matching(/^(\*|[a-z][a-z0-9+.-]*:\/\/[^/\s]+)\/?$/i, "must be an origin such as https://app.example.com"),
     ),
     "log-level": oneOf(logLevels),
     "log-format": oneOf(logFormats),
@@ -166,7 +149,7 @@ const schema = v.partial(
   } satisfies Record<FlagName, v.GenericSchema>),
 );
 
-/** Validates the result of {@link gather}. Throws a {@link UsageError} that names the flag and its value. */
+/** Validates the result of `mergeFlagSources`. Throws a {@link UsageError} that names the flag and its value. */
 export function readOptions(given: GivenFlags, host: string = hostname()): StartOptions {
   const result = v.safeParse(schema, Object.fromEntries([...given].map(([flag, { value }]) => [flag, value])));
   if (!result.success) throw new UsageError(describeIssues(result.issues, given));
@@ -264,6 +247,13 @@ function nodeNameFromHost(host: string): string {
   return cleaned === "" ? "node" : cleaned;
 }
 
+function matching(pattern: RegExp, requirement: string): v.GenericSchema<unknown, string> {
+  return v.pipe(
+    text,
+    v.regex(pattern, ({ input }) => `${requirement}, got "${input}"`),
+  );
+}
+
 /** A string schema that applies `parse` and reports its error message to the user. */
 function parsedWith<Value>(parse: (text: string) => Value): v.GenericSchema<unknown, Value> {
   return v.pipe(
@@ -286,32 +276,21 @@ function acceptingNumbers<Value>(schema: v.GenericSchema<unknown, Value>): v.Gen
 
 /** A non-empty list: a comma-separated string, or an array of strings. */
 function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, readonly Value[]> {
-  return preprocess(
-    (input) => {
-      if (typeof input === "string")
-        return input
-          .split(",")
-          .map((part) => part.trim())
-          .filter((part) => part !== "");
-      return input;
-    },
-    v.pipe(
-      v.array(item, ({ input }) => `must be a list, got ${formatValue(input)}`),
-      v.minLength(1, "must not be empty"),
-    ),
-  );
-}
-
-function oneOf<const Values extends readonly string[]>(values: Values): v.GenericSchema<unknown, Values[number]> {
-  return oneOfValues(values, ({ input }) => `must be one of ${values.join(", ")}, got "${String(input)}"`);
+  const split = (list: string): string[] =>
+    list
+      .split(",")
+      .map((part) => part.trim())
+      .filter((part) => part !== "");
+  const array = v.array(item, ({ input }) => `must be a list, got ${formatValue(input)}`);
+  const list = v.pipe(array, v.minLength(1, "must not be empty"));
+  return preprocess((input) => (typeof input === "string" ? split(input) : input), list);
 }
 
 /** One of the given values, ignoring case. */
-function oneOfValues<const Values extends readonly string[]>(
-  values: Values,
-  message?: (issue: { readonly input: unknown }) => string,
-): v.GenericSchema<unknown, Values[number]> {
+function oneOf<const Values extends readonly string[]>(values: Values): v.GenericSchema<unknown, Values[number]> {
   const toLowerCase = (input: unknown): unknown => (typeof input === "string" ? input.trim().toLowerCase() : input);
+  const message = ({ input }: v.BaseIssue<unknown>): string =>
+    `must be one of ${values.join(", ")}, got "${String(input)}"`;
   return preprocess(toLowerCase, v.picklist(values, message));
 }
 

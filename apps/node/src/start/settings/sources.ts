@@ -16,10 +16,7 @@ export type GivenFlags = ReadonlyMap<FlagName, FlagValue>;
 
 /** Invalid flags or configuration. The command exits with 64. */
 export class UsageError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "UsageError";
-  }
+  override readonly name = "UsageError";
 }
 
 /** The command-line flags by name, as commander parsed them: strings, lists of strings, or `true`. */
@@ -33,11 +30,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export function mergeFlagSources(commandLine: CommandLine, environment: Environment): GivenFlags {
   const file = configFileOf(commandLine, environment);
   const given = new Map<FlagName, FlagValue>();
-  for (const source of [
-    file === undefined ? [] : readConfigFile(file),
-    fromEnvironment(environment),
-    fromFlags(commandLine),
-  ]) {
+  const fromFile = file === undefined ? [] : readConfigFile(file);
+  for (const source of [fromFile, fromEnvironment(environment), fromFlags(commandLine)]) {
     // Bootstrap flags are mutually exclusive, so one overrides all of them from a source of lower precedence.
     if (source.some(([name, { value }]) => bootstrapFlags.has(name) && !isFalseValue(value))) {
       for (const name of bootstrapFlags) given.delete(name);

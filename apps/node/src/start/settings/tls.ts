@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { type TlsSettings, findTlsFlagConflict } from "../../net/tls/settings.ts";
+import { type TlsSettings, findTlsFlagConflict, type TlsRoleSettings } from "../../net/tls/settings.ts";
 import { UsageError } from "./sources.ts";
-import type { TlsFlagName } from "./tls-flags.ts";
+import type { TlsFlagName } from "./flags.ts";
 
 /** The parsed TLS flags. */
 type ParsedTlsFlags = {
@@ -15,22 +15,16 @@ type ParsedTlsFlags = {
 /** Combines the TLS flags into settings. Throws a {@link UsageError} if they conflict. */
 export function tlsSettingsFromFlags(flags: ParsedTlsFlags): TlsSettings {
   const absolute = (file: string | undefined): string | undefined => (file === undefined ? undefined : resolve(file));
+  const side = (prefix: "" | "peer-"): TlsRoleSettings => ({
+    certFile: absolute(flags[`${prefix}cert-file`]),
+    keyFile: absolute(flags[`${prefix}key-file`]),
+    trustedCaFile: absolute(flags[`${prefix}trusted-ca-file`]),
+    certAuth: flags[`${prefix}client-cert-auth`] ?? false,
+    auto: flags[`${prefix}auto-tls`] ?? false,
+  });
   const settings = {
-    clients: {
-      certFile: absolute(flags["cert-file"]),
-      keyFile: absolute(flags["key-file"]),
-      trustedCaFile: absolute(flags["trusted-ca-file"]),
-      certAuth: flags["client-cert-auth"] ?? false,
-      auto: flags["auto-tls"] ?? false,
-    },
-    peers: {
-      certFile: absolute(flags["peer-cert-file"]),
-      keyFile: absolute(flags["peer-key-file"]),
-      trustedCaFile: absolute(flags["peer-trusted-ca-file"]),
-      certAuth: flags["peer-client-cert-auth"] ?? false,
-      auto: flags["peer-auto-tls"] ?? false,
-      allowedNames: flags["peer-cert-allowed-cn"],
-    },
+    clients: side(""),
+    peers: { ...side("peer-"), allowedNames: flags["peer-cert-allowed-cn"] },
     minVersion: flags["tls-min-version"] === "tls1.3" ? "TLSv1.3" : "TLSv1.2",
   } as const;
   const problem = findTlsFlagConflict(settings);

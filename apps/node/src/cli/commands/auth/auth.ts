@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, type Session, WRITE, runWithClient, defineCommand } from "../../command.ts";
+import { type Session, WRITE, runWithClient, defineCommand, setReadAction } from "../../command.ts";
 import { saveRecoveryRequest } from "./offline.ts";
 import { formatPermission } from "./role.ts";
 
@@ -50,10 +50,8 @@ async function setAuthEnabled(command: Command, shell: Shell, enabled: boolean):
 
 function statusCommand(shell: Shell): Command {
   const command = defineCommand("status", "show whether authentication is enabled", ["auth status"]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-      writeStatus(shell, writeOut, await client.auth.isEnabled());
-    });
+  return setReadAction(command, shell, async ({ client, writeOut }) => {
+    writeStatus(shell, writeOut, await client.auth.isEnabled());
   });
 }
 
@@ -66,18 +64,12 @@ export function whoAmICommand(shell: Shell): Command {
   const command = defineCommand("whoami", "show the authenticated user with its roles and permissions", [
     "whoami --token-file alice.token",
   ]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-      const identity = await client.auth.whoAmI();
-      const { enabled, user, roles, permissions } = identity;
-      const document = { enabled, user: user ?? null, roles, permissions };
-      const row = [user ?? "(nobody)", roles.join(" "), permissions.map(formatPermission).join("; ")];
-      writeRows(
-        shell.stdout,
-        writeOut ?? "simple",
-        { columns: ["USER", "ROLES", "PERMISSIONS"], rows: [row] },
-        document,
-      );
-    });
+  return setReadAction(command, shell, async ({ client, writeOut }) => {
+    const identity = await client.auth.whoAmI();
+    const { enabled, user, roles, permissions } = identity;
+    const document = { enabled, user: user ?? null, roles, permissions };
+    const columns = ["USER", "ROLES", "PERMISSIONS"];
+    const row = [user ?? "(nobody)", roles.join(" "), permissions.map(formatPermission).join("; ")];
+    writeRows(shell.stdout, writeOut ?? "simple", { columns, rows: [row] }, document);
   });
 }

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { InvalidInput } from "../../failure.ts";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, WRITE, runWithClient, defineCommand, failWithUsageError } from "../../command.ts";
+import { READ, WRITE, runWithClient, defineCommand, failUsage, setReadAction } from "../../command.ts";
 
 /** `quorate role add|list|show|delete|grant|revoke`. */
 export function roleCommand(shell: Shell): Command {
@@ -36,34 +36,22 @@ export async function applyAuthChange(
   });
 }
 
-/** Collects the values of a repeatable option. */
-export function collectRepeated(text: string, before: readonly string[]): readonly string[] {
-  return [...before, text];
-}
-
 function addOrDeleteCommand(shell: Shell, name: "add" | "delete"): Command {
   const what = name === "add" ? "add a role with no permissions" : "delete a role and revoke it from all users";
   const command = defineCommand(name, what, [`role ${name} reader`]);
   return command.argument("<role>", "the role name").action((role: string) => {
     const change = name === "add" ? { addRole: role } : { deleteRole: role };
-    return applyAuthChange(
-      command,
-      shell,
-      `role ${role}`,
-      change,
-      `role ${role} ${name === "add" ? "added" : "deleted"}`,
-    );
+    const confirmation = `role ${role} ${name === "add" ? "added" : "deleted"}`;
+    return applyAuthChange(command, shell, `role ${role}`, change, confirmation);
   });
 }
 
 function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the roles with their permissions", ["role list"]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-      const { roles } = await client.auth.list();
-      const rows = roles.map(({ name, permissions }) => [name, permissions.map(formatPermission).join("; ")]);
-      writeRows(shell.stdout, writeOut, { columns: ["ROLE", "PERMISSIONS"], rows }, { roles });
-    });
+  return setReadAction(command, shell, async ({ client, writeOut }) => {
+    const { roles } = await client.auth.list();
+    const rows = roles.map(({ name, permissions }) => [name, permissions.map(formatPermission).join("; ")]);
+    writeRows(shell.stdout, writeOut, { columns: ["ROLE", "PERMISSIONS"], rows }, { roles });
   });
 }
 
@@ -110,15 +98,10 @@ function permissionCommand(shell: Shell, name: "grant" | "revoke"): Command {
         );
       }
       for (const each of rights) {
-        const change = { role, permission: { right: each, ...on } };
-        const confirmation = `permission ${formatPermission(change.permission)} ${isGranted ? "granted to" : "revoked from"} role ${role}`;
-        await applyAuthChange(
-          command,
-          shell,
-          `role ${role}`,
-          isGranted ? { grant: change } : { revoke: change },
-          confirmation,
-        );
+        const pair = { role, permission: { right: each, ...on } };
+        const change = isGranted ? { grant: pair } : { revoke: pair };
+        const confirmation = `permission ${formatPermission(pair.permission)} ${isGranted ? "granted to" : "revoked from"} role ${role}`;
+        await applyAuthChange(command, shell, `role ${role}`, change, confirmation);
         if (shell.exitCode !== 0) return;
       }
     });
@@ -132,7 +115,7 @@ function parsePermissionTarget(
   const given = [key, prefix, everything].filter((one) => one !== undefined);
   if (given.length > 1 || (given.length === 0 && machine === undefined) || (everything && machine !== undefined)) {
     const how = "pass one of a key, --prefix and --everything, or --machine with an optional ID or --prefix";
-    failWithUsageError(command, `a permission must have exactly one target; ${how}`);
+    failUsage(command, `a permission must have exactly one target; ${how}`);
   }
   if (everything) return { on: "", prefix: true };
   const namespace = machine === undefined ? "kv/" : `machine/${machine}/`;

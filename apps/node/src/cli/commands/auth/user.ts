@@ -3,8 +3,9 @@ import { InvalidInput } from "../../failure.ts";
 import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { saveNewToken } from "../../token.ts";
-import { READ, WRITE, runWithClient, defineCommand } from "../../command.ts";
-import { applyAuthChange, collectRepeated } from "./role.ts";
+import { READ, WRITE, runWithClient, defineCommand, setReadAction } from "../../command.ts";
+import { applyAuthChange } from "./role.ts";
+import { collectRepeated } from "../../arguments.ts";
 
 /** `quorate user add|list|show|delete|grant-role|revoke-role`. */
 export function userCommand(shell: Shell): Command {
@@ -46,24 +47,18 @@ function addCommand(shell: Shell): Command {
           }
         };
         await (out === undefined ? createUser() : saveNewToken(out, createUser));
-        writeReport(
-          shell.stdout,
-          writeOut,
-          { user: name, roles, tokenFile: out ?? null },
-          `user ${name} added${out === undefined ? "" : `; the token is in ${out}`}\n`,
-        );
+        const text = `user ${name} added${out === undefined ? "" : `; the token is in ${out}`}\n`;
+        writeReport(shell.stdout, writeOut, { user: name, roles, tokenFile: out ?? null }, text);
       });
     });
 }
 
 function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the users with their roles", ["user list"]);
-  return command.action(async () => {
-    await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-      const { users } = await client.auth.list();
-      const rows = users.map(({ name, roles, tokens }) => [name, roles.join(" "), String(tokens.length)]);
-      writeRows(shell.stdout, writeOut, { columns: ["USER", "ROLES", "TOKENS"], rows }, { users });
-    });
+  return setReadAction(command, shell, async ({ client, writeOut }) => {
+    const { users } = await client.auth.list();
+    const rows = users.map(({ name, roles, tokens }) => [name, roles.join(" "), String(tokens.length)]);
+    writeRows(shell.stdout, writeOut, { columns: ["USER", "ROLES", "TOKENS"], rows }, { users });
   });
 }
 

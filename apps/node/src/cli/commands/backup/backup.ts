@@ -13,8 +13,6 @@ export function backupCommand(shell: Shell): Command {
     "backup put monday.backup config/color",
     "start --form --restore monday.backup",
   ]);
-  for (const one of [saveCommand(shell), inspectCommand(shell), getCommand(shell), putCommand(shell)]) {
-    command.addCommand(one);
-  }
+  for (const create of [saveCommand, inspectCommand, getCommand, putCommand]) command.addCommand(create(shell));
   return command;
 }

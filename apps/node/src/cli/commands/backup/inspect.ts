@@ -35,7 +35,7 @@ export function inspectCommand(shell: Shell): Command {
       const { metadata, isEncrypted, entries } = await openBackup(bytes(), await readPassphrase(passphraseFile));
       let next = await entries.next();
       while (next.done !== true) next = await entries.next();
-      writeBackupSummary(shell.stdout, writeOut, file, { about: metadata, totals: next.value, isEncrypted, fileBytes });
+      writeBackupSummary(shell.stdout, writeOut, file, { metadata, totals: next.value, isEncrypted, fileBytes });
     });
   });
 }

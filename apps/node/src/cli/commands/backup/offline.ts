@@ -16,12 +16,7 @@ export async function runOffline(
     checkEncoding(shell.argv);
     await action(writeOut);
   } catch (error) {
-    reportFailure(shell, writeOut, error, {
-      ...READ,
-      command: commandName(command),
-      subject,
-      endpoints: [],
-      timeoutMs,
-    });
+    const context = { ...READ, command: commandName(command), subject, endpoints: [], timeoutMs };
+    reportFailure(shell, writeOut, error, context);
   }
 }

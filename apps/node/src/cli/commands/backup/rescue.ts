@@ -3,15 +3,15 @@ import type { RescueResult } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { defineCommand, failWithUsageError } from "../../command.ts";
+import { defineCommand, failUsage } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
 import { createCountLine } from "../../count-line.ts";
-import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
+import { addPassphraseOption } from "./inspect.ts";
 import { runOffline } from "./offline.ts";
 import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
 import { writeBackupSummary } from "./summary.ts";
 
-interface RescueFlags extends PassphraseFlags, OutputFlags {
+interface RescueFlags extends OutputFlags {
   readonly out?: string;
   readonly unsafe?: true;
 }
@@ -36,8 +36,8 @@ export function rescueCommand(shell: Shell): Command {
     .option("--out <file>", 'the backup file to write (required); "-" is standard output');
   return command.action(async (given: readonly string[], flags: RescueFlags) => {
     const { unsafe, passphraseFile } = flags;
-    if (unsafe !== true) failWithUsageError(command, whyUnsafe);
-    if (flags.out === undefined) return failWithUsageError(command, "--out is required: the backup file to write");
+    if (unsafe !== true) failUsage(command, whyUnsafe);
+    if (flags.out === undefined) return failUsage(command, "--out is required: the backup file to write");
     let { out } = flags;
     await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
       const [{ readPassphrase }, { rescue }, { StoreError }] = await Promise.all([
@@ -50,16 +50,7 @@ export function rescueCommand(shell: Shell): Command {
       const onProgress = (registers: number): void => line.show(registers, undefined);
       const passphrase = await readPassphrase(passphraseFile);
       const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
-      let fileBytes = 0;
-      const rescued = await writeOutput(shell, out, flags, (target) =>
-        rescue(rescueOptions, {
-          ...target,
-          write: async (bytes) => {
-            fileBytes += bytes.length;
-            await target.write(bytes);
-          },
-        }),
-      )
+      const rescued = await writeOutput(shell, out, flags, (target) => rescue(rescueOptions, target))
         .catch((error: unknown) => {
           if (!(error instanceof StoreError)) throw error;
           const [what = "", where = ""] = error.message.split("\n");
@@ -69,12 +60,12 @@ export function rescueCommand(shell: Shell): Command {
       const sink = out === "-" ? shell.stderr : shell.stdout;
       if (writeOut === undefined || writeOut === "simple") sink.write(formatStores(rescued));
       const isEncrypted = passphrase !== undefined;
-      const { about, totals, survey } = rescued;
+      const { metadata, totals, fileBytes, survey } = rescued;
       const directories = survey.members.map(({ member, store }) => {
         return { member: member.node, directory: store.directory, writtenAt: store.writtenAt.toISOString() };
       });
       const leftOut = survey.strangers.map(({ directory }) => directory);
-      writeBackupSummary(sink, writeOut, out, { about, totals, isEncrypted, fileBytes }, { directories, leftOut });
+      writeBackupSummary(sink, writeOut, out, { metadata, totals, isEncrypted, fileBytes }, { directories, leftOut });
     });
     if (shell.exitCode === ExitCode.ok && out !== "-") {
       shell.stderr.write(`next: quorate start --form --restore ${out}, with an empty --data-dir\n`);

@@ -7,7 +7,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import { valueAsJson, writeJson, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { WRITE, runWithClient, defineCommand, failWithUsageError } from "../../command.ts";
+import { WRITE, runWithClient, defineCommand, failUsage } from "../../command.ts";
 import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
 import { runOffline } from "./offline.ts";
 
@@ -84,9 +84,9 @@ export function putCommand(shell: Shell): Command {
   return command.action(async (file: string, key: string, flags: PutFlags) => {
     const { ifRevision, ifAbsent, ttl, pendingWork } = flags;
     if (pendingWork !== undefined && flags.machine === undefined)
-      failWithUsageError(command, "--pending-work requires --machine");
+      failUsage(command, "--pending-work requires --machine");
     if (ifRevision !== undefined && ifAbsent === true) {
-      failWithUsageError(command, "--if-revision and --if-absent cannot be used together");
+      failUsage(command, "--if-revision and --if-absent cannot be used together");
     }
     const expected = preconditionOf(flags);
     await runWithClient(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {

@@ -2,7 +2,7 @@ import type { Backup, Client } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
 import { readPassphrase } from "../../../backup/files.ts";
-import type { BackupMetadata, BackupTotals } from "../../../backup/format/metadata.ts";
+import type { BackupMetadata } from "../../../backup/format/metadata.ts";
 import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
@@ -12,13 +12,9 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import { CommandError, backupAdvice } from "../../failure.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { createCountLine } from "../../count-line.ts";
-import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
+import { addPassphraseOption } from "./inspect.ts";
 import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
-import { writeBackupSummary } from "./summary.ts";
-
-interface SaveFlags extends PassphraseFlags, OutputFlags {
-  readonly since?: string;
-}
+import { writeBackupSummary, type BackupSummary } from "./summary.ts";
 
 /** The timeout covers only the start of the backup, because its duration depends on the amount of data. */
 const SAVE: CommandKind = { effect: "read", timeoutMs: 60_000 };
@@ -40,7 +36,7 @@ export function saveCommand(shell: Shell): Command {
   addOverwriteOption(addPassphraseOption(command))
     .argument("<file>", 'the file to write; "-" is standard output')
     .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");
-  return command.action(async (file: string, flags: SaveFlags) => {
+  return command.action(async (file: string, flags: OutputFlags) => {
     await runWithClient(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const passphrase = await readPassphrase(flags.passphraseFile);
       const output = await checkOutput(shell, file, flags);
@@ -85,7 +81,7 @@ interface WriteOptions {
 async function writeBackupFile(
   backup: Backup,
   { target, passphrase, since, onProgress }: WriteOptions,
-): Promise<{ about: BackupMetadata; totals: BackupTotals; isEncrypted: boolean; fileBytes: number }> {
+): Promise<BackupSummary> {
   const [{ BackupWriter }, { diffAgainstFullBackup }] = await Promise.all([
     import("../../../backup/format/writer.ts"),
     import("../../../backup/backup-set.ts"),
@@ -94,7 +90,7 @@ async function writeBackupFile(
   const present = entryPagesOf(backup);
   const differential =
     since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present });
-  const about: BackupMetadata = {
+  const metadata: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: takenAt.toISOString(),
     cluster,
@@ -103,13 +99,13 @@ async function writeBackupFile(
     writtenBy: packageVersion(),
     since: differential?.since,
   };
-  const writer = await BackupWriter.begin(target, about, passphrase, backup.level ?? 1);
+  const writer = await BackupWriter.begin(target, metadata, passphrase, backup.level ?? 1);
   for await (const page of differential?.entries ?? present) {
     await writer.add(page);
     onProgress(writer.count);
   }
   const totals = await writer.end();
-  return { about, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
+  return { metadata, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
 }
 
 async function* entryPagesOf({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {

@@ -1,12 +1,13 @@
 import type { BackupMetadata, GroupTotals, BackupTotals } from "../../../backup/format/metadata.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
-import { escapeControlCharacters, writeJson, writeRows } from "../../output.ts";
+import { escapeControls, writeJson, writeRows } from "../../output.ts";
 import type { Sink } from "../../shell.ts";
+import { pluralize } from "../../../base/text.ts";
 
 /** A backup that was written or read completely. */
 export interface BackupSummary {
-  readonly about: BackupMetadata;
+  readonly metadata: BackupMetadata;
   readonly totals: BackupTotals;
   readonly isEncrypted: boolean;
   /** The size of the file, after compression. */
@@ -30,19 +31,15 @@ export function writeBackupSummary(
     ];
     return writeRows(sink, writeOut, { columns: ["WHAT", "NAME", "COUNT", "BYTES"], rows });
   }
-  sink.write(
-    formatSummaryLines(summary)
-      .map((line) => `${line}\n`)
-      .join(""),
-  );
+  sink.write(`${formatSummaryLines(summary).join("\n")}\n`);
 }
 
 function groupToRow(what: string, { name, count, bytes }: GroupTotals): readonly string[] {
   return [what, name === "" ? "(others)" : name, String(count), String(bytes)];
 }
 
-function summaryToJson(file: string, { about, totals, isEncrypted, fileBytes }: BackupSummary): object {
-  const { id, takenAt, cluster, epoch, members, writtenBy, since = null, rescued = null } = about;
+function summaryToJson(file: string, { metadata, totals, isEncrypted, fileBytes }: BackupSummary): object {
+  const { id, takenAt, cluster, epoch, members, writtenBy, since = null, rescued = null } = metadata;
   const { count, bytes, deleted, keys, machines, leases, locks, failures, prefixes, instances } = totals;
   return {
     file,
@@ -70,17 +67,17 @@ function summaryToJson(file: string, { about, totals, isEncrypted, fileBytes }: 
   };
 }
 
-function formatSummaryLines({ about, totals, isEncrypted, fileBytes }: BackupSummary): readonly string[] {
-  const { takenAt, cluster, epoch, members, writtenBy, since, rescued } = about;
+function formatSummaryLines({ metadata, totals, isEncrypted, fileBytes }: BackupSummary): readonly string[] {
+  const { takenAt, cluster, epoch, members, writtenBy, since, rescued } = metadata;
   const { keys, machines, leases, locks, failures, deleted, bytes } = totals;
   const agoMs = Date.now() - Date.parse(takenAt);
   const ago = agoMs > 0 ? ` (${formatAge(agoMs)} ago)` : "";
   const what = [
-    formatCount(keys, "key"),
-    formatCount(machines, "machine"),
-    ...(leases === 0 ? [] : [formatCount(leases, "lease")]),
-    ...(locks === 0 ? [] : [formatCount(locks, "lock")]),
-    ...(failures === 0 ? [] : [formatCount(failures, "failure")]),
+    pluralize(keys, "key"),
+    pluralize(machines, "machine"),
+    ...(leases === 0 ? [] : [pluralize(leases, "lease")]),
+    ...(locks === 0 ? [] : [pluralize(locks, "lock")]),
+    ...(failures === 0 ? [] : [pluralize(failures, "failure")]),
     ...(since === undefined ? [] : [`${deleted} deleted since`]),
   ];
   return [
@@ -99,13 +96,8 @@ function formatGroupLines(what: string, groups: readonly GroupTotals[]): readonl
   if (groups.length < 2 && what === "") return [];
   return groups.map(
     ({ name, count, bytes }) =>
-      `  ${what}${name === "" ? "others" : escapeControlCharacters(name)}: ${count}, ${formatSize(bytes)}`,
+      `  ${what}${name === "" ? "others" : escapeControls(name)}: ${count}, ${formatSize(bytes)}`,
   );
-}
-
-/** Formats a count with its singular or plural noun. */
-function formatCount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** Formats a size with a binary unit. */

@@ -9,6 +9,7 @@ import type { Shell } from "../../shell.ts";
 import { createCountLine } from "../../count-line.ts";
 import { isStandardOutput, writeOutput } from "../backup/output-file.ts";
 import { emptyExport, isPipe } from "./pipe.ts";
+import { pluralize } from "../../../base/text.ts";
 
 interface ExportFlags {
   readonly prefix?: string;
@@ -68,7 +69,7 @@ export function exportCommand(shell: Shell): Command {
 /** Names the range and the file, which reveals a prefix that was passed as the file by mistake. */
 function formatSummary(count: number, output: string, { prefix }: ExportFlags): string {
   const range = prefix ? `prefix ${JSON.stringify(prefix)}` : "all keys";
-  return `export complete: ${count} ${count === 1 ? "key" : "keys"} (${range})${output === "-" ? "" : ` to ${output}`}\n`;
+  return `export complete: ${pluralize(count, "key")} (${range})${output === "-" ? "" : ` to ${output}`}\n`;
 }
 
 /** Resolves with the number of keys, or with undefined if the reader of a pipe has exited, as `head` does. */

@@ -1,5 +1,6 @@
 import { findLossyJson, ttlMsMax } from "@quorate/services/values";
 import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
+import { describeType } from "../../../base/text.ts";
 
 /** The output of `quorate export`, `etcdctl get -w json` and `consul kv export`. */
 export type Format = "jsonl" | "etcd" | "consul";
@@ -41,7 +42,7 @@ export class EntryReader {
   read(record: JsonRecord): SourceEntry | undefined {
     const { value, position, container } = record;
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
-      throw new BadRecord(position, `an entry must be a JSON object, got ${typeName(value)}`);
+      throw new BadRecord(position, `an entry must be a JSON object, got ${describeType(value)}`);
     }
     const fields = value as Fields;
     if (incompleteField in fields) {
@@ -108,20 +109,16 @@ const entryReaders: Readonly<Record<Format, (fields: Fields, record: JsonRecord)
   },
   etcd(fields, record) {
     const { position } = record;
+    const key = readBase64Field(position, "key", fields["key"]);
     // etcdctl omits an empty value.
-    const [key, value] = [
-      readBase64Field(position, "key", fields["key"]),
-      readBase64Field(position, "value", fields["value"] ?? ""),
-    ];
+    const value = readBase64Field(position, "value", fields["value"] ?? "");
     const lease = readInt64Field(record, "lease", fields["lease"]);
     return lease === 0n ? { position, key, value } : { position, key, value, etcdLease: lease.toString(16) };
   },
   consul(fields, record) {
     const { position } = record;
-    const [key, value] = [
-      readUtf8Field(position, "key", fields["key"]),
-      readBase64Field(position, "value", fields["value"] ?? ""),
-    ];
+    const key = readUtf8Field(position, "key", fields["key"]);
+    const value = readBase64Field(position, "value", fields["value"] ?? "");
     const flags = readInt64Field(record, "flags", fields["flags"]);
     return flags === 0n ? { position, key, value } : { position, key, value, consulFlags: flags.toString() };
   },
@@ -165,9 +162,5 @@ function readInt64Field({ text, position }: JsonRecord, name: string, value: unk
 
 function wrongTypeError(position: Position, name: string, expected: string, value: unknown): BadRecord {
   if (value === undefined) return new BadRecord(position, `the entry has no "${name}"`);
-  return new BadRecord(position, `"${name}" must be ${expected}, got ${typeName(value)}`);
-}
-
-function typeName(value: unknown): string {
-  return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
+  return new BadRecord(position, `"${name}" must be ${expected}, got ${describeType(value)}`);
 }

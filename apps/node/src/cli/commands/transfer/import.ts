@@ -1,14 +1,7 @@
 import { ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseDurationArgument } from "../../arguments.ts";
-import {
-  type Session,
-  type CommandKind,
-  checkPrefix,
-  runWithClient,
-  defineCommand,
-  failWithUsageError,
-} from "../../command.ts";
+import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand, failUsage } from "../../command.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
@@ -70,7 +63,7 @@ export function importCommand(shell: Shell): Command {
       checkPrefix(command, shell, flags.prefix);
       const tokenFile: unknown = command.optsWithGlobals()["tokenFile"] ?? shell.env["QUORATE_TOKEN_FILE"];
       if (file === "-" && tokenFile === "-") {
-        failWithUsageError(command, "the token and the keys cannot both come from standard input");
+        failUsage(command, "the token and the keys cannot both come from standard input");
       }
       await runWithClient(command, shell, IMPORT, "", async (session) => {
         const { importFile } = await import("./importer.ts");

@@ -165,7 +165,7 @@ class Importer {
     const { shell, timeoutMs } = this.#session;
     const deadline = shell.now() + timeoutMs;
     let isUncertain = false;
-    for (let tryStore = 1; ; tryStore++) {
+    for (let attempt = 1; ; attempt++) {
       try {
         const result = await this.#tryStore(write);
         return isUncertain && result !== "written" && (await this.#wasCreatedBy(write)) ? "written" : result;
@@ -173,7 +173,7 @@ class Importer {
         const isUnknown = isQuorateError(error) && error.outcome === "unknown";
         isUncertain ||= isUnknown;
         const isTransient = isUnknown || (isQuorateError(error) && error.retryable);
-        if (!isTransient || tryStore === attemptsMax || shell.now() >= deadline || this.#interruption?.aborted) {
+        if (!isTransient || attempt === attemptsMax || shell.now() >= deadline || this.#interruption?.aborted) {
           if (isUncertain) this.#uncertain++;
           throw error;
         }

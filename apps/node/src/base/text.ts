@@ -1,0 +1,9 @@
+/** Formats a count with its singular or plural noun. */
+export function pluralize(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+/** Returns the type of a value for an error message, which must not show the value because it may be a secret. */
+export function describeType(value: unknown): string {
+  return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
+}
