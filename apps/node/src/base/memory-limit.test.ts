@@ -37,7 +37,7 @@ describe("cgroupMemoryLimit", () => {
       512,
     ],
     ["if the cgroup is unlimited", "0::/", { "memory.max": "max" }, Number.POSITIVE_INFINITY],
-    ["elsewhere", "", {}, Number.POSITIVE_INFINITY],
+    ["on a system without cgroups", "", {}, Number.POSITIVE_INFINITY],
   ])("returns the lowest limit, or Infinity if there is none, %s", (_, groups, files, expected) => {
     write("proc/self/cgroup", `${groups}\n`);
     for (const [file, limit] of Object.entries(files)) write(join("sys/fs/cgroup", file), `${limit}\n`);

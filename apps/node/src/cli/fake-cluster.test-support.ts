@@ -47,7 +47,7 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
   const stdout = given.writes ?? [];
   const stderr: Buffer[] = [];
   const calls: Call[] = [];
-  const connected: CliRunResult["connected"][number][] = [];
+  const connected: ConnectOptions[] = [];
   let closed = 0;
   const respond =
     (method: string) =>
@@ -65,14 +65,10 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
         // The proxy has every method, but must not be mistaken for a promise.
         if (method === "then") return undefined;
         if (method === "leases" || method === "auth") return given[method];
-        if (method === "failures")
-          return {
-            list: () =>
-              iterateResponse(
-                async () => await (given.answers?.["failures"] === undefined ? [] : respond("failures")()),
-                [],
-              ),
-          };
+        if (method === "failures") {
+          const list = async () => (given.answers?.["failures"] === undefined ? [] : await respond("failures")());
+          return { list: () => iterateResponse(list, []) };
+        }
         if (method === "close") return () => void (closed += 1);
         if (method === "machine")
           return (...named: unknown[]) => ({
@@ -121,18 +117,9 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
 /** An error as the client throws it. */
 export function clientError(
   reason: string,
-  outcome: "applied" | "not-applied" | "unknown",
+  outcome: QuorateError["outcome"],
   code: number,
-): QuorateError {
-  return clientErrorWithMessage(`it went ${reason}`, reason, outcome, code);
-}
-
-/** A client error with the given message. */
-export function clientErrorWithMessage(
-  message: string,
-  reason: string,
-  outcome: "applied" | "not-applied" | "unknown",
-  code: number,
+  message = `it went ${reason}`,
 ): QuorateError {
   return new QuorateError(message, { reason, outcome, code, retryable: false, metadata: { needed: "2" } });
 }

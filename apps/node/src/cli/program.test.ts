@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { clientError, clientErrorWithMessage, runCli } from "./fake-cluster.test-support.ts";
+import { clientError, runCli } from "./fake-cluster.test-support.ts";
 
 const FOUND = { value: Buffer.from("v"), revision: "r", version: 1 };
 
@@ -154,7 +154,7 @@ describe("error reporting", () => {
     ["the change was aborted by another coordinator; the old members are in force", false],
     ["the change was aborted because no majority of the new members answered for 10000 ms; silent: n4 at d:4", true],
   ])("for the abort message %j, suggests checking the unresponsive member: %s", async (message, asks) => {
-    const answers = { removeMember: clientErrorWithMessage(message, "RECONFIG_ABORTED", "not-applied", 9) };
+    const answers = { removeMember: clientError("RECONFIG_ABORTED", "not-applied", 9, message) };
     const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
     expect(code).toBe(4);
     expect(stderr.includes("the named member")).toBe(asks);
@@ -169,18 +169,11 @@ describe("error reporting", () => {
 
   it("prints no success and suggests member list if reconfig abort comes after the change committed", async () => {
     const message = "the change was decided before the abort: n1, n2 are in force at epoch 5";
-    const answers = { abortReconfiguration: clientErrorWithMessage(message, "EPOCH_MISMATCH", "not-applied", 9) };
+    const answers = { abortReconfiguration: clientError("EPOCH_MISMATCH", "not-applied", 9, message) };
     const { code, stdout, stderr } = await runCli(["reconfig", "abort"], { answers });
     expect([code, stdout]).toEqual([4, ""]);
     expect(stderr).toContain(message);
     expect(stderr).toContain("`quorate member list`");
-  });
-
-  it("suggests the quorate state command when a state machine rejects a transition", async () => {
-    const answers = { execute: clientError("REJECTED_BY_TRANSITION", "not-applied", 9) };
-    const { code, stderr } = await runCli(["execute", "icbm", "launch/1", "sign"], { answers });
-    expect(code).toBe(4);
-    expect(stderr).toContain("`quorate state icbm launch/1`");
   });
 
   it("rejects a JSON input with a duplicate property before sending a request", async () => {

@@ -3,7 +3,6 @@ import {
   type ClientReadableStream,
   Metadata,
   Server,
-  ServerCredentials,
   type ServiceError as GrpcError,
   credentials,
   status,
@@ -30,6 +29,7 @@ import {
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
+import { bindFreePort } from "./server.test-support.ts";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -42,11 +42,7 @@ type Call = (message: object, options?: { readonly deadlineMs?: number }) => Pro
 async function serve(node: RequestContext) {
   const server = new Server();
   addMethods(server, new RpcServer(node));
-  const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
-      error === null ? resolve(bound) : reject(error),
-    );
-  });
+  const port = await bindFreePort(server);
   const target = `127.0.0.1:${port}`;
   const kv = new clients.KV(target, credentials.createInsecure());
   const cluster = new clients.Cluster(target, credentials.createInsecure());

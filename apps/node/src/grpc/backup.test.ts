@@ -1,5 +1,4 @@
 import { type Client, connect } from "@quorate/client";
-import { exchangeMethod } from "@quorate/protos/contract";
 import {
   type BackupSnapshot,
   type BackupSnapshotEntry,
@@ -8,29 +7,18 @@ import {
   restoreCluster,
 } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
-import { pino } from "pino";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { createGrpcServer } from "./server.ts";
 import { MemoryReplica, memoryNode, memberNamed } from "@quorate/services/testing/memory-node.test-support";
+import { startGrpcServer } from "./server.test-support.ts";
 
 let replica: MemoryReplica;
 let client: Client;
 
 beforeEach(async () => {
   replica = new MemoryReplica();
-  const peer = {
-    definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
-  };
-  const limiter = new ConnectionLimiter({ clients: 10, spare: 2 }, pino({ level: "silent" }));
-  const server = createGrpcServer(memoryNode(replica), peer, limiter, {});
-  const port = await server.listen({ host: "127.0.0.1", port: 0 });
+  const { port } = await startGrpcServer(memoryNode(replica));
   client = connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 });
-  onTestFinished(async () => {
-    client.close();
-    await server.stop(1_000);
-  });
+  onTestFinished(() => client.close());
 });
 
 /** Returns the entries of a store that was restored from these contents. */

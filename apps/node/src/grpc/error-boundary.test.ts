@@ -1,8 +1,9 @@
-import { Client, Server, ServerCredentials, credentials } from "@grpc/grpc-js";
+import { Client, Server, credentials } from "@grpc/grpc-js";
 import type { ServiceError } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
 import { describe, expect, it } from "vitest";
 import { affectsOneRequest, sanitizeStatus } from "./error-boundary.ts";
+import { bindFreePort } from "./server.test-support.ts";
 
 /** Returns the error that a client receives when a handler sends these details without sanitizing them. */
 async function receiveError(details: string): Promise<ServiceError | null> {
@@ -11,11 +12,7 @@ async function receiveError(details: string): Promise<ServiceError | null> {
     { Get: services.KV.Get },
     { Get: (_: unknown, reply: (error: object) => void) => reply({ code: 9, details }) },
   );
-  const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
-      error === null ? resolve(bound) : reject(error),
-    );
-  });
+  const port = await bindFreePort(server);
   const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   const { path, requestSerialize, responseDeserialize } = services.KV.Get;
   try {

@@ -1,6 +1,7 @@
-import { Client, Server, ServerCredentials, credentials, status } from "@grpc/grpc-js";
+import { Client, Server, credentials, status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
 import { Health } from "./health.ts";
+import { bindFreePort } from "./server.test-support.ts";
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const serving = Buffer.of(0x08, 1);
@@ -12,10 +13,7 @@ const encodeCheckRequest = (service: string) => Buffer.concat([Buffer.of(0x0a, s
 async function serve(): Promise<{ health: Health; server: Server; client: Client }> {
   const [health, server] = [new Health(), new Server()];
   health.addTo(server);
-  const port = await new Promise<number>((resolve, reject) => {
-    const bound = (error: Error | null, at: number) => (error === null ? resolve(at) : reject(error));
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), bound);
-  });
+  const port = await bindFreePort(server);
   const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => {
     client.close();

@@ -8,13 +8,12 @@ import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/trans
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers } from "../integration/interfaces.test-support.ts";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { createGrpcServer } from "./server.ts";
 import { MemoryReplica, memoryNode, stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import { connectToPeer } from "../start/joining/peer-client.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
+import { startGrpcServer } from "./server.test-support.ts";
 
 const log = pino({ level: "silent" });
 
@@ -47,16 +46,10 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it("a client certificate cannot make peer RPCs, even on a connection that claims to be a peer's", async () => {
-  const peer = {
-    definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
-  };
-  const limiter = new ConnectionLimiter({ clients: 9, spare: 2 }, log);
-  const server = createGrpcServer(memoryNode(new MemoryReplica()), peer, limiter, {}, certificatesOf("n1"));
-  onTestFinished(() => server.stop(100));
-  const address = `https://127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const { port } = await startGrpcServer(memoryNode(new MemoryReplica()), certificatesOf("n1"));
+  const address = `https://127.0.0.1:${port}`;
   const alice = readCredentials({ ca: trustedCaFile, cert: file("alice.pem"), key: file("alice.key") });
-  const asClient: Encrypt = (socket, { host, port }) => secure({ host, port, socket }, alice).ready;
+  const asClient: Encrypt = (socket, { host }) => secure({ host, port, socket }, alice).ready;
   expect(await peerCallStatus(address, asClient)).toBe(status.PERMISSION_DENIED);
   expect(await peerCallStatus(address, encryptWith(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
   expect(await peerCallStatus(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);

@@ -2,25 +2,17 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import {
-  type ChannelCredentials,
-  Client,
-  Server,
-  ServerCredentials,
-  type ServerDuplexStream,
-  credentials,
-} from "@grpc/grpc-js";
-import { clients, exchangeMethod, operateMethod } from "@quorate/protos/contract";
+import { type ChannelCredentials, Client, Server, type ServerDuplexStream, credentials } from "@grpc/grpc-js";
+import { clients, operateMethod } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
-import { createGrpcServer } from "./server.ts";
 import { admissionControl } from "./admission.ts";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
+import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
 
 // These tests use the real grpc-js server, so they fail when an upgrade of it or of Node.js removes a private field.
 
@@ -41,16 +33,7 @@ async function mutualTls(): Promise<readonly [Certificates, ChannelCredentials]>
 
 async function serve([certificates, secrets]: readonly [Certificates | undefined, ChannelCredentials]) {
   const node = memoryNode(new MemoryReplica(), { valueBytesMax: value.length });
-  const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
-  const server = createGrpcServer(
-    node,
-    peer,
-    new ConnectionLimiter({ clients: 9, spare: 2 }, node.log),
-    {},
-    certificates,
-  );
-  onTestFinished(() => server.stop(100));
-  const target = `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const target = `127.0.0.1:${(await startGrpcServer(node, certificates)).port}`;
   const kv = new clients.KV(target, secrets, { "grpc.ssl_target_name_override": "localhost" });
   onTestFinished(() => kv.close());
   return { node, kv };
@@ -84,7 +67,7 @@ describe("memory limits that depend on private fields", () => {
         },
       });
     addMethods({ addService }, new RpcServer(memoryNode(new MemoryReplica())));
-    const port = await promisify(server.bindAsync.bind(server))("127.0.0.1:0", ServerCredentials.createInsecure());
+    const port = await bindFreePort(server);
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     onTestFinished(() => client.close());
     const { path, requestSerialize, responseDeserialize } = operateMethod;

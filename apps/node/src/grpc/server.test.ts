@@ -2,23 +2,20 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { Client, type ServiceError, credentials, status } from "@grpc/grpc-js";
 import { clients, exchangeMethod, services } from "@quorate/protos/contract";
-import { pino } from "pino";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import * as memoryLimit from "../base/memory-limit.ts";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { type GrpcServer, createGrpcServer } from "./server.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
+import { startGrpcServer } from "./server.test-support.ts";
 
 const mebibyte = 1024 * 1024;
-const log = pino({ level: "silent" });
+
 const channels: Client[] = [];
-let server: GrpcServer;
+
 let node: RequestContext;
 
-afterEach(async () => {
+afterEach(() => {
   for (const channel of channels.splice(0)) channel.close();
-  await server.stop(1_000);
 });
 
 /**
@@ -26,14 +23,9 @@ afterEach(async () => {
  * immediately.
  */
 async function serve(clientsMax: number): Promise<string> {
-  const peer = {
-    definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
-  };
-  const limiter = new ConnectionLimiter({ clients: clientsMax, spare: 2 }, log);
   node = memoryNode(new MemoryReplica());
-  server = createGrpcServer(node, peer, limiter, {});
-  return `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const { port } = await startGrpcServer(node, undefined, clientsMax);
+  return `127.0.0.1:${port}`;
 }
 
 /** Makes a status call over a new connection, and returns its code and reason. */
@@ -68,8 +60,8 @@ describe("the flow control window of a session", () => {
 
 describe("a node at its client connection limit", () => {
   it("rejects further clients with OVERLOADED, still serves peers, and accepts clients again after one disconnects", async () => {
-    const warn = vi.spyOn(log, "warn");
     const target = await serve(1);
+    const warn = vi.spyOn(node.log, "warn");
     expect(await callOnNewConnection(target)).toMatchObject({ code: status.OK });
     expect(await callOnNewConnection(target)).toEqual({ code: status.RESOURCE_EXHAUSTED, reason: "OVERLOADED" });
     const peer = new Client(target, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });

@@ -1,11 +1,4 @@
-import {
-  type ClientDuplexStream,
-  Server,
-  ServerCredentials,
-  type ServiceError as GrpcError,
-  credentials,
-  status,
-} from "@grpc/grpc-js";
+import { type ClientDuplexStream, Server, type ServiceError as GrpcError, credentials, status } from "@grpc/grpc-js";
 import { defineMachine } from "@quorate/machine";
 import {
   type SessionRequest,
@@ -22,6 +15,7 @@ import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 import { ServiceError } from "@quorate/services/base/error";
+import { bindFreePort } from "./server.test-support.ts";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -62,11 +56,7 @@ async function serve(node: RequestContext) {
   const server = new Server({ "grpc.max_receive_message_length": 4 * 1024 * 1024 });
   const sessions = new RpcServer(node);
   addMethods(server, sessions);
-  const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
-      error === null ? resolve(bound) : reject(error),
-    );
-  });
+  const port = await bindFreePort(server);
   const client = new clients.Session(`127.0.0.1:${port}`, credentials.createInsecure());
   cleanups.push(() => {
     client.close();
@@ -86,11 +76,11 @@ function put(id: number, key = `k${id}`): SessionRequest {
   return { id, put: { key, value: Buffer.from(`v${id}`) } };
 }
 
-/** Blocks the replica's operations until `go` is called. */
-function blockOperations(replica: MemoryReplica): { started: number; go(): void } {
-  let go = (): void => {};
-  const gate = new Promise<void>((resolve) => (go = resolve));
-  const blocked = { started: 0, go: () => go() };
+/** Blocks the replica's operations until `release` is called. */
+function blockOperations(replica: MemoryReplica): { started: number; release(): void } {
+  let release = (): void => {};
+  const gate = new Promise<void>((resolve) => (release = resolve));
+  const blocked = { started: 0, release: () => release() };
   const change = replica.change.bind(replica);
   replica.change = async (...rest: Parameters<typeof change>) => {
     blocked.started++;
@@ -222,7 +212,7 @@ describe("a session", () => {
     // The second message begins with a valid request.
     stream.write(Buffer.concat([validMessage, Buffer.of(0x0a, 0x7f)]));
     await vi.waitFor(() => expect(blocked.started).toBe(1));
-    blocked.go();
+    blocked.release();
     const error = await ended;
     expect(error).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining("ends beyond") });
     expect(error.metadata.get("quorate-reason")).toEqual(["INVALID_ARGUMENT"]);
@@ -247,7 +237,7 @@ describe("a session", () => {
     caller.send({ id: 1, get: { key: "a" } });
     await roundTrip();
     expect(blocked.started).toBe(4_096);
-    blocked.go();
+    blocked.release();
     const answers = await caller.waitForResponses(10_001);
     expect(answers.size).toBe(10_000);
     expect(caller.messages.length).toBeLessThan(1_000);
@@ -322,7 +312,7 @@ describe("a session", () => {
     due.shift()?.();
     const error = (await caller.waitForResponses(1)).get("1")?.error;
     expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    blocked.go();
+    blocked.release();
     caller.send({ id: 2, get: { key: "a" } });
     await caller.waitForResponses(2);
   });
@@ -334,7 +324,7 @@ describe("a session", () => {
     caller.send(put(1), put(2));
     caller.stream.end();
     await vi.waitFor(() => expect(blocked.started).toBe(2));
-    blocked.go();
+    blocked.release();
     expect(await caller.ended).toBeUndefined();
     expect(caller.responses).toHaveLength(2);
   });
@@ -352,7 +342,7 @@ describe("a session", () => {
     await vi.waitFor(() => expect(caller.messages[0]).toMatchObject({ draining: true, responses: [] }));
     expect(idle).toBe(false);
     caller.send({ id: 2, get: { key: "a" } });
-    blocked.go();
+    blocked.release();
     await caller.waitForResponses(2);
     await vi.waitFor(() => expect(idle).toBe(true));
     caller.stream.end();
@@ -376,7 +366,7 @@ describe("a session", () => {
     expect(caller.responses).toHaveLength(4_096);
     expect(new Set(caller.responses.map(({ error }) => error?.outcome))).toEqual(new Set(["unknown"]));
     await node.inFlight.idle();
-    blocked.go();
+    blocked.release();
     const late = new SessionClient(client.operate());
     late.send(put(1));
     expect(await late.ended).toBeUndefined();
@@ -399,7 +389,7 @@ describe("a session", () => {
     next.send({ id: 3, get: { key: "a" } });
     await next.waitForResponses(1);
     expect(idle).toBe(false);
-    blocked.go();
+    blocked.release();
     await counted;
   });
 

@@ -2,16 +2,12 @@ import { type ServiceError, credentials } from "@grpc/grpc-js";
 import { type Client, connect } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import { defineMachine, reject } from "@quorate/machine";
-import { type TxnResponseReceived, clients, exchangeMethod } from "@quorate/protos/contract";
+import { type TxnResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
-import { pino } from "pino";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { createGrpcServer } from "./server.ts";
-
-const log = pino({ level: "silent" });
+import { startGrpcServer } from "./server.test-support.ts";
 
 const article = defineMachine({
   name: "article",
@@ -26,17 +22,9 @@ const article = defineMachine({
 
 async function connectOverGrpc(replica: MemoryReplica): Promise<{ readonly target: string; readonly client: Client }> {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
-  const peer = {
-    definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
-  };
-  const server = createGrpcServer(node, peer, new ConnectionLimiter({ clients: 10, spare: 2 }, log), {});
-  const target = `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const target = `127.0.0.1:${(await startGrpcServer(node)).port}`;
   const client = connect({ endpoints: [`http://${target}`], timeoutMs: 5_000 });
-  onTestFinished(async () => {
-    client.close();
-    await server.stop(1_000);
-  });
+  onTestFinished(() => client.close());
   return { target, client };
 }
 

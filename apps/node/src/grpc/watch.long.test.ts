@@ -1,4 +1,4 @@
-import { type ClientDuplexStream, Server, ServerCredentials, credentials, status } from "@grpc/grpc-js";
+import { type ClientDuplexStream, Server, credentials, status } from "@grpc/grpc-js";
 import { defineMachine } from "@quorate/machine";
 import { type WatchCreate, type WatchRequest, type WatchResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
@@ -9,6 +9,7 @@ import { putKey } from "@quorate/services/kv/kv";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
+import { bindFreePort } from "./server.test-support.ts";
 
 const noDeadline = Number.POSITIVE_INFINITY;
 
@@ -48,11 +49,7 @@ class WatchClient {
 async function serve(node: RequestContext): Promise<() => WatchClient> {
   const server = new Server();
   addMethods(server, new RpcServer(node));
-  const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
-      error === null ? resolve(bound) : reject(error),
-    );
-  });
+  const port = await bindFreePort(server);
   const client = new clients.Watch(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => {
     client.close();

@@ -11,16 +11,16 @@ const headersFor = (body: string) => [
 ];
 
 it.each(headersFor("value"))("a PUT whose body matches the digest header %o is accepted", async (headers) => {
-  const { ask } = createRestFixture();
-  expect((await ask("PUT", "/v1/kv/k", { payload: "value", headers })).status).toBe(201);
+  const { request } = createRestFixture();
+  expect((await request("PUT", "/v1/kv/k", { payload: "value", headers })).status).toBe(201);
 });
 
 it.each(headersFor("other"))(
   "a PUT whose body does not match the digest header %o is rejected, even if the body is empty",
   async (headers) => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     for (const payload of ["value", ""]) {
-      const response = await ask("PUT", "/v1/kv/k", { payload, headers });
+      const response = await request("PUT", "/v1/kv/k", { payload, headers });
       expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
       expect(response.problem?.["detail"]).toContain(`${payload.length} bytes`);
     }

@@ -19,13 +19,13 @@ afterEach(() => {
 async function connectAndSend(
   port: number,
   text: string | Buffer,
-): Promise<{ readonly socket: Socket; heard: string }> {
+): Promise<{ readonly socket: Socket; received: string }> {
   const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
   sockets.push(socket);
   await once(socket, "connect");
-  const caller = { socket, heard: "" };
+  const caller = { socket, received: "" };
   socket.setEncoding("utf8").on("data", (part: string) => {
-    caller.heard += part;
+    caller.received += part;
   });
   socket.write(text);
   return caller;
@@ -44,17 +44,17 @@ it(
     const port = await listenOnFreePort(server);
     const head = "HTTP/1.1\r\nhost: localhost\r\n";
     const idle = await connectAndSend(port, `GET /livez ${head}\r\n`);
-    await expect.poll(() => idle.heard).toContain("200 OK");
+    await expect.poll(() => idle.received).toContain("200 OK");
     idle.socket.write("GET /li");
     const others = [await connectAndSend(port, ""), await connectAndSend(port, `GET /livez ${head}`), idle];
     const upload = await connectAndSend(port, `PUT /v1/kv/k ${head}expect: 100-continue\r\ncontent-length: 5\r\n\r\n`);
-    await expect.poll(() => upload.heard).toContain("100 Continue");
+    await expect.poll(() => upload.received).toContain("100 Continue");
     const gone = others.map(({ socket }) => once(socket, "end"));
     const stopped = server.stop(stopMs);
     await Promise.all(gone);
     upload.socket.write("value");
     await Promise.all([stopped, once(upload.socket, "end")]);
-    expect(upload.heard).toContain("201 Created");
+    expect(upload.received).toContain("201 Created");
   },
 );
 

@@ -7,15 +7,15 @@ interface Documented {
 }
 
 async function setUp() {
-  const { ask } = createRestFixture();
-  const { text } = await ask("GET", "/v1/openapi.json");
+  const { request } = createRestFixture();
+  const { text } = await request("GET", "/v1/openapi.json");
   const { paths } = JSON.parse(text) as { paths: Record<string, Record<string, Documented>> };
-  return { ask, text, paths };
+  return { request, text, paths };
 }
 
 describe("the OpenAPI document and the server agree on", () => {
   it("which requests need a body", async () => {
-    const { ask, paths } = await setUp();
+    const { request, paths } = await setUp();
     const operations = Object.entries(paths).flatMap(([path, methods]) =>
       Object.entries(methods).flatMap(([method, { requestBody }]) =>
         requestBody ? { path, method, requestBody } : [],
@@ -24,13 +24,13 @@ describe("the OpenAPI document and the server agree on", () => {
     expect(operations.length).toBeGreaterThan(0);
     for (const { path, method, requestBody } of operations) {
       const url = path.replace("{machine}", "icbm").replaceAll(/\{\w+\}/g, "a");
-      const { status } = await ask(method === "put" ? "PUT" : "POST", url, { payload: "" });
+      const { status } = await request(method === "put" ? "PUT" : "POST", url, { payload: "" });
       expect(requestBody.required === true, path).toBe(status === 400);
     }
   });
 
   it("the range of a TTL", async () => {
-    const { ask, text } = await setUp();
+    const { request, text } = await setUp();
     const ranges = new Set<string>();
     JSON.parse(text, (name, value: { minimum?: number; maximum?: number }) => {
       if (name === "ttlMs" && typeof value === "object") ranges.add(`${value.minimum} ${value.maximum}`);
@@ -40,17 +40,17 @@ describe("the OpenAPI document and the server agree on", () => {
     expect([...ranges]).toEqual(["1000 86400000", `1 ${2 ** 31}`]);
     const statuses = [];
     for (const ttlMs of [999, 1_000, 86_400_000, 86_400_001]) {
-      statuses.push((await ask("POST", "/v1/leases", { payload: JSON.stringify({ ttlMs }) })).status);
+      statuses.push((await request("POST", "/v1/leases", { payload: JSON.stringify({ ttlMs }) })).status);
     }
     expect(statuses).toEqual([400, 201, 201, 400]);
-    expect((await ask("POST", "/v1/locks/a/acquire", { payload: '{"ttlMs":999}' })).status).toBe(400);
+    expect((await request("POST", "/v1/locks/a/acquire", { payload: '{"ttlMs":999}' })).status).toBe(400);
   });
 
   it("the ETag of a failed precondition", async () => {
-    const { ask, paths } = await setUp();
-    await ask("PUT", "/v1/kv/a", { payload: "1" });
+    const { request, paths } = await setUp();
+    await request("PUT", "/v1/kv/a", { payload: "1" });
     for (const method of ["GET", "PUT", "DELETE"] as const) {
-      const { status, headers } = await ask(method, "/v1/kv/a", { headers: { "if-match": '"other"' } });
+      const { status, headers } = await request(method, "/v1/kv/a", { headers: { "if-match": '"other"' } });
       expect([status, headers.etag]).toEqual([412, expect.any(String)]);
       expect(paths["/v1/kv/{key}"]?.[method.toLowerCase()]?.responses["412"]?.headers ?? {}).toHaveProperty("ETag");
     }

@@ -19,7 +19,7 @@ interface Documented {
 
 async function setUp() {
   const server = createRestFixture();
-  const document = JSON.parse((await server.ask("GET", "/v1/openapi.json")).text) as {
+  const document = JSON.parse((await server.request("GET", "/v1/openapi.json")).text) as {
     paths: Record<string, Record<string, Documented>>;
   };
   const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
@@ -76,11 +76,11 @@ describe("the OpenAPI document", () => {
   });
 
   it("matches the actual response of every route, for its example request and for a failing one", async () => {
-    const { ask, options, operations, replica } = await setUp();
+    const { request, options, operations, replica } = await setUp();
     const routes = new Map(allRoutes(options).map((route) => [route.id, route]));
-    await ask("PUT", "/v1/kv/a", { payload: "1" });
-    await ask("POST", "/v1/machines/icbm/a/execute", { payload: '{"transition":"sign"}' });
-    const { lease } = JSON.parse((await ask("POST", "/v1/leases", { payload: '{"ttlMs":60000}' })).text) as {
+    await request("PUT", "/v1/kv/a", { payload: "1" });
+    await request("POST", "/v1/machines/icbm/a/execute", { payload: '{"transition":"sign"}' });
+    const { lease } = JSON.parse((await request("POST", "/v1/leases", { payload: '{"ttlMs":60000}' })).text) as {
       lease: string;
     };
     const message = { machine: "icbm", id: "b", transition: "sign", key: "k", at: 0, code: "" };
@@ -107,8 +107,10 @@ describe("the OpenAPI document", () => {
         const payload =
           example === undefined
             ? ""
-            : JSON.stringify(example).replace('"ID"', `"${lease}"`).replace('"waitMs":5000', '"waitMs":0');
-        const { status, text, type, problem } = await ask(method, url, { payload });
+            : JSON.stringify(example)
+                .replace('"ID"', `"${lease}"`)
+                .replace(/"waitMs":\d+/, '"waitMs":0');
+        const { status, text, type, problem } = await request(method, url, { payload });
         const documented = responses[status];
         expect(documented, `${method} ${url}: ${status} ${text}`).toBeDefined();
         if (names.machine === "icbm") expect(status, `${method} ${url}: ${text}`).toBeLessThan(300);

@@ -7,8 +7,8 @@ describe("unsupported headers and query parameters", () => {
     [{ "content-encoding": "gzip" }, 415, "gzip"],
     [{ "if-unmodified-since": "Sat, 19 Dec 2026 02:00:00 GMT" }, 400, "If-Match"],
   ])("cause a write with the headers %o to be rejected", async (headers, status, advice) => {
-    const { ask, replica } = createRestFixture();
-    const response = await ask("PUT", "/v1/kv/k", { payload: "v", headers });
+    const { request, replica } = createRestFixture();
+    const response = await request("PUT", "/v1/kv/k", { payload: "v", headers });
     expect(response).toMatchObject(notAppliedProblem(status, "INVALID_ARGUMENT"));
     expect(response.problem?.["detail"]).toContain(advice);
     expect(replica.registers.size).toBe(0);
@@ -24,26 +24,26 @@ describe("unsupported headers and query parameters", () => {
     ["GET", "/v1/machines/icbm/faq?id=1", "%3F"],
     ["GET", "/v1/registers?prefx=a", "prefix, after, limit"],
   ] as const)("cause %s %s to be rejected with a hint", async (method, url, advice) => {
-    const { ask, replica } = createRestFixture();
-    const response = await ask(method, url);
+    const { request, replica } = createRestFixture();
+    const response = await request(method, url);
     expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
     expect(response.problem?.["detail"]).toContain(advice);
     expect(replica.registers.size).toBe(0);
   });
 
   it("cause a transaction with If-Match to be rejected", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     const parts = { payload: '{"then":[{"put":{"key":"k","value":"v"}}]}', headers: { "if-match": '"r1"' } };
-    await expect(ask("POST", "/v1/txn", parts)).resolves.toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    await expect(request("POST", "/v1/txn", parts)).resolves.toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
     expect(replica.registers.size).toBe(0);
   });
 
   it("are ignored where HTTP allows it", async () => {
-    const { ask } = createRestFixture();
-    await ask("PUT", "/v1/kv/k", { payload: "value", headers: { "content-encoding": "identity" } });
+    const { request } = createRestFixture();
+    await request("PUT", "/v1/kv/k", { payload: "value", headers: { "content-encoding": "identity" } });
     const headers = { range: "bytes=0-1", "if-modified-since": "Sat, 19 Dec 2026 02:00:00 GMT", accept: "text/html" };
-    await expect(ask("GET", "/v1/kv/k", { headers })).resolves.toMatchObject({ status: 200, text: "value" });
-    expect((await ask("GET", "/metrics?name[]=a")).status).toBe(200);
+    await expect(request("GET", "/v1/kv/k", { headers })).resolves.toMatchObject({ status: 200, text: "value" });
+    expect((await request("GET", "/metrics?name[]=a")).status).toBe(200);
   });
 });
 
@@ -51,9 +51,9 @@ it.each(["/v1/kv/k?_=1700000000", "/v1/machines/icbm/a?_=1", "/v1/status?pretty"
   "GET %s ignores its query, with one warning",
   async (url) => {
     const warn = vi.fn<() => void>();
-    const { ask } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
-    await ask("PUT", "/v1/kv/k", { payload: "v" });
-    expect([(await ask("GET", url)).status, (await ask("GET", url)).status]).toEqual([200, 200]);
+    const { request } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
+    await request("PUT", "/v1/kv/k", { payload: "v" });
+    expect([(await request("GET", url)).status, (await request("GET", url)).status]).toEqual([200, 200]);
     expect(warn.mock.calls).toEqual([[expect.stringContaining("ignores its query")]]);
   },
 );

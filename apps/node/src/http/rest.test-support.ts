@@ -22,7 +22,7 @@ const launch = defineMachine({
   },
 });
 
-/** Creates the REST routes of one node with an in-memory replica. `ask` injects a request and returns the response. */
+/** Creates the REST routes of one node with an in-memory replica. `request` calls them without a socket. */
 export function createRestFixture(
   changes: NodeChanges = {},
   draining = false,
@@ -35,7 +35,7 @@ export function createRestFixture(
   const limiter = new ConnectionLimiter({ clients: 100, spare: 10 }, node.log);
   const options = { metrics, draining: () => draining, pageFolder, limiter, ...originChecks };
   const server = createRoutes(node, options);
-  const ask = async (
+  const request = async (
     method: InjectOptions["method"],
     url: string,
     parts: Pick<InjectOptions, "headers" | "payload"> = {},
@@ -45,7 +45,7 @@ export function createRestFixture(
     const problem = type.startsWith("application/problem+json") ? response.json<Record<string, unknown>>() : undefined;
     return { status: response.statusCode, headers: response.headers, text: response.body, type, problem };
   };
-  return { replica, node, options, ask };
+  return { replica, node, options, request };
 }
 
 /** Matches the problem document of a rejected request that changed nothing. Use it with `toMatchObject`. */

@@ -13,48 +13,48 @@ const storedTag = (replica: MemoryReplica): string => `"${replica.registers.get(
 
 describe("the REST API for keys", () => {
   it("returns 201 on create, 204 on replace and delete, and 200 on read, with the revision as ETag", async () => {
-    const { ask, replica } = createRestFixture();
-    const created = await ask("PUT", "/v1/kv/k", { payload: "one" });
+    const { request, replica } = createRestFixture();
+    const created = await request("PUT", "/v1/kv/k", { payload: "one" });
     expect(created).toMatchObject({ status: 201, headers: { etag: storedTag(replica) } });
-    const replaced = await ask("PUT", "/v1/kv/k", { payload: "two" });
+    const replaced = await request("PUT", "/v1/kv/k", { payload: "two" });
     expect(replaced).toMatchObject({ status: 204, headers: { etag: storedTag(replica) } });
     expect(replaced.headers.etag).not.toBe(created.headers.etag);
-    await expect(ask("GET", "/v1/kv/k")).resolves.toMatchObject({
+    await expect(request("GET", "/v1/kv/k")).resolves.toMatchObject({
       status: 200,
       text: "two",
       type: "application/octet-stream",
       headers: { etag: replaced.headers.etag },
     });
-    const deleted = await ask("DELETE", "/v1/kv/k");
+    const deleted = await request("DELETE", "/v1/kv/k");
     expect(deleted).toMatchObject({ status: 204, text: "" });
-    const missing = await ask("GET", "/v1/kv/k");
+    const missing = await request("GET", "/v1/kv/k");
     expect(missing).toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
     // A missing key has no revision.
     for (const { headers } of [deleted, missing]) expect(headers).not.toHaveProperty("etag");
-    await expect(ask("DELETE", "/v1/kv/k")).resolves.toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
+    await expect(request("DELETE", "/v1/kv/k")).resolves.toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
   });
 
   it.each(["text/plain", "application/json", "application/x-www-form-urlencoded", "nonsense", undefined])(
     "stores a body with Content-Type %s as raw bytes",
     async (type) => {
-      const { ask, replica } = createRestFixture();
+      const { request, replica } = createRestFixture();
       const payload = Buffer.from([0, 255, 10, 13]);
       const headers = type === undefined ? {} : { "content-type": type };
-      expect((await ask("PUT", "/v1/kv/k", { payload, headers })).status).toBe(201);
+      expect((await request("PUT", "/v1/kv/k", { payload, headers })).status).toBe(201);
       expect(replica.registers.get("kv/k")?.payload).toEqual(new Uint8Array(payload));
     },
   );
 
   it("stores an empty value", async () => {
-    const { ask } = createRestFixture();
-    expect((await ask("PUT", "/v1/kv/k")).status).toBe(201);
-    await expect(ask("GET", "/v1/kv/k")).resolves.toMatchObject({ status: 200, text: "" });
+    const { request } = createRestFixture();
+    expect((await request("PUT", "/v1/kv/k")).status).toBe(201);
+    await expect(request("GET", "/v1/kv/k")).resolves.toMatchObject({ status: 200, text: "" });
   });
 
   it("responds to HEAD like GET, without the body", async () => {
-    const { ask, replica } = createRestFixture();
-    await ask("PUT", "/v1/kv/k", { payload: "one" });
-    await expect(ask("HEAD", "/v1/kv/k")).resolves.toMatchObject({
+    const { request, replica } = createRestFixture();
+    await request("PUT", "/v1/kv/k", { payload: "one" });
+    await expect(request("HEAD", "/v1/kv/k")).resolves.toMatchObject({
       status: 200,
       text: "",
       headers: { etag: storedTag(replica) },
@@ -70,8 +70,8 @@ describe("the REST API for keys", () => {
     ["a%2Bb+c", "a+b+c"],
     ["a//b/", "a//b/"],
   ])("decodes the path %s as the key %s", async (path, key) => {
-    const { ask, replica } = createRestFixture();
-    expect((await ask("PUT", `/v1/kv/${path}`, { payload: "v" })).status).toBe(201);
+    const { request, replica } = createRestFixture();
+    expect((await request("PUT", `/v1/kv/${path}`, { payload: "v" })).status).toBe(201);
     expect([...replica.registers.keys()]).toEqual([`kv/${key}`]);
   });
 
@@ -81,35 +81,35 @@ describe("the REST API for keys", () => {
     ["/v1/kv/%ff", "INVALID_ARGUMENT"],
     [`/v1/kv/${"k".repeat(1_025)}`, "INVALID_ARGUMENT"],
   ])("rejects the path %s with 400", async (path, reason) => {
-    const { ask } = createRestFixture();
-    await expect(ask("GET", path)).resolves.toMatchObject(notAppliedProblem(400, reason));
+    const { request } = createRestFixture();
+    await expect(request("GET", path)).resolves.toMatchObject(notAppliedProblem(400, reason));
   });
 
   it.each(["/v1/kv/%ff", "/v1/kv/%zz", "/v1/machines/icbm/%ff"])(
     "explains the invalid percent-encoding in %s",
     async (path) => {
-      const { problem } = await createRestFixture().ask("GET", path);
+      const { problem } = await createRestFixture().request("GET", path);
       expect(problem?.["detail"]).toContain("percent-encoded UTF-8");
     },
   );
 
   it("accepts a fully percent-encoded key of the maximum length", async () => {
-    const { ask } = createRestFixture();
-    expect((await ask("PUT", `/v1/kv/${"%6b".repeat(1_024)}`, { payload: "v" })).status).toBe(201);
+    const { request } = createRestFixture();
+    expect((await request("PUT", `/v1/kv/${"%6b".repeat(1_024)}`, { payload: "v" })).status).toBe(201);
   });
 
   it("rejects a value above the size limit with 413, also if it is chunked", async () => {
-    const { ask, replica } = createRestFixture();
-    const tooLarge = await ask("PUT", "/v1/kv/k", { payload: "v".repeat(1_025) });
+    const { request, replica } = createRestFixture();
+    const tooLarge = await request("PUT", "/v1/kv/k", { payload: "v".repeat(1_025) });
     expect(tooLarge).toMatchObject(notAppliedProblem(413, "VALUE_TOO_LARGE"));
     expect(tooLarge.problem?.["detail"]).toContain("1024 bytes, got 1025");
-    const inChunks = await ask("PUT", "/v1/kv/k", {
+    const inChunks = await request("PUT", "/v1/kv/k", {
       headers: { "transfer-encoding": "chunked" },
       payload: Readable.from([Buffer.alloc(1_000), Buffer.alloc(1_000)]),
     });
     expect(inChunks).toMatchObject(notAppliedProblem(413, "VALUE_TOO_LARGE"));
     expect(inChunks.problem?.["detail"]).toContain("1024 bytes, got more than 1024");
-    expect((await ask("PUT", "/v1/kv/k", { payload: "v".repeat(1_024) })).status).toBe(201);
+    expect((await request("PUT", "/v1/kv/k", { payload: "v".repeat(1_024) })).status).toBe(201);
     expect(replica.registers.size).toBe(1);
   });
 });
@@ -142,14 +142,14 @@ describe("conditional requests", () => {
   it.each<Case>(cases)(
     "%s of a key that is %s, with the headers %o, returns %d %s",
     async (method, state, template, status, reason) => {
-      const { ask, replica } = createRestFixture();
-      if (state === "there") await ask("PUT", "/v1/kv/k", { payload: "one" });
+      const { request, replica } = createRestFixture();
+      if (state === "there") await request("PUT", "/v1/kv/k", { payload: "one" });
       const before = replica.registers.get("kv/k");
       // In the cases, r1 stands for the current revision.
       const headers = Object.fromEntries(
         Object.entries(template).map(([name, tags]) => [name, tags.replace("r1", before?.revision ?? "r1")]),
       );
-      const response = await ask(method, "/v1/kv/k", { headers, ...(method === "PUT" ? { payload: "two" } : {}) });
+      const response = await request(method, "/v1/kv/k", { headers, ...(method === "PUT" ? { payload: "two" } : {}) });
       expect(response).toMatchObject(reason === undefined ? { status } : notAppliedProblem(status, reason));
       if (reason !== undefined) expect(replica.registers.get("kv/k")).toEqual(before);
       if (status === 412 && before !== undefined) expect(response.headers["etag"]).toBe(storedTag(replica));
@@ -157,39 +157,41 @@ describe("conditional requests", () => {
   );
 
   it("GET returns 304 if If-None-Match has the current revision, and 412 if If-Match does not", async () => {
-    const { ask, replica } = createRestFixture();
-    await ask("PUT", "/v1/kv/k", { payload: "one" });
-    await expect(ask("GET", "/v1/kv/k", { headers: { "if-none-match": storedTag(replica) } })).resolves.toMatchObject({
+    const { request, replica } = createRestFixture();
+    await request("PUT", "/v1/kv/k", { payload: "one" });
+    await expect(
+      request("GET", "/v1/kv/k", { headers: { "if-none-match": storedTag(replica) } }),
+    ).resolves.toMatchObject({
       status: 304,
       text: "",
     });
-    await expect(ask("GET", "/v1/kv/k", { headers: { "if-none-match": '"r0"' } })).resolves.toMatchObject({
+    await expect(request("GET", "/v1/kv/k", { headers: { "if-none-match": '"r0"' } })).resolves.toMatchObject({
       status: 200,
     });
-    await expect(ask("GET", "/v1/kv/k", { headers: { "if-match": '"r0"' } })).resolves.toMatchObject(
+    await expect(request("GET", "/v1/kv/k", { headers: { "if-match": '"r0"' } })).resolves.toMatchObject(
       notAppliedProblem(412, "REVISION_MISMATCH"),
     );
     const both = { headers: { "if-match": storedTag(replica), "if-none-match": storedTag(replica) } };
-    await expect(ask("GET", "/v1/kv/k", both)).resolves.toMatchObject({ status: 304 });
-    const missing = ask("GET", "/v1/kv/missing", { headers: { "if-match": '"r1"' } });
+    await expect(request("GET", "/v1/kv/k", both)).resolves.toMatchObject({ status: 304 });
+    const missing = request("GET", "/v1/kv/missing", { headers: { "if-match": '"r1"' } });
     await expect(missing).resolves.toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
   });
 });
 
 describe("HTTP caching", () => {
   it("marks responses no-cache and no-transform", async () => {
-    const { ask } = createRestFixture();
-    await ask("PUT", "/v1/kv/k", { payload: "one" });
+    const { request } = createRestFixture();
+    await request("PUT", "/v1/kv/k", { payload: "one" });
     for (const path of ["/v1/kv/k", "/v1/kv/missing", "/v1/machines/icbm/a", "/v1/status", "/livez"]) {
-      expect((await ask("GET", path)).headers["cache-control"]).toBe("no-cache, no-transform");
+      expect((await request("GET", path)).headers["cache-control"]).toBe("no-cache, no-transform");
     }
   });
 
   it("explains the 412 for a weak ETag in If-Match", async () => {
-    const { ask } = createRestFixture();
-    await ask("PUT", "/v1/kv/k", { payload: "one" });
+    const { request } = createRestFixture();
+    await request("PUT", "/v1/kv/k", { payload: "one" });
     for (const method of ["GET", "PUT", "DELETE"] as const) {
-      const response = await ask(method, "/v1/kv/k", { headers: { "if-match": 'W/"r1"' } });
+      const response = await request(method, "/v1/kv/k", { headers: { "if-match": 'W/"r1"' } });
       expect(response).toMatchObject(notAppliedProblem(412, "REVISION_MISMATCH"));
       expect(response.problem?.["detail"]).toContain("W/");
     }
@@ -203,18 +205,18 @@ describe("HTTP error responses", () => {
     [new OperationError("NOT_A_MEMBER", "not-applied", "no", { members: "http://a:1" }), 421, "not-applied"],
     [new Error("secret"), 500, "unknown"],
   ])("map %s to status %d with the outcome %s", async (failure, status, outcome) => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     replica.failure = failure;
-    const response = await ask("PUT", "/v1/kv/k", { payload: "v" });
+    const response = await request("PUT", "/v1/kv/k", { payload: "v" });
     expect(response).toMatchObject({ status, problem: { status, outcome } });
     expect(response.text).not.toContain("secret");
     if (status === 503) expect(response.headers["retry-after"]).toBe("1");
   });
 
   it("report an operation that never completes as 504 with an unknown outcome", async () => {
-    const { ask, replica } = createRestFixture({ requestTimeoutMs: 50 });
+    const { request, replica } = createRestFixture({ requestTimeoutMs: 50 });
     replica.change = () => new Promise(() => {});
-    await expect(ask("PUT", "/v1/kv/k", { payload: "v" })).resolves.toMatchObject({
+    await expect(request("PUT", "/v1/kv/k", { payload: "v" })).resolves.toMatchObject({
       status: 504,
       problem: { reason: "OUTCOME_UNKNOWN", outcome: "unknown" },
     });
@@ -229,8 +231,8 @@ describe("HTTP error responses", () => {
     ["GET", "/v1/machines/icbm/a/execute", 405, "METHOD_NOT_ALLOWED", "POST"],
     ["PUT", "/v1/members", 405, "METHOD_NOT_ALLOWED", "GET, HEAD"],
   ])("report the unmatched request %s %s as %d", async (method, path, status, reason, allow) => {
-    const { ask } = createRestFixture();
-    const response = await ask(method, path);
+    const { request } = createRestFixture();
+    const response = await request(method, path);
     expect(response).toMatchObject(notAppliedProblem(status, reason));
     expect(response.headers["allow"]).toBe(allow);
   });
@@ -263,47 +265,47 @@ describe("HTTP error responses", () => {
 
 describe("health and status endpoints", () => {
   it("/livez succeeds without a quorum, but /readyz fails", async () => {
-    const { ask, replica } = createRestFixture();
-    expect((await ask("GET", "/readyz")).status).toBe(200);
+    const { request, replica } = createRestFixture();
+    expect((await request("GET", "/readyz")).status).toBe(200);
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no quorum answered in time");
-    expect((await ask("GET", "/livez")).status).toBe(200);
-    const response = await ask("GET", "/readyz");
+    expect((await request("GET", "/livez")).status).toBe(200);
+    const response = await request("GET", "/readyz");
     expect(response).toMatchObject(notAppliedProblem(503, "NO_QUORUM"));
     expect(response.problem?.["detail"]).toContain("quorum of n1");
   });
 
   it("/readyz fails before the node is a member and while it is draining", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     replica.overrides.stage = { kind: "joining" };
-    const joining = await ask("GET", "/readyz");
+    const joining = await request("GET", "/readyz");
     expect(joining).toMatchObject(notAppliedProblem(503, "NOT_READY"));
     expect(joining.problem?.["detail"]).toContain("is not committed");
-    await expect(createRestFixture({}, true).ask("GET", "/readyz")).resolves.toMatchObject(
+    await expect(createRestFixture({}, true).request("GET", "/readyz")).resolves.toMatchObject(
       notAppliedProblem(503, "DRAINING"),
     );
   });
 
   it("/healthz fails until the node has caught up, but /readyz succeeds", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     const { store } = replica.status();
     const own = { node: "n1" as NodeId, store, answers: true, missing: 7, comparedMs: 10 };
     replica.overrides.standings = [{ ...own, isBehind: true }];
-    expect((await ask("GET", "/readyz")).status).toBe(200);
-    const behind = await ask("GET", "/healthz");
+    expect((await request("GET", "/readyz")).status).toBe(200);
+    const behind = await request("GET", "/healthz");
     expect(behind).toMatchObject(notAppliedProblem(503, "NOT_READY"));
     expect(behind.problem?.["detail"]).toContain("7 keys");
     replica.overrides.standings = [
       { ...own, isBehind: false },
       { ...own, store: "store-n2" as StoreId, isBehind: true },
     ];
-    expect((await ask("GET", "/healthz")).status).toBe(200);
+    expect((await request("GET", "/healthz")).status).toBe(200);
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no quorum answered in time");
-    expect(await ask("GET", "/healthz")).toMatchObject(notAppliedProblem(503, "NO_QUORUM"));
+    expect(await request("GET", "/healthz")).toMatchObject(notAppliedProblem(503, "NO_QUORUM"));
   });
 
   it("/v1/members and /v1/status return the node's view of the cluster", async () => {
-    const { ask } = createRestFixture();
-    expect(JSON.parse((await ask("GET", "/v1/members")).text)).toEqual({
+    const { request } = createRestFixture();
+    expect(JSON.parse((await request("GET", "/v1/members")).text)).toEqual({
       clusterId: initialStatus.cluster,
       epoch: 1,
       joint: false,
@@ -315,7 +317,7 @@ describe("health and status endpoints", () => {
       diskFull: [],
       usesRoles: false,
     });
-    expect(JSON.parse((await ask("GET", "/v1/status")).text)).toMatchObject({
+    expect(JSON.parse((await request("GET", "/v1/status")).text)).toMatchObject({
       name: "n1",
       clusterId: initialStatus.cluster,
       storeId: initialStatus.store,
@@ -330,24 +332,24 @@ describe("health and status endpoints", () => {
   });
 
   it("/v1/status shows the progress of a membership change, and null once it is done", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     const target = ["n1", "n2"] as NodeId[];
     replica.overrides.progress = { phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target };
-    const change = async () => JSON.parse((await ask("GET", "/v1/status")).text).change;
+    const change = async () => JSON.parse((await request("GET", "/v1/status")).text).change;
     expect(await change()).toEqual({ phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target });
     replica.overrides.progress = { ...replica.overrides.progress, phase: "DONE" };
     expect(await change()).toBeNull();
   });
 
   it("/v1/members returns 503 if the node has not joined a cluster", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     replica.overrides.configuration = undefined;
-    await expect(ask("GET", "/v1/members")).resolves.toMatchObject(notAppliedProblem(503, "NOT_READY"));
+    await expect(request("GET", "/v1/members")).resolves.toMatchObject(notAppliedProblem(503, "NOT_READY"));
   });
 
   it("/metrics returns the Prometheus text format", async () => {
-    const { ask } = createRestFixture();
-    const { type, text } = await ask("GET", "/metrics");
+    const { request } = createRestFixture();
+    const { type, text } = await request("GET", "/metrics");
     expect(type).toContain("text/plain; version=0.0.4");
     expect(text).toContain("quorate_cluster_epoch 1");
   });

@@ -101,27 +101,27 @@ describe("Idempotency-Key over HTTP", () => {
   const headers = { "idempotency-key": '"a-1"' };
 
   it("deduplicates a transition and a put", async () => {
-    const { ask } = createRestFixture();
-    const sign = () => ask("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
+    const { request } = createRestFixture();
+    const sign = () => request("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
     const first = await sign();
     expect([first.status, JSON.parse(first.text)]).toEqual([200, { output: 1, revision: null, version: 1 }]);
     expect((await sign()).text).toBe(first.text);
-    const put = () => ask("PUT", "/v1/kv/k", { headers: { "idempotency-key": "b" }, payload: "v" });
+    const put = () => request("PUT", "/v1/kv/k", { headers: { "idempotency-key": "b" }, payload: "v" });
     expect([(await put()).status, (await put()).status]).toEqual([201, 201]);
   });
 
   it("applies a transaction once, and keeps the branch that it took", async () => {
-    const { ask } = createRestFixture();
+    const { request } = createRestFixture();
     const txn = async (key: string, payload: string) =>
-      (await ask("POST", "/v1/txn", { headers: { "idempotency-key": key }, payload })).text;
+      (await request("POST", "/v1/txn", { headers: { "idempotency-key": key }, payload })).text;
     const sign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
     const first = await txn("a", `{"then":[${sign}]}`);
     expect(await txn("a", `{"then":[${sign}]}`)).toBe(first);
     const guarded = `{"compare":[{"key":"k","value":"go"}],"then":[${sign}]}`;
     expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });
-    await ask("PUT", "/v1/kv/k", { payload: "go" });
+    await request("PUT", "/v1/kv/k", { payload: "go" });
     expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });
-    expect(JSON.parse((await ask("GET", "/v1/machines/icbm/1")).text).state).toEqual({ signatures: 1 });
+    expect(JSON.parse((await request("GET", "/v1/machines/icbm/1")).text).state).toEqual({ signatures: 1 });
   });
 
   it.each([
@@ -130,43 +130,43 @@ describe("Idempotency-Key over HTTP", () => {
   ] as const)(
     "does not repeat a delete after %s %s has written the resource again",
     async (method, url, target, payload) => {
-      const { ask } = createRestFixture();
-      await ask(method, url, { payload });
-      expect((await ask("DELETE", target, { headers })).status).toBe(204);
-      await ask(method, url, { payload });
-      expect((await ask("DELETE", target, { headers })).status).toBe(204);
-      expect((await ask("GET", target)).headers.etag).toBeDefined();
+      const { request } = createRestFixture();
+      await request(method, url, { payload });
+      expect((await request("DELETE", target, { headers })).status).toBe(204);
+      await request(method, url, { payload });
+      expect((await request("DELETE", target, { headers })).status).toBe(204);
+      expect((await request("GET", target)).headers.etag).toBeDefined();
       const stale = { "idempotency-key": "b", "if-match": '"other"' };
-      expect(await ask("DELETE", target, { headers: stale })).toMatchObject(
+      expect(await request("DELETE", target, { headers: stale })).toMatchObject(
         notAppliedProblem(412, "REVISION_MISMATCH"),
       );
     },
   );
 
   it("replays the result of a precondition, whether it held or failed", async () => {
-    const { ask } = createRestFixture();
+    const { request } = createRestFixture();
     const create = (key: string, condition: object = { "if-none-match": "*" }) =>
-      ask("PUT", "/v1/kv/k", { headers: { "idempotency-key": key, ...condition }, payload: "v" });
+      request("PUT", "/v1/kv/k", { headers: { "idempotency-key": key, ...condition }, payload: "v" });
     expect([(await create("a")).status, (await create("a")).status]).toEqual([201, 201]);
-    const { etag } = (await ask("GET", "/v1/kv/k")).headers;
+    const { etag } = (await request("GET", "/v1/kv/k")).headers;
     expect(await create("b")).toMatchObject({ ...notAppliedProblem(412, "KEY_EXISTS"), headers: { etag } });
-    await ask("DELETE", "/v1/kv/k");
+    await request("DELETE", "/v1/kv/k");
     expect(await create("b")).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
     expect(await create("b", {})).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
   });
 
   it("is ignored by the routes of leases and locks, with one warning each", async () => {
     const warn = vi.fn<() => void>();
-    const { ask } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
+    const { request } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
     for (let round = 0; round < 2; round++) {
-      const granted = await ask("POST", "/v1/leases", { headers, payload: '{"ttlMs":5000}' });
+      const granted = await request("POST", "/v1/leases", { headers, payload: '{"ttlMs":5000}' });
       const { lease } = JSON.parse(granted.text) as { lease: string };
       const payload = JSON.stringify({ lease });
       const responses = [
-        await ask("POST", `/v1/leases/${lease}/keep-alive`, { headers }),
-        await ask("POST", "/v1/locks/a/acquire", { headers, payload }),
-        await ask("POST", "/v1/locks/a/release", { headers, payload }),
-        await ask("DELETE", `/v1/leases/${lease}`, { headers }),
+        await request("POST", `/v1/leases/${lease}/keep-alive`, { headers }),
+        await request("POST", "/v1/locks/a/acquire", { headers, payload }),
+        await request("POST", "/v1/locks/a/release", { headers, payload }),
+        await request("DELETE", `/v1/leases/${lease}`, { headers }),
       ];
       expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 204]);
     }

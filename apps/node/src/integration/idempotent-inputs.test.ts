@@ -19,11 +19,14 @@ describe.each([
   ["a transaction", "/v1/txn", (input: string) => `{"then":[${step(input)}],"else":[${step(input)}]}`],
 ])("the retry of %s with an idempotency key", (_, url, bodyOf) => {
   function setUp() {
-    const { ask, replica } = createRestFixture({ machines: new Map([[counter.name, counter]]) });
+    const { request, replica } = createRestFixture({ machines: new Map([[counter.name, counter]]) });
     const setLevel = (level: number) =>
       void (replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level });
     const send = async (input: string) => {
-      const { text, problem } = await ask("POST", url, { headers: { "idempotency-key": "k" }, payload: bodyOf(input) });
+      const { text, problem } = await request("POST", url, {
+        headers: { "idempotency-key": "k" },
+        payload: bodyOf(input),
+      });
       return problem?.["reason"] ?? /"output":(\d+)/.exec(text)?.[1];
     };
     return { send, setLevel };

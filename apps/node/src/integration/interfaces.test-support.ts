@@ -1,10 +1,6 @@
-import { exchangeMethod } from "@quorate/protos/contract";
-import { pino } from "pino";
 import { onTestFinished } from "vitest";
 import { createRoutes } from "../http/server.ts";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
-import { createGrpcServer } from "../grpc/server.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { hashOf } from "@quorate/services/auth/caller";
@@ -12,6 +8,7 @@ import { type UsersChange, changeUsers, operator } from "@quorate/services/auth/
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { updateUsers } from "@quorate/services/auth/update-users";
 import type { Grant } from "@quorate/services/auth/rights";
+import { startGrpcServer } from "../grpc/server.test-support.ts";
 
 /** Returns the token of a user that {@link startTestServers} created. */
 export const tokenOf = (user: string): string => `token-of-${user}`;
@@ -44,19 +41,12 @@ export async function startTestServers(
     await replica.write(accessRegister, payload);
     await node.access.ask(node.clock.now() + 50_000);
   };
-  const log = pino({ level: "silent" });
-  const limiter = new ConnectionLimiter({ clients: 1_000, spare: 2 }, log);
-  const peer = {
-    definition: { Exchange: exchangeMethod },
-    implementation: { Exchange: (call: { end(): void }) => call.end() },
-  };
-  const grpc = createGrpcServer(node, peer, limiter, {}, certificates);
-  const port = await grpc.listen({ host: "127.0.0.1", port: 0 });
+  const { limiter, port } = await startGrpcServer(node, certificates);
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
   const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", limiter });
   onTestFinished(async () => {
     node.stop();
-    await Promise.all([grpc.stop(500), http.close()]);
+    await http.close();
   });
   return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable };
 }

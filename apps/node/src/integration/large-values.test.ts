@@ -2,15 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { credentials } from "@grpc/grpc-js";
 import { connect } from "@quorate/client";
 import type { Change } from "@quorate/replica";
-import { clients, exchangeMethod } from "@quorate/protos/contract";
+import { clients } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it } from "vitest";
 import { createHttpServer } from "../http/server.ts";
-import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
-import { createGrpcServer } from "../grpc/server.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { systemClock } from "@quorate/transport-grpc/system";
+import { startGrpcServer } from "../grpc/server.test-support.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 const value: Bytes = new Uint8Array(200_000).fill(1);
@@ -52,17 +51,14 @@ async function serve(requestTimeoutMs = 10_000) {
   const budget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
   const changes = { valueBytesMax: value.length, requestTimeoutMs, arriving: budget(), answering: budget() };
   const node = memoryNode(replica, changes);
-  const limiter = new ConnectionLimiter({ clients: 100, spare: 10 }, node.log);
-  const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
-  const grpc = createGrpcServer(node, peer, limiter, {});
+  const { limiter, port } = await startGrpcServer(node);
   const metrics = createMetrics({ version: "0.0.0", status: () => undefined, peers: () => [] });
   const http = createHttpServer(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", limiter });
-  const any = { host: "127.0.0.1", port: 0 };
-  const target = `127.0.0.1:${await grpc.listen(any)}`;
-  const url = `http://127.0.0.1:${await http.listenAt(any)}/v1/kv/`;
+  const target = `127.0.0.1:${port}`;
+  const url = `http://127.0.0.1:${await http.listenAt({ host: "127.0.0.1", port: 0 })}/v1/kv/`;
   const kv = new clients.KV(target, credentials.createInsecure());
   const client = connect({ endpoints: [`http://${target}`], timeoutMs: 10_000 });
-  cleanups.push(() => Promise.all([grpc.stop(100), http.stop(100)]));
+  cleanups.push(() => http.stop(100));
   cleanups.push(
     () => kv.close(),
     () => client.close(),

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type Server, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { WireReader } from "@quorate/protos/contract";
 
 /** A span that was received over OTLP. */
 export interface ReceivedSpan {
@@ -59,24 +60,10 @@ function decodeSpans(message: Buffer): readonly ReceivedSpan[] {
 /** Returns the length-delimited fields of a message that have this field number. */
 function readFields(message: Buffer, wanted: number): readonly Buffer[] {
   const found: Buffer[] = [];
-  let at = 0;
-  const varint = (): number => {
-    let value = 0;
-    for (let factor = 1; ; factor *= 128) {
-      const byte = message[at++] ?? 0;
-      value += (byte % 128) * factor;
-      if (byte < 128) return value;
-    }
-  };
-  while (at < message.length) {
-    const tag = varint();
-    const [number, type] = [Math.floor(tag / 8), tag % 8];
-    if (type === 0) varint();
-    else if (type === 2) {
-      const length = varint();
-      if (number === wanted) found.push(message.subarray(at, at + length));
-      at += length;
-    } else at += type === 1 ? 8 : 4;
+  const reader = new WireReader(message);
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    if (field === wanted) found.push(reader.bytes());
+    else reader.skip();
   }
   return found;
 }

@@ -124,11 +124,14 @@ describe("execute", () => {
     expect(stderr).toContain("the input is not valid JSON");
   });
 
-  it("suggests the quorate state command when the state machine rejects the transition", async () => {
+  it.each([
+    ["launch/1", "launch/1"],
+    ["Lee's", "'Lee'\\''s'"],
+  ])("suggests the quorate state command when the state machine rejects a transition of %s", async (id, quoted) => {
     const answers = { execute: clientError("REJECTED_BY_TRANSITION", "not-applied", 9) };
-    const { code, stderr } = await runCli(["execute", "icbm", "Lee's", "sign"], { answers });
+    const { code, stderr } = await runCli(["execute", "icbm", id, "sign"], { answers });
     expect(code).toBe(4);
-    expect(stderr).toContain("`quorate state icbm 'Lee'\\''s'` shows its state");
+    expect(stderr).toContain(`\`quorate state icbm ${quoted}\` shows its state`);
   });
 });
 

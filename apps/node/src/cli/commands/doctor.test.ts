@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
-import { type CliRunOptions, clientError, clientErrorWithMessage, runCli } from "../fake-cluster.test-support.ts";
+import { type CliRunOptions, clientError, runCli } from "../fake-cluster.test-support.ts";
 
 /** DNS lookups of this host never complete. */
 const silentHost = "silent.example";
@@ -65,7 +65,7 @@ describe("doctor", () => {
 
   it("suggests quorate cert if a node requires a client certificate", async () => {
     const wants = "https://n1:1 ended the connection in its handshake: it wants a certificate from this end";
-    const shut = { examine: clientErrorWithMessage(wants, "UNREACHABLE", "not-applied", 14) };
+    const shut = { examine: clientError("UNREACHABLE", "not-applied", 14, wants) };
     const { code, stdout } = await runCli(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
     expect(code).toBe(5);
     expect(stdout).toMatch(/it wants a certificate from this end\n {6}fix: .*`quorate cert/);

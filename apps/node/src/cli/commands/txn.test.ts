@@ -88,8 +88,8 @@ describe("txn", () => {
   });
 
   it.each([
-    ["nothing", "", "empty input"],
-    ["broken JSON", '{"then":[', "malformed JSON"],
+    ["empty input", "", "is empty"],
+    ["malformed JSON", '{"then":[', "not valid JSON"],
     ["JSON with a duplicate property name", '{"then":[],"then":[]}', "twice"],
     ["an unknown comparison", 'size("a") = "1"\n\n', "invalid comparison"],
     ["an unsupported etcdctl option", "\nget --prefix a\n", "invalid operation"],

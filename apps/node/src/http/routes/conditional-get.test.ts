@@ -17,26 +17,26 @@ describe.each([
     [{ "if-match": "TAG", "if-none-match": "TAG" }, 304],
     [{ "if-match": '"other"', "if-none-match": "TAG" }, 412],
   ])("with %j returns %i and the ETag", async (conditions, status) => {
-    const { ask } = createRestFixture();
-    const etag = String((await ask(method, writeUrl, { payload: '{"transition":"sign"}' })).headers.etag);
+    const { request } = createRestFixture();
+    const etag = String((await request(method, writeUrl, { payload: '{"transition":"sign"}' })).headers.etag);
     const headers = Object.fromEntries(
       Object.entries(conditions).map(([name, tags]) => [name, tags.replace("TAG", etag)]),
     );
-    const response = await ask("GET", url, { headers });
+    const response = await request("GET", url, { headers });
     expect([response.status, response.headers.etag, response.text === ""]).toEqual([status, etag, status === 304]);
-    if (status !== 412) expect((await ask("HEAD", url, { headers })).status).toBe(status);
+    if (status !== 412) expect((await request("HEAD", url, { headers })).status).toBe(status);
   });
 });
 
 it("an instance without a stored state matches no precondition, as in a write", async () => {
-  const { ask } = createRestFixture();
-  const get = (headers: Record<string, string>) => ask("GET", "/v1/machines/icbm/1", { headers });
+  const { request } = createRestFixture();
+  const get = (headers: Record<string, string>) => request("GET", "/v1/machines/icbm/1", { headers });
   expect(await get({ "if-match": "*" })).toMatchObject(notAppliedProblem(412, "REVISION_MISMATCH"));
   expect((await get({ "if-none-match": "*" })).status).toBe(200);
 });
 
 it("an instance's state is served with no-store, because a migration does not change its ETag", async () => {
-  const { ask } = createRestFixture();
-  await ask("POST", "/v1/machines/icbm/1/execute", { payload: '{"transition":"sign"}' });
-  expect((await ask("GET", "/v1/machines/icbm/1")).headers["cache-control"]).toBe("no-store, no-transform");
+  const { request } = createRestFixture();
+  await request("POST", "/v1/machines/icbm/1/execute", { payload: '{"transition":"sign"}' });
+  expect((await request("GET", "/v1/machines/icbm/1")).headers["cache-control"]).toBe("no-store, no-transform");
 });

@@ -2,46 +2,46 @@ import { describe, expect, it } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
 function setUp() {
-  const { ask, ...others } = createRestFixture();
+  const { request, ...others } = createRestFixture();
   const post = async (url: string, body?: object) => {
-    const response = await ask("POST", url, body === undefined ? {} : { payload: JSON.stringify(body) });
+    const response = await request("POST", url, body === undefined ? {} : { payload: JSON.stringify(body) });
     return { ...response, body: response.problem === undefined ? JSON.parse(response.text) : undefined };
   };
-  const read = async (url: string) => JSON.parse((await ask("GET", url)).text);
-  return { ask, post, read, ...others };
+  const read = async (url: string) => JSON.parse((await request("GET", url)).text);
+  return { request, post, read, ...others };
 }
 
 describe("/v1/leases", () => {
   it("grants, renews, shows, lists and revokes leases", async () => {
-    const { ask, post, read } = setUp();
+    const { request, post, read } = setUp();
     const granted = await post("/v1/leases", { ttlMs: 5_000 });
     const { lease } = granted.body;
     expect([granted.status, granted.body]).toEqual([201, { lease: expect.any(String), ttlMs: 5_000 }]);
-    expect((await ask("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).status).toBe(201);
+    expect((await request("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).status).toBe(201);
     expect((await post(`/v1/leases/${lease}/keep-alive`)).body).toEqual({ ttlMs: 5_000 });
     expect(await read(`/v1/leases/${lease}`)).toMatchObject({ ttlMs: 5_000, keys: ["a"] });
     expect(await read("/v1/leases")).toEqual({ leases: [lease], next: null });
-    expect((await ask("DELETE", `/v1/leases/${lease}`)).status).toBe(204);
-    expect((await ask("GET", "/v1/kv/a")).status).toBe(404);
+    expect((await request("DELETE", `/v1/leases/${lease}`)).status).toBe(204);
+    expect((await request("GET", "/v1/kv/a")).status).toBe(404);
     expect(await post(`/v1/leases/${lease}/keep-alive`)).toMatchObject(notAppliedProblem(404, "LEASE_NOT_FOUND"));
-    expect(await ask("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).toMatchObject(
+    expect(await request("PUT", `/v1/kv/a?lease=${lease}`, { payload: "1" })).toMatchObject(
       notAppliedProblem(404, "LEASE_NOT_FOUND"),
     );
   });
 
   it("writes a key with a TTL, and rejects invalid TTL and lease parameters", async () => {
-    const { ask, node } = setUp();
-    expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "1" })).status).toBe(201);
-    expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "2" })).status).toBe(204);
+    const { request, node } = setUp();
+    expect((await request("PUT", "/v1/kv/a?ttl=30s", { payload: "1" })).status).toBe(201);
+    expect((await request("PUT", "/v1/kv/a?ttl=30s", { payload: "2" })).status).toBe(204);
     expect(node.leaseExpiry.leases).toBe(1);
     for (const query of ["ttl=soon", "ttl=10ms", "ttl=30s&lease=a", "lease=a%2Fb"]) {
-      expect(await ask("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(
+      expect(await request("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(
         notAppliedProblem(400, "INVALID_ARGUMENT"),
       );
     }
     const ifAbsent = { payload: "3", headers: { "if-none-match": "*" } };
-    expect(await ask("PUT", "/v1/kv/a?ttl=30s", ifAbsent)).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
-    expect((await ask("GET", "/v1/kv/a")).text).toBe("2");
+    expect(await request("PUT", "/v1/kv/a?ttl=30s", ifAbsent)).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
+    expect((await request("GET", "/v1/kv/a")).text).toBe("2");
   });
 });
 

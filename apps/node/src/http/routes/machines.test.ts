@@ -21,35 +21,35 @@ describe("the REST API for state machines", () => {
   const execute = (body: unknown) => ({ payload: typeof body === "string" ? body : JSON.stringify(body) });
 
   it("returns the output, revision and version of a transition, and the new state on a read", async () => {
-    const { ask, replica } = createRestFixture();
-    const first = await ask("POST", "/v1/machines/icbm/a%2Fb/execute", execute({ transition: "sign" }));
+    const { request, replica } = createRestFixture();
+    const first = await request("POST", "/v1/machines/icbm/a%2Fb/execute", execute({ transition: "sign" }));
     const { revision } = replica.registers.get("machine/icbm/a/b")!;
     expect(first).toMatchObject({ status: 200, headers: { etag: `"${revision}"` } });
     expect(JSON.parse(first.text)).toEqual({ output: 1, revision, version: 1 });
-    const state = await ask("GET", "/v1/machines/icbm/a%2Fb");
+    const state = await request("GET", "/v1/machines/icbm/a%2Fb");
     expect(JSON.parse(state.text)).toEqual({ state: { signatures: 1 }, revision, version: 1 });
   });
 
   it("returns the initial state and a null revision before the first transition", async () => {
-    const { ask } = createRestFixture();
-    const { text } = await ask("GET", "/v1/machines/icbm/new");
+    const { request } = createRestFixture();
+    const { text } = await request("GET", "/v1/machines/icbm/new");
     expect(JSON.parse(text)).toEqual({ state: { signatures: 0 }, revision: null, version: 0 });
   });
 
   it("resets an instance to its initial state on DELETE, and honours If-Match", async () => {
-    const { ask } = createRestFixture();
+    const { request } = createRestFixture();
     const url = "/v1/machines/icbm/a";
-    expect(await ask("DELETE", url)).toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
-    const { revision } = JSON.parse((await ask("POST", `${url}/execute`, execute({ transition: "sign" }))).text);
-    const stale = await ask("DELETE", url, { headers: { "if-match": '"r0"' } });
+    expect(await request("DELETE", url)).toMatchObject(notAppliedProblem(404, "KEY_NOT_FOUND"));
+    const { revision } = JSON.parse((await request("POST", `${url}/execute`, execute({ transition: "sign" }))).text);
+    const stale = await request("DELETE", url, { headers: { "if-match": '"r0"' } });
     expect(stale).toMatchObject(notAppliedProblem(412, "REVISION_MISMATCH"));
     expect(stale.problem?.["detail"]).toBe(`icbm "a" has revision ${revision}`);
-    expect(await ask("DELETE", url, { headers: { "if-match": `"${revision}"` } })).toMatchObject({
+    expect(await request("DELETE", url, { headers: { "if-match": `"${revision}"` } })).toMatchObject({
       status: 204,
       text: "",
     });
-    expect(JSON.parse((await ask("GET", url)).text)).toMatchObject({ state: { signatures: 0 }, version: 0 });
-    expect(await ask("DELETE", "/v1/machines/none/a")).toMatchObject(notAppliedProblem(404, "UNKNOWN_MACHINE"));
+    expect(JSON.parse((await request("GET", url)).text)).toMatchObject({ state: { signatures: 0 }, version: 0 });
+    expect(await request("DELETE", "/v1/machines/none/a")).toMatchObject(notAppliedProblem(404, "UNKNOWN_MACHINE"));
   });
 
   it.each<[unknown, number, string]>([
@@ -65,8 +65,8 @@ describe("the REST API for state machines", () => {
     [{ transition: "toString" }, 404, "UNKNOWN_TRANSITION"],
     [{ transition: "sign", input: "x".repeat(2_000) }, 413, "VALUE_TOO_LARGE"],
   ])("rejects the execute body %j without calling the replica", async (body, status, reason) => {
-    const { ask, replica } = createRestFixture();
-    await expect(ask("POST", "/v1/machines/icbm/a/execute", execute(body))).resolves.toMatchObject(
+    const { request, replica } = createRestFixture();
+    await expect(request("POST", "/v1/machines/icbm/a/execute", execute(body))).resolves.toMatchObject(
       notAppliedProblem(status, reason),
     );
     expect(replica.deadlines).toEqual([]);
@@ -78,7 +78,7 @@ describe("the REST API for state machines", () => {
     [{ transition: 5 }, '"transition" must be a string, got 5'],
     [{ transition: "sign", inputs: {} }, '"inputs" is not a known field'],
   ])("explains what is wrong with the body %j", async (body, detail) => {
-    const { problem } = await createRestFixture().ask("POST", "/v1/machines/icbm/a/execute", execute(body));
+    const { problem } = await createRestFixture().request("POST", "/v1/machines/icbm/a/execute", execute(body));
     expect(problem?.["detail"]).toContain(detail);
   });
 
@@ -87,8 +87,11 @@ describe("the REST API for state machines", () => {
     ["has a number too large for JSON", "[1e400]", "Infinity"],
     ["has a duplicate property", '{"to":"Ann","amount":1,"to":"Bob"}', '"to" twice'],
   ])("rejects an input that %s", async (_, input, detail) => {
-    const { ask, replica } = createRestFixture({ machines: new Map([[echo.name, echo]]), valueBytesMax: 1_000_000 });
-    const response = await ask(
+    const { request, replica } = createRestFixture({
+      machines: new Map([[echo.name, echo]]),
+      valueBytesMax: 1_000_000,
+    });
+    const response = await request(
       "POST",
       "/v1/machines/echo/a/execute",
       execute(`{"transition":"take","input":${input}}`),
@@ -99,38 +102,38 @@ describe("the REST API for state machines", () => {
   });
 
   it("rejects a body that is not UTF-8", async () => {
-    const { ask, replica } = createRestFixture({ machines: new Map([[echo.name, echo]]) });
+    const { request, replica } = createRestFixture({ machines: new Map([[echo.name, echo]]) });
     const [before, after] = ['{"transition":"take","input":"', '"}'];
     const payload = Buffer.concat([Buffer.from(before ?? ""), Buffer.of(0xff), Buffer.from(after ?? "")]);
-    const response = await ask("POST", "/v1/machines/echo/a/execute", { payload });
+    const response = await request("POST", "/v1/machines/echo/a/execute", { payload });
     expect(response).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
     expect(response.problem?.["detail"]).toContain("UTF-8");
     expect(replica.deadlines).toEqual([]);
   });
 
   it("passes an input property named __proto__ to the transition", async () => {
-    const { ask } = createRestFixture({ machines: new Map([[echo.name, echo]]) });
+    const { request } = createRestFixture({ machines: new Map([[echo.name, echo]]) });
     const body = '{"transition":"take","input":{"a":{"__proto__":{"x":1}}}}';
-    const { text } = await ask("POST", "/v1/machines/echo/a/execute", execute(body));
+    const { text } = await request("POST", "/v1/machines/echo/a/execute", execute(body));
     expect(text).toContain('"output":{"a":{"__proto__":{"x":1}}}');
   });
 
   it("returns 404 with the known machine names for an unknown machine", async () => {
-    const { ask } = createRestFixture();
-    const response = await ask("POST", "/v1/machines/other/a/execute", execute({ transition: "sign" }));
+    const { request } = createRestFixture();
+    const response = await request("POST", "/v1/machines/other/a/execute", execute({ transition: "sign" }));
     expect(response).toMatchObject(notAppliedProblem(404, "UNKNOWN_MACHINE"));
     expect(response.problem).toMatchObject({ metadata: { known: "icbm" } });
   });
 
   it("returns 422 and changes nothing if a transition throws an Error", async () => {
-    const { ask } = createRestFixture();
-    const sign = () => ask("POST", "/v1/machines/icbm/a/execute", execute({ transition: "sign" }));
+    const { request } = createRestFixture();
+    const sign = () => request("POST", "/v1/machines/icbm/a/execute", execute({ transition: "sign" }));
     await sign();
     await sign();
     const rejected = await sign();
     expect(rejected).toMatchObject(notAppliedProblem(422, "REJECTED_BY_TRANSITION"));
     expect(rejected.problem).toMatchObject({ detail: "launched already" });
-    expect(JSON.parse((await ask("GET", "/v1/machines/icbm/a")).text)).toMatchObject({ version: 2 });
+    expect(JSON.parse((await request("GET", "/v1/machines/icbm/a")).text)).toMatchObject({ version: 2 });
   });
 
   it("returns the code and details of a rejection, but logs a bug in a transition once and returns 500", async () => {
@@ -144,11 +147,11 @@ describe("the REST API for state machines", () => {
     });
     const lines: string[] = [];
     const log = pino({}, { write: (line) => lines.push(line) });
-    const { ask } = createRestFixture({
+    const { request } = createRestFixture({
       machines: new Map([[shop.name, shop]]),
       failureLog: new FailureLog(realClock, log),
     });
-    const run = (transition: string) => ask("POST", "/v1/machines/shop/a/execute", execute({ transition }));
+    const run = (transition: string) => request("POST", "/v1/machines/shop/a/execute", execute({ transition }));
     const rejected = await run("buy");
     expect(rejected).toMatchObject(notAppliedProblem(422, "REJECTED_BY_TRANSITION"));
     expect(rejected.problem).toMatchObject({

@@ -28,9 +28,9 @@ const nullFields = { revision: null, version: null, collection: null };
 
 describe("GET /v1/registers", () => {
   it("returns the ballots, revision, version and garbage collection state of each local register", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: true });
-    const { status, type, text } = await ask("GET", "/v1/registers");
+    const { status, type, text } = await request("GET", "/v1/registers");
     expect({ status, type }).toEqual({ status: 200, type: "application/json; charset=utf-8" });
     const a = { key: "kv/a", kind: "value", promised: "3.8.p1", accepted: "3.7.p1", bytes: 120 };
     const b = { key: "kv/b", kind: "deleted", promised: "3.5.p1", accepted: "3.5.p1", bytes: 60 };
@@ -47,12 +47,12 @@ describe("GET /v1/registers", () => {
   });
 
   it("passes prefix, after and limit to the replica, and returns the cursor of the next page", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: false });
-    const { text } = await ask("GET", "/v1/registers?prefix=kv%2Fa%20b%2Bc&after=kv%2F%E2%82%AC&limit=3");
+    const { text } = await request("GET", "/v1/registers?prefix=kv%2Fa%20b%2Bc&after=kv%2F%E2%82%AC&limit=3");
     expect(replica.inspect).toHaveBeenCalledExactlyOnceWith({ prefix: "kv/a b+c", after: "kv/€", entriesMax: 3 });
     expect(JSON.parse(text)).toMatchObject({ next: "kv/c" });
-    await ask("GET", "/v1/registers?prefix=&after=");
+    await request("GET", "/v1/registers?prefix=&after=");
     expect(replica.inspect).toHaveBeenLastCalledWith({ prefix: "", after: undefined, entriesMax: 100 });
   });
 
@@ -69,29 +69,29 @@ describe("GET /v1/registers", () => {
     "prefix=%FF",
     "after=%ED%A0%80",
   ])("rejects the query %s", async (query) => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     const inspect = vi.spyOn(replica, "inspect");
-    await expect(ask("GET", `/v1/registers?${query}`)).resolves.toMatchObject(
+    await expect(request("GET", `/v1/registers?${query}`)).resolves.toMatchObject(
       notAppliedProblem(400, "INVALID_ARGUMENT"),
     );
     expect(inspect).not.toHaveBeenCalled();
   });
 
   it("responds while the node has no quorum and belongs to no cluster", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
     replica.overrides.configuration = undefined;
     replica.overrides.stage = { kind: "blank" };
-    expect((await ask("GET", "/v1/registers")).status).toBe(200);
+    expect((await request("GET", "/v1/registers")).status).toBe(200);
   });
 
   it("reports the replica's errors, and allows only GET and HEAD", async () => {
-    const { ask, replica } = createRestFixture();
+    const { request, replica } = createRestFixture();
     replica.inspect = () => Promise.reject(new OperationError("INVALID_ARGUMENT", "not-applied", "no Unicode text"));
-    await expect(ask("GET", "/v1/registers?prefix=%ED%A0%80")).resolves.toMatchObject(
+    await expect(request("GET", "/v1/registers?prefix=%ED%A0%80")).resolves.toMatchObject(
       notAppliedProblem(400, "INVALID_ARGUMENT"),
     );
-    const response = await ask("POST", "/v1/registers");
+    const response = await request("POST", "/v1/registers");
     expect(response).toMatchObject(notAppliedProblem(405, "METHOD_NOT_ALLOWED"));
     expect(response.headers["allow"]).toBe("GET, HEAD");
   });

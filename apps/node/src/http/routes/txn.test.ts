@@ -4,17 +4,17 @@ import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 const sign = { execute: { machine: "icbm", id: "1", transition: "sign" } };
 
 function setUp() {
-  const { ask, replica } = createRestFixture();
+  const { request, replica } = createRestFixture();
   const post = (document: unknown) =>
-    ask("POST", "/v1/txn", { payload: typeof document === "string" ? document : JSON.stringify(document) });
-  return { ask, post, replica };
+    request("POST", "/v1/txn", { payload: typeof document === "string" ? document : JSON.stringify(document) });
+  return { request, post, replica };
 }
 
 describe("POST /v1/txn", () => {
   it("runs the branch that the comparisons select, and returns one result per operation", async () => {
-    const { ask, post } = setUp();
-    const plain = await ask("PUT", "/v1/kv/a", { payload: "1" });
-    const binary = await ask("PUT", "/v1/kv/bytes", { payload: Buffer.from([0xff]) });
+    const { request, post } = setUp();
+    const plain = await request("PUT", "/v1/kv/a", { payload: "1" });
+    const binary = await request("PUT", "/v1/kv/bytes", { payload: Buffer.from([0xff]) });
     const { status, text } = await post({
       compare: [{ key: "a", value: "1" }],
       then: [
@@ -40,8 +40,8 @@ describe("POST /v1/txn", () => {
         { state: { signatures: 0 }, revision: null, version: 0 },
       ],
     });
-    expect((await ask("GET", "/v1/kv/b")).text).toBe(Buffer.from([0xff]).toString());
-    expect((await ask("GET", "/v1/kv/a")).status).toBe(404);
+    expect((await request("GET", "/v1/kv/b")).text).toBe(Buffer.from([0xff]).toString());
+    expect((await request("GET", "/v1/kv/a")).status).toBe(404);
   });
 
   it("applies the value limit to the values and not to the body", async () => {
@@ -59,11 +59,11 @@ describe("POST /v1/txn", () => {
   });
 
   it("changes nothing if a transition rejects", async () => {
-    const { ask, post } = setUp();
+    const { request, post } = setUp();
     const rejected = await post({ then: [{ put: { key: "a", value: "1" } }, sign, sign, sign] });
     expect(rejected).toMatchObject(notAppliedProblem(422, "REJECTED_BY_TRANSITION"));
     expect(rejected.problem).toMatchObject({ detail: "launched already" });
-    expect((await ask("GET", "/v1/kv/a")).status).toBe(404);
+    expect((await request("GET", "/v1/kv/a")).status).toBe(404);
   });
 
   it.each<[string, unknown, string]>([
@@ -103,9 +103,9 @@ describe("POST /v1/txn", () => {
   });
 
   it("rejects GET and query parameters", async () => {
-    const { ask } = setUp();
-    await expect(ask("GET", "/v1/txn")).resolves.toMatchObject({ status: 405, headers: { allow: "POST" } });
-    await expect(ask("POST", "/v1/txn?preview=true", { payload: "{}" })).resolves.toMatchObject(
+    const { request } = setUp();
+    await expect(request("GET", "/v1/txn")).resolves.toMatchObject({ status: 405, headers: { allow: "POST" } });
+    await expect(request("POST", "/v1/txn?preview=true", { payload: "{}" })).resolves.toMatchObject(
       notAppliedProblem(400, "INVALID_ARGUMENT"),
     );
   });

@@ -1,5 +1,5 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { request } from "node:http";
+import { request as httpRequest } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OperationError } from "@quorate/replica";
@@ -33,9 +33,9 @@ describe("the web UI", () => {
     ["/ui/assets/index-a1.js", "application/javascript; charset=utf-8", "public, max-age=31536000, immutable"],
     ["/ui/assets/index-a1.css", "text/css; charset=utf-8", "public, max-age=31536000, immutable"],
   ])("is served at %s with the type %s and Cache-Control %s", async (path, type, lifetime) => {
-    const { ask } = setUp();
+    const { request } = setUp();
     for (const method of ["GET", "HEAD"] as const) {
-      const { status, headers, text } = await ask(method, path);
+      const { status, headers, text } = await request(method, path);
       expect({ status, type: headers["content-type"], lifetime: headers["cache-control"] }).toEqual({
         status: 200,
         type,
@@ -48,8 +48,8 @@ describe("the web UI", () => {
   it("is served precompressed, with the original content type, to clients that accept gzip", async () => {
     writeFileSync(join(folder, "assets", "index-c3.js"), "long");
     writeFileSync(join(folder, "assets", "index-c3.js.gz"), "short");
-    const { ask } = setUp();
-    const packed = await ask("GET", "/ui/assets/index-c3.js", { headers: { "accept-encoding": "gzip" } });
+    const { request } = setUp();
+    const packed = await request("GET", "/ui/assets/index-c3.js", { headers: { "accept-encoding": "gzip" } });
     expect(packed).toMatchObject({
       text: "short",
       headers: {
@@ -59,12 +59,12 @@ describe("the web UI", () => {
         vary: "accept-encoding",
       },
     });
-    await expect(ask("GET", "/ui/assets/index-c3.js")).resolves.toMatchObject({ text: "long" });
+    await expect(request("GET", "/ui/assets/index-c3.js")).resolves.toMatchObject({ text: "long" });
   });
 
   it("has a content security policy that allows only its own origin", async () => {
     for (const path of ["/ui/", "/ui/assets/worker-b2.js"]) {
-      const { headers } = await setUp().ask("GET", path);
+      const { headers } = await setUp().request("GET", path);
       expect(headers["content-security-policy"]).toMatch(/^default-src 'self';/);
       expect(headers["content-security-policy"]).not.toMatch(/script-src|unsafe-eval|https?:/);
       expect(headers).toMatchObject({ "x-content-type-options": "nosniff", "referrer-policy": "no-referrer" });
@@ -72,41 +72,41 @@ describe("the web UI", () => {
   });
 
   it("redirects /ui to a relative ui/, which also works behind a proxy's path prefix", async () => {
-    await expect(setUp().ask("GET", "/ui")).resolves.toMatchObject({ status: 308, headers: { location: "ui/" } });
+    await expect(setUp().request("GET", "/ui")).resolves.toMatchObject({ status: 308, headers: { location: "ui/" } });
   });
 
   it("is served while the node starts, has no quorum, or belongs to no cluster", async () => {
     const starting = () => {
       throw new ServiceError("NOT_READY", "n1 is starting");
     };
-    expect((await setUp({ replica: starting }).ask("GET", "/ui/")).status).toBe(200);
-    const { ask, replica } = setUp();
+    expect((await setUp({ replica: starting }).request("GET", "/ui/")).status).toBe(200);
+    const { request, replica } = setUp();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
     replica.overrides.configuration = undefined;
-    expect((await ask("GET", "/ui/")).status).toBe(200);
+    expect((await request("GET", "/ui/")).status).toBe(200);
   });
 
   it.each(["/ui/assets/index-zz.js", "/ui/assets/", "/ui/assets", "/ui/nothing", "/ui/.hidden", "/uix"])(
     "returns a 404 problem document for %s",
     async (path) => {
-      await expect(setUp().ask("GET", path)).resolves.toMatchObject(notAppliedProblem(404, "NOT_FOUND"));
+      await expect(setUp().request("GET", path)).resolves.toMatchObject(notAppliedProblem(404, "NOT_FOUND"));
     },
   );
 
   it.each(["POST", "PUT", "DELETE"] as const)("rejects %s with 405", async (method) => {
     for (const path of ["/ui", "/ui/", "/ui/index.html", "/ui/assets/index-a1.js"]) {
-      const response = await setUp().ask(method, path);
+      const response = await setUp().request(method, path);
       expect(response).toMatchObject(notAppliedProblem(405, "METHOD_NOT_ALLOWED"));
       expect(response.headers["allow"]).toBe("GET, HEAD");
     }
   });
 
   it("returns a 404 problem document if it has not been built", async () => {
-    const { ask } = createRestFixture();
-    const response = await ask("GET", "/ui/");
+    const { request } = createRestFixture();
+    const response = await request("GET", "/ui/");
     expect(response).toMatchObject(notAppliedProblem(404, "NOT_FOUND"));
     expect(response.problem?.["detail"]).toContain("not built");
-    await expect(ask("GET", "/livez")).resolves.toMatchObject({ status: 200 });
+    await expect(request("GET", "/livez")).resolves.toMatchObject({ status: 200 });
   });
 
   it("rejects path traversal outside its folder", async () => {
@@ -141,7 +141,7 @@ describe("the web UI", () => {
 /** Requests a path without normalizing it. */
 function getRawPath(port: number, path: string): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
-    const outgoing = request({ host: "127.0.0.1", port, path, timeout: 5_000, agent: false }, (response) => {
+    const outgoing = httpRequest({ host: "127.0.0.1", port, path, timeout: 5_000, agent: false }, (response) => {
       let text = "";
       response.setEncoding("utf8");
       response.on("data", (part: string) => {

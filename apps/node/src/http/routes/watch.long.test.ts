@@ -42,14 +42,14 @@ function parseEvents(text: string) {
 
 describe("GET /v1/watch", () => {
   it("streams the current keys and then their changes, as list entries with event IDs", async () => {
-    const { ask, read } = await listenOnFreePort();
-    await ask("PUT", "/v1/kv/a/1", { payload: "one" });
+    const { request, read } = await listenOnFreePort();
+    await request("PUT", "/v1/kv/a/1", { payload: "one" });
     const all = await read("/v1/watch?prefix=a/");
     const one = await read("/v1/watch?key=a/2&keys-only=true");
     expect(all.response.headers.get("content-type")).toBe("text/event-stream");
     await vi.waitFor(() => expect(one.text).toContain("synced"));
-    await ask("PUT", "/v1/kv/a/2", { payload: Buffer.from([0xff]) });
-    await ask("DELETE", "/v1/kv/a/1");
+    await request("PUT", "/v1/kv/a/2", { payload: Buffer.from([0xff]) });
+    await request("DELETE", "/v1/kv/a/1");
     await vi.waitFor(() => expect(parseEvents(all.text)).toHaveLength(4));
     const register = { revision: expect.any(String), version: 1 };
     expect(parseEvents(all.text)).toMatchObject([
@@ -66,11 +66,11 @@ describe("GET /v1/watch", () => {
   });
 
   it("streams the states of a machine's instances", async () => {
-    const { ask, read } = await listenOnFreePort();
+    const { request, read } = await listenOnFreePort();
     const sign = { payload: JSON.stringify({ transition: "sign" }) };
-    await ask("POST", "/v1/machines/icbm/l1/execute", sign);
+    await request("POST", "/v1/machines/icbm/l1/execute", sign);
     const stream = await read("/v1/watch?machine=icbm");
-    await ask("POST", "/v1/machines/icbm/l2/execute", sign);
+    await request("POST", "/v1/machines/icbm/l2/execute", sign);
     await vi.waitFor(() => expect(parseEvents(stream.text)).toHaveLength(3));
     const content = { state: { signatures: 1 }, revision: expect.any(String), version: 1 };
     expect(parseEvents(stream.text).map(({ data }) => data)).toEqual([
@@ -136,15 +136,15 @@ describe("GET /v1/watch", () => {
   });
 
   it("ends open streams and rejects new ones while the node cannot reach a quorum", async () => {
-    const { node, read, ask } = await listenOnFreePort();
+    const { node, read, request } = await listenOnFreePort();
     const stream = await read("/v1/watch?prefix=");
     node.watchers.reach(false, 0);
     node.watchers.reach(false, 1_900);
-    expect((await ask("GET", "/v1/status")).status).toBe(200);
+    expect((await request("GET", "/v1/status")).status).toBe(200);
     expect(stream.isOver).toBe(false);
     node.watchers.reach(false, 2_100);
     await vi.waitFor(() => expect(stream.isOver).toBe(true));
-    expect(await ask("GET", "/v1/watch?prefix=")).toMatchObject(notAppliedProblem(503, "NO_QUORUM"));
+    expect(await request("GET", "/v1/watch?prefix=")).toMatchObject(notAppliedProblem(503, "NO_QUORUM"));
     expect(node.watchers.watches).toBe(0);
     node.watchers.reach(true, 2_200);
     await read("/v1/watch?prefix=");
@@ -152,18 +152,18 @@ describe("GET /v1/watch", () => {
   });
 
   it("returns a problem document on errors, but an empty stream to a browser for a transient error, so that it reconnects", async () => {
-    const { replica, ask } = createRestFixture();
+    const { replica, request } = createRestFixture();
     replica.failure = new OperationError("DRAINING", "not-applied", "stopping");
-    expect(await ask("GET", "/v1/watch?prefix=")).toMatchObject(notAppliedProblem(503, "DRAINING"));
+    expect(await request("GET", "/v1/watch?prefix=")).toMatchObject(notAppliedProblem(503, "DRAINING"));
     const browser = { headers: { accept: "text/event-stream" } };
-    const response = await ask("GET", "/v1/watch?prefix=", browser);
+    const response = await request("GET", "/v1/watch?prefix=", browser);
     expect(response).toMatchObject({ status: 200, type: "text/event-stream" });
     expect(response.text).toBe("retry: 500\n\n: DRAINING\n\n");
-    expect(await ask("GET", "/v1/watch?machine=nobody", browser)).toMatchObject(
+    expect(await request("GET", "/v1/watch?machine=nobody", browser)).toMatchObject(
       notAppliedProblem(404, "UNKNOWN_MACHINE"),
     );
     const foreign = { headers: { ...browser.headers, host: "n1:4280", origin: "https://elsewhere.example" } };
-    expect((await ask("GET", "/v1/watch?prefix=", foreign)).status).toBeGreaterThanOrEqual(400);
+    expect((await request("GET", "/v1/watch?prefix=", foreign)).status).toBeGreaterThanOrEqual(400);
   });
 
   it.each([
@@ -175,7 +175,7 @@ describe("GET /v1/watch", () => {
     "?machine=icbm&id=1&prefix=",
     "?prefix=&x=1",
   ])("rejects /v1/watch%s", async (query) => {
-    expect(await createRestFixture().ask("GET", `/v1/watch${query}`)).toMatchObject(
+    expect(await createRestFixture().request("GET", `/v1/watch${query}`)).toMatchObject(
       notAppliedProblem(400, "INVALID_ARGUMENT"),
     );
   });

@@ -3,43 +3,43 @@ import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 
 describe("write options over REST", () => {
   it("create a key if it is absent, with a TTL and an idempotency key", async () => {
-    const { ask } = createRestFixture();
+    const { request } = createRestFixture();
     const create = (key: string, payload: string) =>
-      ask("PUT", "/v1/kv/k?ttl=30s", { payload, headers: { "if-none-match": "*", "idempotency-key": key } });
+      request("PUT", "/v1/kv/k?ttl=30s", { payload, headers: { "if-none-match": "*", "idempotency-key": key } });
     expect((await create("first", "1")).status).toBe(201);
     expect((await create("first", "1")).status).toBe(201);
     expect(await create("second", "2")).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
-    expect((await ask("GET", "/v1/kv/k")).text).toBe("1");
+    expect((await request("GET", "/v1/kv/k")).text).toBe("1");
   });
 
   it("replace a key under a lease only at the expected revision", async () => {
-    const { ask } = createRestFixture();
-    const { lease } = JSON.parse((await ask("POST", "/v1/leases", { payload: '{"ttlMs":60000}' })).text) as {
+    const { request } = createRestFixture();
+    const { lease } = JSON.parse((await request("POST", "/v1/leases", { payload: '{"ttlMs":60000}' })).text) as {
       lease: string;
     };
-    const { etag } = (await ask("PUT", "/v1/kv/k", { payload: "1" })).headers;
+    const { etag } = (await request("PUT", "/v1/kv/k", { payload: "1" })).headers;
     const replace = () =>
-      ask("PUT", `/v1/kv/k?lease=${lease}`, { payload: "2", headers: { "if-match": String(etag) } });
+      request("PUT", `/v1/kv/k?lease=${lease}`, { payload: "2", headers: { "if-match": String(etag) } });
     expect((await replace()).status).toBe(204);
     expect(await replace()).toMatchObject(notAppliedProblem(412, "REVISION_MISMATCH"));
-    await ask("DELETE", `/v1/leases/${lease}`);
-    expect((await ask("GET", "/v1/kv/k")).status).toBe(404);
+    await request("DELETE", `/v1/leases/${lease}`);
+    expect((await request("GET", "/v1/kv/k")).status).toBe(404);
   });
 
   it("attach a key to a lease in a transaction", async () => {
-    const { ask } = createRestFixture();
-    const granted = await ask("POST", "/v1/leases", { payload: '{"ttlMs":60000}' });
+    const { request } = createRestFixture();
+    const granted = await request("POST", "/v1/leases", { payload: '{"ttlMs":60000}' });
     const { lease } = JSON.parse(granted.text) as { lease: string };
     const payload = `{"then":[{"put":{"key":"a","value":"1","lease":"${lease}"}},{"put":{"key":"b","value":"2","ttlMs":30000}}]}`;
-    const response = await ask("POST", "/v1/txn", { payload, headers: { "idempotency-key": "k" } });
+    const response = await request("POST", "/v1/txn", { payload, headers: { "idempotency-key": "k" } });
     expect(JSON.parse(response.text)).toEqual({ succeeded: true, results: [{ created: true }, { created: true }] });
-    expect(JSON.parse((await ask("GET", `/v1/leases/${lease}`)).text)).toMatchObject({ keys: ["a"] });
+    expect(JSON.parse((await request("GET", `/v1/leases/${lease}`)).text)).toMatchObject({ keys: ["a"] });
   });
 
   it("run a transition only if its precondition holds", async () => {
-    const { ask } = createRestFixture();
+    const { request } = createRestFixture();
     const sign = () =>
-      ask("POST", "/v1/machines/icbm/a/execute", {
+      request("POST", "/v1/machines/icbm/a/execute", {
         payload: '{"transition":"sign"}',
         headers: { "if-none-match": "*" },
       });
