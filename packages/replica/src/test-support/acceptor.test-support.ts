@@ -15,7 +15,7 @@ import { Ballots } from "../acceptor/ballots.ts";
 import { readStore } from "../core.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { AcceptPublisher } from "../watch/accept-publisher.ts";
-import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
+import { ManualClock } from "./manual-clock.test-support.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import type { AcceptorStore, ReplicaEvent, StoreBatch } from "../api/ports.ts";
 
@@ -123,7 +123,7 @@ export interface TestHost {
 
 /** Starts a host on a newly formatted store that belongs to no cluster. */
 async function startHost(limits: PageLimits): Promise<TestHost> {
-  const clock = createManualClock();
+  const clock = new ManualClock();
   const store = createControlledStore();
   let drawn = 0;
   const opened = await readStore({ store, random: { uint32: () => ++drawn } }, await store.open());
@@ -148,14 +148,14 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
     onWritten: (key, register) => publisher.written(key, register),
     replicationLag: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
     onAnnounce: () => {},
-    onFollow: (body, from, answer) => publisher.subscribe(body, from, answer),
+    onFollow: (body, from, respond) => publisher.subscribe(body, from, respond),
   });
   const self: Member = { ...memberOf("self"), store: opened.state.identity.store };
   const request: TestHost["request"] = (body, link) => {
-    const answers: ResponseBody[] = [];
+    const responses: ResponseBody[] = [];
     const { epoch, id } = link?.configuration ?? { epoch: 0, id: "" };
-    host.submit({ cluster, to: self.store, epoch, configuration: id }, body, "asker", (answer) => answers.push(answer));
-    return answers;
+    host.submit({ cluster, to: self.store, epoch, configuration: id }, body, "asker", (reply) => responses.push(reply));
+    return responses;
   };
   return { host, store, clock, self, events, fatal, adopted, request };
 }

@@ -1,4 +1,5 @@
 import type { Member, NodeId, Target } from "@quorate/membership";
+import { sleep } from "@quorate/primitives";
 import {
   type MemoryDisk,
   type MemoryNetwork,
@@ -7,21 +8,10 @@ import {
   createMemoryStore,
 } from "../memory/index.ts";
 import { openReplica } from "../open-replica.ts";
-import type { AcceptorStore, Clock, Failpoint, Random, ReplicaEvent, Transport } from "../api/ports.ts";
-import type { Commands } from "../api/command.ts";
-import type { Delays } from "../api/delays.ts";
-import type { WriteSubscription, Replica, ReplicaLimits } from "../api/replica.ts";
-import { encodeText } from "../encoding/text.ts";
-
-/** A real-time clock. The tests of this package wait for conditions, never for a fixed time. */
-const realClock: Clock = {
-  now: () => performance.now(),
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
-  defer: (task) => void setImmediate(task),
-};
+import type { AcceptorStore, Clock, Random, ReplicaEvent, Transport } from "../api/ports.ts";
+import type { ReconfigureRequest, Replica, ReplicaLimits, ReplicaOptions } from "../api/replica.ts";
+import { decodeText, encodeText } from "../encoding/text.ts";
+import { realClock } from "./real-clock.test-support.ts";
 
 /** Returns a small deterministic generator. A test prints its seed. */
 export function seededRandom(seed: number): Random {
@@ -81,22 +71,19 @@ export interface TestCluster {
   readonly network: MemoryNetwork;
   readonly nodes: readonly TestNode[];
   node(name: string): TestNode;
-  add(name: string, failpoint?: (name: string) => Promise<void>, role?: "witness"): Promise<TestNode>;
+  /** Starts a node that is not a member yet. `overrides` replace options of its replica. */
+  start(name: string, overrides?: Partial<ReplicaOptions>): Promise<TestNode>;
+  /** Like `start`, with a failpoint and a role. */
+  add(name: string, failpoint?: ReplicaOptions["failpoint"], role?: "witness"): Promise<TestNode>;
   close(): Promise<void>;
 }
 
 /** The wrappers and settings that a test can apply to every node. */
-export interface TestClusterOptions {
-  readonly clock?: Clock;
+export interface TestClusterOptions
+  extends Partial<Pick<ReplicaOptions, "clock" | "firstLevel" | "commands" | "attention" | "delays" | "failpoint">> {
   readonly transport?: (transport: Transport, clock: Clock) => Transport;
   readonly store?: (store: AcceptorStore) => AcceptorStore;
   readonly limits?: Partial<ReplicaLimits>;
-  readonly firstLevel?: number;
-  readonly commands?: Commands;
-  readonly attention?: WriteSubscription;
-  readonly delays?: Delays;
-  /** The failpoint of every node. */
-  readonly failpoint?: Failpoint;
 }
 
 /** Starts nodes on in-memory stores and an in-memory network. The first node forms the cluster and adds the others. */
@@ -122,7 +109,8 @@ export async function startTestCluster(
       if (found === undefined) throw new Error(`no node ${name}`);
       return found;
     },
-    add: async (name, failpoint = () => Promise.resolve(), role?: "witness") => {
+    add: (name, failpoint = () => Promise.resolve(), role?: "witness") => cluster.start(name, { failpoint, role }),
+    start: async (name, { address = `memory://${name}`, ...overrides } = {}) => {
       const disk = createMemoryDisk();
       const events: ReplicaEvent[] = [];
       const open = (address: string, from: MemoryDisk) =>
@@ -135,11 +123,10 @@ export async function startTestCluster(
           random,
           limits: { ...testLimits, ...limits },
           observe: (event) => events.push(event),
-          failpoint,
-          role,
+          failpoint: () => Promise.resolve(),
+          ...overrides,
           ...rest,
         });
-      const address = `memory://${name}`;
       const added: TestNode = {
         node: name as NodeId,
         address,
@@ -162,12 +149,17 @@ export async function startTestCluster(
       await Promise.all(nodes.map(({ replica }) => replica.close()));
     },
   };
-  for (const name of names) await cluster.add(name);
-  const [first] = nodes;
-  if (first === undefined) return cluster;
-  await first.replica.form();
-  if (names.length > 1) await reconfigure(first, nodes);
+  for (const name of names) await cluster.start(name);
+  await formCluster(cluster);
   return cluster;
+}
+
+/** Makes the first node form a cluster and add the others. */
+export async function formCluster({ nodes }: TestCluster): Promise<void> {
+  const [first] = nodes;
+  if (first === undefined) return;
+  await first.replica.form();
+  if (nodes.length > 1) await reconfigure(first, nodes);
 }
 
 /**
@@ -187,13 +179,19 @@ export function targets(nodes: readonly Pick<Member, "node" | "address">[]): rea
 }
 
 /** Changes the members to exactly these nodes, with `by` as the coordinator. */
-export async function reconfigure(
+export function reconfigure(by: TestNode, to: readonly TestNode[], replace: readonly NodeId[] = []): Promise<void> {
+  return changeTo(by, targets(to), { replace });
+}
+
+/** Changes the members to `target`, with `by` as the coordinator. */
+export async function changeTo(
   by: TestNode,
-  to: readonly TestNode[],
-  replace: readonly NodeId[] = [],
+  target: readonly Target[],
+  options: Partial<ReconfigureRequest> = {},
+  deadline: number = Number.POSITIVE_INFINITY,
 ): Promise<void> {
-  const request = { target: targets(to), replace, expectedEpoch: undefined, dryRun: false };
-  await by.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
+  const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, ...options };
+  await by.replica.reconfigure(request, () => {}, deadline);
 }
 
 /** Returns a deadline that is long enough for a healthy cluster, and short enough for a test to fail quickly. */
@@ -209,18 +207,19 @@ export async function put(node: TestNode, key: string, value: string): Promise<s
 
 export async function get(node: TestNode, key: string): Promise<string | undefined> {
   const current = await node.replica.read(key, soon());
-  return current && new TextDecoder().decode(current.payload);
+  return current && decodeText(current.payload);
 }
 
 /** Resolves when the condition holds. At the deadline, rejects with an error that names `what`. */
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,
-  deadlineMs = 10_000,
+  timeoutMs = 10_000,
+  clock: Clock = realClock,
 ): Promise<void> {
-  const end = realClock.now() + deadlineMs;
+  const deadline = clock.now() + timeoutMs;
   while (!(await condition())) {
-    if (realClock.now() > end) throw new Error(`still waiting after ${deadlineMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    if (clock.now() > deadline) throw new Error(`still waiting after ${timeoutMs} ms: ${what}`);
+    await sleep(clock, 10);
   }
 }

@@ -10,25 +10,31 @@ export function withOneWayLatency(
   self: string,
   oneWayMs: (from: string, to: string) => number,
 ): Transport {
-  const links = new WeakMap<PeerConnection, PeerConnection>();
-  const withDelay = (link: PeerConnection, other: string): PeerConnection => {
-    const known = links.get(link);
-    if (known !== undefined) return known;
+  return wrapConnections(transport, (connection, other) => {
     let lastAtMs = 0;
-    const connection: PeerConnection = {
-      send: (frame) => {
-        const tookMs = oneWayMs(self, other);
-        if (tookMs === Number.POSITIVE_INFINITY) return;
-        lastAtMs = Math.max(lastAtMs, clock.now() + tookMs);
-        clock.after(lastAtMs - clock.now(), () => link.send(frame));
-      },
+    return (frame) => {
+      const tookMs = oneWayMs(self, other);
+      if (tookMs === Number.POSITIVE_INFINITY) return;
+      lastAtMs = Math.max(lastAtMs, clock.now() + tookMs);
+      clock.after(lastAtMs - clock.now(), () => connection.send(frame));
     };
-    links.set(link, connection);
-    return connection;
+  });
+}
+
+/** Replaces `send` on each connection of a transport, incoming or outgoing. `peer` is the name of the other node. */
+export function wrapConnections(
+  transport: Transport,
+  createSend: (connection: PeerConnection, peer: string) => PeerConnection["send"],
+): Transport {
+  const wrappers = new WeakMap<PeerConnection, PeerConnection>();
+  const wrap = (connection: PeerConnection, peer: string): PeerConnection => {
+    const wrapper = wrappers.get(connection) ?? { send: createSend(connection, peer) };
+    wrappers.set(connection, wrapper);
+    return wrapper;
   };
   return {
-    connect: (address) => withDelay(transport.connect(address), address.replace("memory://", "")),
-    listen: (receive) => transport.listen((frame, from) => receive(frame, withDelay(from, frame.from.node))),
+    connect: (address) => wrap(transport.connect(address), address.replace("memory://", "")),
+    listen: (receive) => transport.listen((frame, from) => receive(frame, wrap(from, frame.from.node))),
     close: () => transport.close(),
   };
 }

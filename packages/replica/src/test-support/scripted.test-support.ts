@@ -10,10 +10,10 @@ import {
 import { testLimits } from "./cluster.test-support.ts";
 import type { Commands } from "../api/command.ts";
 import type { ResponseBody, Frame, PeerRequest, RequestBody } from "../api/frame.ts";
-import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
+import { ManualClock } from "./manual-clock.test-support.ts";
 import type { MemoryDisk } from "../memory/index.ts";
 import { openReplica } from "../open-replica.ts";
-import type { FrameReceiver, PeerConnection as Way, ReplicaEvent } from "../api/ports.ts";
+import type { FrameReceiver, PeerConnection, ReplicaEvent } from "../api/ports.ts";
 import type { Replica, ReplicaLimits } from "../api/replica.ts";
 
 /** A request that the replica sent, and the frame that contained it. */
@@ -62,13 +62,13 @@ export async function startScripted(
   disk?: MemoryDisk,
   commands?: Commands,
 ): Promise<Scripted> {
-  const clock = createManualClock();
+  const clock = new ManualClock();
   const store = createControlledStore(disk);
   const events: ReplicaEvent[] = [];
   let receive: FrameReceiver = () => {};
   let sent: { readonly frame: Frame; readonly to: string }[] = [];
   let responded: ResponseBody[] = [];
-  const connections = new Map<string, Way>();
+  const connections = new Map<string, PeerConnection>();
   const replica = await openReplica({
     node: "self" as NodeId,
     address: "memory://self",
@@ -130,9 +130,9 @@ export async function startScripted(
       responded = [];
       return responses;
     },
-    respond: (asked, body, change = {}) => {
-      if (asked === undefined) throw new Error("there is no such question to answer");
-      const { frame, request } = asked;
+    respond: (sent, body, change = {}) => {
+      if (sent === undefined) throw new Error("there is no request to respond to");
+      const { frame, request } = sent;
       const store = frame.to === "" ? memberOf("unknown").store : frame.to;
       const from: Member = { ...memberOf("peer"), store };
       const reply = { kind: "answer", attempt: request.attempt, process: frame.from.process, body } as const;
@@ -143,7 +143,7 @@ export async function startScripted(
     },
     request: (from, link, body, change = {}) => {
       const responses: ResponseBody[] = [];
-      const back: Way = {
+      const back: PeerConnection = {
         send: ({ messages }) => {
           for (const message of messages) if (message.kind === "answer") responses.push(message.body);
         },

@@ -1,4 +1,6 @@
-import type { AcceptorStore, Clock, PeerConnection, Random, Transport } from "../api/ports.ts";
+import { sleep } from "@quorate/primitives";
+import type { AcceptorStore, Clock, Random, Transport } from "../api/ports.ts";
+import { wrapConnections } from "./latency.test-support.ts";
 
 /** The fault rates and delays of the network and the disk. A test may change them while it runs. */
 export interface FaultRates {
@@ -13,28 +15,14 @@ export function unreliableTransport(
   transport: Transport,
   { clock, random, faults }: { readonly clock: Clock; readonly random: Random; readonly faults: FaultRates },
 ): Transport {
-  const links = new WeakMap<PeerConnection, PeerConnection>();
   const isHit = (percent: number) => random.uint32() % 100 < percent;
-  const wrap = (link: PeerConnection): PeerConnection => {
-    const known = links.get(link);
-    if (known !== undefined) return known;
-    const wrapped: PeerConnection = {
-      send: (frame) => {
-        if (isHit(faults.lossPercent)) return;
-        const copies = isHit(faults.repeatPercent) ? 2 : 1;
-        for (let copy = 0; copy < copies; copy++) {
-          clock.after(random.uint32() % (faults.delayMsMax + 1), () => link.send(frame));
-        }
-      },
-    };
-    links.set(link, wrapped);
-    return wrapped;
-  };
-  return {
-    connect: (address) => wrap(transport.connect(address)),
-    listen: (receive) => transport.listen((frame, from) => receive(frame, wrap(from))),
-    close: () => transport.close(),
-  };
+  return wrapConnections(transport, (connection) => (frame) => {
+    if (isHit(faults.lossPercent)) return;
+    const copies = isHit(faults.repeatPercent) ? 2 : 1;
+    for (let copy = 0; copy < copies; copy++) {
+      clock.after(random.uint32() % (faults.delayMsMax + 1), () => connection.send(frame));
+    }
+  });
 }
 
 /**
@@ -45,10 +33,7 @@ export function slowStore(
   store: AcceptorStore,
   { clock, random, faults }: { readonly clock: Clock; readonly random: Random; readonly faults: FaultRates },
 ): AcceptorStore {
-  const pause = () =>
-    new Promise<void>((resolve) => {
-      clock.after(random.uint32() % (faults.syncMsMax + 1), resolve);
-    });
+  const pause = () => sleep(clock, random.uint32() % (faults.syncMsMax + 1));
   return {
     open: () => store.open(),
     get: (keys) => store.get(keys),

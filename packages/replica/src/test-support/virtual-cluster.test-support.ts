@@ -1,10 +1,17 @@
-import { type TestCluster, type TestClusterOptions, type TestNode, startTestCluster } from "./cluster.test-support.ts";
+import {
+  type TestCluster,
+  type TestClusterOptions,
+  type TestNode,
+  startTestCluster,
+  until,
+} from "./cluster.test-support.ts";
 import type { Applied, Change } from "../api/change.ts";
-import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
+import { ManualClock } from "./manual-clock.test-support.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** A cluster in virtual time. Waiting costs a test no real time, and a busy machine does not slow the cluster down. */
 export interface VirtualCluster extends TestCluster {
+  readonly clock: ManualClock;
   readonly change: <Output>(
     node: TestNode,
     key: string,
@@ -32,7 +39,7 @@ export async function startVirtualCluster(
   seed: number,
   options: Omit<TestClusterOptions, "clock"> = {},
 ): Promise<VirtualCluster> {
-  const clock = createManualClock();
+  const clock = new ManualClock();
   let isOver = false;
   const advanceUntilClosed = async () => {
     while (!isOver) await clock.advance(5);
@@ -43,8 +50,9 @@ export async function startVirtualCluster(
     node.replica.change(key, change, clock.now() + timeoutMs);
   return {
     ...cluster,
+    clock,
     change,
-    now: () => clock.now(),
+    now: clock.now,
     put: (node, key, text) =>
       change(node, key, () => ({ kind: "write", payload: encodeText(text), output: undefined })),
     remove: (node, key) => change(node, key, () => ({ kind: "delete", output: undefined })),
@@ -52,25 +60,12 @@ export async function startVirtualCluster(
       const current = await node.replica.read(key, clock.now() + operationTimeoutMs);
       return current && decodeText(current.payload);
     },
-    pause: (ms) =>
-      new Promise((resolve) => {
-        clock.after(ms, resolve);
-      }),
-    until: (what, condition) => until(clock, what, condition),
+    pause: (ms) => clock.sleep(ms),
+    until: (what, condition) => until(what, condition, awaitedMsMax, clock),
     close: async () => {
       await cluster.close();
       isOver = true;
       await flowing;
     },
   };
-}
-
-async function until(clock: ManualClock, what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  const endMs = clock.now() + awaitedMsMax;
-  while (!(await condition())) {
-    if (clock.now() > endMs) throw new Error(`still waiting after ${awaitedMsMax} ms of virtual time: ${what}`);
-    await new Promise<void>((resolve) => {
-      clock.after(10, resolve);
-    });
-  }
 }

@@ -1,9 +1,10 @@
 import { type Role, type Target, membersOf, roleOf } from "@quorate/membership";
 import { onTestFinished } from "vitest";
 import type { Frame } from "../api/frame.ts";
-import type { ReconfigureRequest } from "../api/replica.ts";
-import { type TestClusterOptions, type TestNode, testLimits } from "./cluster.test-support.ts";
+import { type TestClusterOptions, type TestNode, changeTo, testLimits } from "./cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./virtual-cluster.test-support.ts";
+
+export { changeTo };
 
 /** The failover timeout of test clusters. */
 export const failoverMs: number = testLimits.roundMs;
@@ -60,17 +61,6 @@ export function epochOf({ replica }: TestNode): number {
 
 export function withRole({ node, address }: TestNode, role: Role): Target {
   return { node, address, role };
-}
-
-/** Changes the members to `target`, with `by` as the coordinator. */
-export async function changeTo(
-  by: TestNode,
-  target: readonly Target[],
-  options: Partial<ReconfigureRequest> = {},
-  deadline: number = Number.POSITIVE_INFINITY,
-): Promise<void> {
-  const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, ...options };
-  await by.replica.reconfigure(request, () => {}, deadline);
 }
 
 /** Whether a frame contains a request or a reply of this kind. */

@@ -15,7 +15,7 @@ import {
 } from "@quorate/replica";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
-import { realClock, realRandom as random } from "./platform.test-support.ts";
+import { realClock, realRandom as random, throwIfFatal } from "./platform.test-support.ts";
 
 const address = "http://127.0.0.1:4049";
 
@@ -35,9 +35,7 @@ function openReplicaOnDisk(disk: MemoryDisk, stored: WriteSubscription["stored"]
     transport: createMemoryNetwork({ clock }).transport(address),
     limits: defaultReplicaLimits,
     attention: { prefix: "", stored },
-    observe: (event) => {
-      if (event.kind === "fatal") throw event.error;
-    },
+    observe: throwIfFatal,
     failpoint: async () => {},
   });
 }

@@ -1,23 +1,17 @@
 import { randomInt } from "node:crypto";
-import type { Clock, Random } from "@quorate/replica";
+import type { Clock, Random, ReplicaEvent } from "@quorate/replica";
+import { realClock as monotonicClock } from "@quorate/replica/test-support/real-clock.test-support";
 import type { Logger } from "../base/context.ts";
 
-/** The clock of the process. Timers of Node.js may fire early, which a {@link Clock} must not. */
-export const realClock: Clock = {
-  now: () => performance.now(),
-  after(delayMs, task) {
-    const dueMs = performance.now() + delayMs;
-    const run = (): void => {
-      if (performance.now() < dueMs) timer = setTimeout(run, 1);
-      else task();
-    };
-    let timer = setTimeout(run, delayMs);
-    return () => clearTimeout(timer);
-  },
-  wall: () => Date.now(),
-  defer: (task) => void setImmediate(task),
-};
+export const realClock: Clock = { ...monotonicClock, wall: () => Date.now() };
 
 export const realRandom: Random = { uint32: () => randomInt(2 ** 32) };
 
 export const silentLog: Logger = { debug() {}, info() {}, warn() {}, error() {} };
+
+/** The wall-clock time at which virtual time begins. */
+export const virtualEpochMs = 1_700_000_000_000;
+
+export function throwIfFatal(event: ReplicaEvent): void {
+  if (event.kind === "fatal") throw event.error;
+}

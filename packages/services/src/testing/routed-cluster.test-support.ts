@@ -1,56 +1,16 @@
 import type { AnyMachine } from "@quorate/machine";
-import {
-  type Clock,
-  type Frame,
-  type NodeId,
-  type Transport,
-  defaultReplicaLimits,
-  openReplica,
-} from "@quorate/replica";
-import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
+import type { Clock, Frame, Transport } from "@quorate/replica";
+import { formCluster, startTestCluster } from "@quorate/replica/test-support/cluster.test-support";
 import { streamOf } from "@quorate/simulator/services";
-import { type RequestContext, createServices } from "../assembly/services.ts";
-import { withCaller } from "../auth/context.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
-import { silentLog as log } from "./platform.test-support.ts";
-
-/** A clock that jumps to the next timer whenever nothing else can run. */
-export class VirtualClock implements Clock {
-  #nowMs = 0;
-  readonly #timers: { readonly atMs: number; task: () => void }[] = [];
-
-  readonly now = (): number => this.#nowMs;
-  readonly wall = (): number => 1_700_000_000_000 + this.#nowMs;
-  readonly defer = (task: () => void): void => void this.after(0, task);
-
-  readonly after = (ms: number, task: () => void): (() => void) => {
-    const timer = { atMs: this.#nowMs + Math.max(0, ms), task };
-    this.#timers.splice(this.#timers.findLastIndex(({ atMs }) => atMs <= timer.atMs) + 1, 0, timer);
-    return () => void (timer.task = () => {});
-  };
-
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.after(ms, resolve));
-  }
-
-  /** Advances the time until the promise settles. */
-  async run<Result>(promise: Promise<Result>): Promise<Result> {
-    const state = { isSettled: false };
-    void Promise.allSettled([promise]).then(() => (state.isSettled = true));
-    for (const untilMs = this.#nowMs + 600_000; ; ) {
-      await new Promise(setImmediate);
-      if (state.isSettled) return await promise;
-      const timer = this.#timers.shift();
-      if (timer === undefined || timer.atMs > untilMs) throw new Error("the promise did not settle in virtual time");
-      this.#nowMs = timer.atMs;
-      timer.task();
-    }
-  }
-}
+import { type RequestContext, createServices } from "../assembly/services.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
+import { startServices } from "./memory-cluster.test-support.ts";
+import { silentLog as log, virtualEpochMs } from "./platform.test-support.ts";
 
 /** Three nodes with real replicas, in virtual time. */
 export interface RoutedCluster {
-  readonly clock: VirtualClock;
+  readonly clock: ManualClock & Required<Pick<Clock, "wall">>;
   /** In the order of their store ids, so the first is the transaction coordinator. */
   readonly nodes: readonly [RequestContext, RequestContext, RequestContext];
   /** Controls the delivery of each frame. `deliver` may be called any number of times, at any time. */
@@ -62,50 +22,23 @@ const latencyMs = 0.5;
 /** Starts a cluster. It needs no cleanup, because nothing runs unless its clock is advanced. */
 export async function startRoutedCluster({
   machines = [],
-  firstLevel,
+  ...options
 }: {
   readonly machines?: readonly AnyMachine[];
   readonly firstLevel?: number;
 } = {}): Promise<RoutedCluster> {
-  const clock = new VirtualClock();
-  const network = createMemoryNetwork({ clock });
+  const clock: RoutedCluster["clock"] = Object.assign(new ManualClock(), { wall: () => virtualEpochMs + clock.now() });
   const routing: Pick<RoutedCluster, "route"> = { route: (_, deliver) => deliver() };
-  const target = [1, 2, 3].map((number) => ({ node: `n${number}` as NodeId, address: `memory://n${number}` }));
-  const opening = target.map(async ({ node, address }) => {
-    const random = streamOf(1).fork(node);
-    const services = createServices({
-      name: node,
-      clock,
-      random,
-      log,
-      machines: forwardableMachines(machines),
-    });
-    const replica = await openReplica({
-      ...services.replicaOptions,
-      ...(firstLevel !== undefined && { firstLevel }),
-      node,
-      address,
-      clock,
-      random,
-      store: createMemoryStore(createMemoryDisk()),
-      transport: interceptTransport(network.transport(address), (frame, deliver) => {
-        clock.after(latencyMs, () => routing.route(frame, deliver));
-      }),
-      limits: defaultReplicaLimits,
-      observe: (event) => {
-        if (event.kind === "fatal") throw event.error;
-      },
-      failpoint: async () => {},
-    });
-    services.start(replica);
-    return withCaller(services, services.access.anonymous);
-  });
-  const nodes = await clock.run(Promise.all(opening));
-  const first = nodes.at(0)!.replica();
-  await clock.run(first.form());
-  await clock.run(
-    first.reconfigure({ target, replace: [], expectedEpoch: undefined, dryRun: false }, () => {}, 60_000),
-  );
+  const transport = (inner: Transport) =>
+    interceptTransport(inner, (frame, deliver) => clock.after(latencyMs, () => routing.route(frame, deliver)));
+  const cluster = await startTestCluster([], 1, { ...options, clock, transport });
+  const nodes: RequestContext[] = [];
+  for (const name of ["n1", "n2", "n3"]) {
+    const random = streamOf(1).fork(name);
+    const services = createServices({ name, clock, random, log, machines: forwardableMachines(machines) });
+    nodes.push(await clock.run(startServices(cluster, services)));
+  }
+  await clock.run(formCluster(cluster));
   await clock.run(clock.sleep(1_500));
   const sorted = nodes.toSorted((a, b) => (a.replica().status().store < b.replica().status().store ? -1 : 1));
   return Object.assign(routing, { clock, nodes: [sorted.at(0)!, sorted.at(1)!, sorted.at(2)!] as const });

@@ -1,4 +1,3 @@
-import { setImmediate } from "node:timers/promises";
 import {
   type Clock,
   type BackupEntry,
@@ -7,25 +6,18 @@ import {
   type FreeSpace,
   defaultReplicaLimits,
   restoreCluster,
-  openReplica,
 } from "@quorate/replica";
+import { type MemoryDisk, type MemoryNetwork, createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import {
-  type MemoryDisk,
-  type MemoryNetwork,
-  createMemoryDisk,
-  createMemoryNetwork,
-  createMemoryStore,
-} from "@quorate/replica/memory";
+  type VirtualCluster as ReplicaCluster,
+  startVirtualCluster,
+} from "@quorate/replica/test-support/virtual-cluster.test-support";
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import { onTestFinished } from "vitest";
 import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
-import { withCaller } from "../auth/context.ts";
 import { payloadLimits } from "../base/limits.ts";
-import { ManualClock } from "../base/manual-clock.test-support.ts";
-import { silentLog as log } from "./platform.test-support.ts";
-
-/** The virtual time that passes in one turn of the event loop. */
-const stepMs = 10;
+import { startServices } from "./memory-cluster.test-support.ts";
+import { silentLog as log, virtualEpochMs } from "./platform.test-support.ts";
 
 /** What a node keeps across restarts. */
 export interface Host {
@@ -46,23 +38,25 @@ export interface VirtualClusterOptions {
 
 /** The services on real replicas in virtual time, which passes while the test waits. It is closed with the test. */
 export class VirtualCluster {
-  readonly #clock = new ManualClock();
-  readonly network: MemoryNetwork = createMemoryNetwork({ clock: this.#clock });
+  readonly network: MemoryNetwork;
+  readonly #replicas: ReplicaCluster;
   readonly #random: Stream = streamOf(1);
   readonly #hosts = new Map<string, Host>();
   readonly #nodes = new Map<string, RequestContext>();
-  #optionsOf: VirtualClusterOptions["optionsOf"];
-  #isClosed = false;
+  readonly #optionsOf: VirtualClusterOptions["optionsOf"];
+
+  private constructor(replicas: ReplicaCluster, { optionsOf }: VirtualClusterOptions) {
+    this.network = replicas.network;
+    this.#replicas = replicas;
+    this.#optionsOf = optionsOf;
+  }
 
   /** Starts the members with these names. The address of a node is its name, by default. */
   static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
-    const cluster = new VirtualCluster();
-    cluster.#optionsOf = options.optionsOf;
-    const running = cluster.#run();
+    const cluster = new VirtualCluster(await startVirtualCluster([], 1), options);
     onTestFinished(async () => {
       await Promise.all([...cluster.#nodes.keys()].map((name) => cluster.stop(name)));
-      cluster.#isClosed = true;
-      await running;
+      await cluster.#replicas.close();
     });
     const [first] = names;
     const pages = async function* (): AsyncGenerator<readonly BackupEntry[]> {
@@ -77,11 +71,11 @@ export class VirtualCluster {
   }
 
   now(): number {
-    return this.#clock.now();
+    return this.#replicas.now();
   }
 
   sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#clock.after(ms, resolve));
+    return this.#replicas.pause(ms);
   }
 
   node(name: string): RequestContext {
@@ -99,32 +93,19 @@ export class VirtualCluster {
   /** Starts a process of a node. Its monotonic clock begins at 0. */
   async start(name: string, address = name): Promise<void> {
     const [host, startedAt, random] = [this.host(name), this.now(), this.#random];
-    const { defer } = this.#clock;
+    const { clock: shared } = this.#replicas;
     // A smaller delay can vanish in rounding, and a timer that waits for the remainder would then repeat forever.
-    const after: Clock["after"] = (ms, task) => this.#clock.after(ms > 0 ? Math.max(ms, 1e-6) : ms, task);
-    const wall = (): number => 1_700_000_000_000 + this.now() + host.wallErrorMs;
-    const clock: Clock = { now: () => this.now() - startedAt, after, defer, wall };
+    const after: Clock["after"] = (ms, task) => shared.after(ms > 0 ? Math.max(ms, 1e-6) : ms, task);
+    const wall = (): number => virtualEpochMs + this.now() + host.wallErrorMs;
+    const clock: Clock = { now: () => this.now() - startedAt, after, defer: shared.defer, wall };
     const services = createServices({ name, clock, random, log, ...this.#optionsOf?.(name) });
     services.leaseExpiry.ages.resume(host.ageLog, {
       append: async (lines) => void (host.ageLog += [...lines].join("")),
       replace: async (lines) => void (host.ageLog = [...lines].join("")),
     });
-    const replica = await openReplica({
-      ...services.replicaOptions,
-      node: name as NodeId,
-      address,
-      clock,
-      random,
-      store: Object.assign(createMemoryStore(host.disk), { room: () => host.room }),
-      transport: this.network.transport(address),
-      limits: { ...defaultReplicaLimits, ...payloadLimits(services.valueBytesMax) },
-      observe: (event) => {
-        if (event.kind === "fatal") throw event.error;
-      },
-      failpoint: async () => {},
-    });
-    services.start(replica);
-    this.#nodes.set(name, withCaller(services, services.access.anonymous));
+    const store = Object.assign(createMemoryStore(host.disk), { room: () => host.room });
+    const limits = { ...defaultReplicaLimits, ...payloadLimits(services.valueBytesMax) };
+    this.#nodes.set(name, await startServices(this.#replicas, services, { address, store, limits }));
   }
 
   async stop(name: string): Promise<void> {
@@ -149,12 +130,5 @@ export class VirtualCluster {
       if (await condition()) return this.now();
     }
     throw new Error(`the condition did not hold within a virtual minute: ${String(condition)}`);
-  }
-
-  async #run(): Promise<void> {
-    while (!this.#isClosed) {
-      await setImmediate();
-      await this.#clock.advance(stepMs);
-    }
   }
 }

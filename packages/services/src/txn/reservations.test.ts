@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { VirtualClock } from "../testing/routed-cluster.test-support.ts";
+import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { Reservations, type Retry } from "./reservations.ts";
 
 function setUp() {
-  const clock = new VirtualClock();
+  const clock = new ManualClock();
   const reservations = new Reservations(clock);
   const order: string[] = [];
   /** An attempt on one key that takes 1 ms. Resolves with its start time. */
