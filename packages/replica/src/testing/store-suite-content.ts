@@ -5,7 +5,7 @@ import { type StoreTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /** Tests a store's guarantees for single registers. */
 export function registerTests(test: StoreTest): void {
-  test("registers come back in the order of the keys asked for, absent ones as undefined", async (_subject, store) => {
+  test("get returns registers in the order of the keys, and undefined for a missing key", async (_subject, store) => {
     await store.open();
     const [a, b] = [registerOf(1, "a"), registerOf(2, "b")];
     await store.write({
@@ -20,7 +20,7 @@ export function registerTests(test: StoreTest): void {
     expect(await store.get([])).toEqual([]);
   });
 
-  test("every form of a register survives a reopening unchanged", async (subject, store) => {
+  test("every form of register is unchanged after the store is reopened", async (subject, store) => {
     await store.open();
     const register = registerOf(3, "value");
     const high = { epoch: 2 ** 40, counter: 2 ** 52, proposer: register.promised.proposer };
@@ -37,7 +37,7 @@ export function registerTests(test: StoreTest): void {
     expect(await again.get(forms.map(([name]) => name))).toEqual(forms.map(([, form]) => form));
   });
 
-  test("a snapshot, if the store takes any, shows what was there when it was taken, until it is closed", async (_, store) => {
+  test("a snapshot, if supported, returns the contents at its creation until it is closed", async (_, store) => {
     await store.open();
     const [before, after] = [registerOf(1, "before"), registerOf(2, "after")];
     const write = (...registers: StoreBatch["registers"]) => store.write({ ...empty, registers, registersTotal: 2 });
@@ -59,7 +59,7 @@ export function registerTests(test: StoreTest): void {
     expect(await store.get(["a"])).toEqual([after]);
   });
 
-  test("any well-formed text is a key, and no two are the same", async (subject, store) => {
+  test("every well-formed string is a valid and distinct key", async (subject, store) => {
     await store.open();
     const keys = [
       "",
@@ -81,7 +81,7 @@ export function registerTests(test: StoreTest): void {
     expect(listed.entries.map(([key]) => key)).toEqual(sortedKeys(keys));
   });
 
-  test("changing bytes that went in or came out changes nothing in the store", async (subject, store) => {
+  test("modifying a buffer that was written or returned does not change the store", async (subject, store) => {
     await store.open();
     const value = bytesOf("value");
     const meta = bytesOf("meta");
@@ -106,14 +106,14 @@ export function registerTests(test: StoreTest): void {
     expect(kept.get("m")).toEqual(bytesOf("meta"));
   });
 
-  test("random batches, removals, erasings and reopenings leave what a plain map would hold", async (subject) => {
+  test("random writes, deletes, erases and reopens give the same contents as an in-memory map", async (subject) => {
     for (const seed of [1, 2, 3]) await checkAgainstModel(subject, seed);
   });
 }
 
 /** Tests a store's guarantees for listings. */
 export function listTests(test: StoreTest): void {
-  test("keys are listed by code points, so that those above U+FFFF come last", async (_subject, store) => {
+  test("keys are sorted by code point, so that those above U+FFFF come last", async (_subject, store) => {
     await store.open();
     const ordered = [
       "a",
@@ -134,7 +134,7 @@ export function listTests(test: StoreTest): void {
     expect((await store.list("\uffff", 1, 1)).entries[0]?.[0]).toEqual("\u{10000}");
   });
 
-  test("pages are contiguous, complete and in order, whatever their limits", async (_subject, store) => {
+  test("pages are contiguous, complete and sorted for any page limits", async (_subject, store) => {
     await store.open();
     const keys = sampleKeys(2500);
     for (let start = 0; start < keys.length; start += 500) {
@@ -154,7 +154,7 @@ export function listTests(test: StoreTest): void {
     }
   });
 
-  test("a page keeps to its limits, but always holds at least one entry", async (_subject, store) => {
+  test("a page respects its limits, but always contains at least one entry", async (_subject, store) => {
     await store.open();
     const keys = sampleKeys(20).toSorted();
     const value = new Uint8Array(1000);
@@ -169,7 +169,7 @@ export function listTests(test: StoreTest): void {
     expect(byBytes >= 4 && byBytes <= 5).toEqual(true);
   });
 
-  test("a page says whether the listing ends with it, also when it is exactly full", async (_subject, store) => {
+  test("a page reports whether it is the last, even if it is exactly full", async (_subject, store) => {
     await store.open();
     const registers = ["a", "b", "c"].map((key) => [key, registerOf(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 3 });
@@ -183,7 +183,7 @@ export function listTests(test: StoreTest): void {
     expect([await lastOf("a", 1), await lastOf("b", 1), await lastOf("z", 1)]).toEqual([false, true, true]);
   });
 
-  test("a listing starts above `after`, whether that key is there or not, and skips removed keys", async (_subject, store) => {
+  test("a listing starts after the key `after`, even if that key is missing, and skips deleted keys", async (_subject, store) => {
     await store.open();
     const registers = ["a", "b", "c", "d"].map((key) => [key, registerOf(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 4 });
@@ -202,7 +202,7 @@ export function listTests(test: StoreTest): void {
     expect(await keysAfter("d")).toEqual([]);
   });
 
-  test("a listing may end where nothing more is needed, and leaves out nothing before that", async (_subject, store) => {
+  test("a listing may stop at its upper bound, but omits no key below it", async (_subject, store) => {
     await store.open();
     const registers = ["a", "b", "c", "d"].map((key) => [key, registerOf(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 4 });

@@ -18,21 +18,21 @@ export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<Sto
       }
     });
   };
-  runner.describe("a store's life", () => lifecycleTests(test));
-  runner.describe("a store's batches", () => batchTests(test));
-  runner.describe("a store's registers", () => registerTests(test));
-  runner.describe("a store's listing", () => listTests(test));
+  runner.describe("store lifecycle", () => lifecycleTests(test));
+  runner.describe("store batches", () => batchTests(test));
+  runner.describe("store registers", () => registerTests(test));
+  runner.describe("store listing", () => listTests(test));
 }
 
 function lifecycleTests(test: StoreTest): void {
-  test("an empty disk opens with nothing in it, and stays empty when only opened", async (subject, store) => {
+  test("a new store is empty, and opening it writes nothing", async (subject, store) => {
     const nothing = { sequence: 0, registers: 0, counter: 0, meta: new Map() };
     expect(await store.open()).toEqual(nothing);
     expect(await store.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
     expect(await (await closeAndReopen(subject, store)).open()).toEqual(nothing);
   });
 
-  test("everything a batch wrote is there after a reopening", async (subject, store) => {
+  test("everything that a batch wrote persists after the store is reopened", async (subject, store) => {
     await store.open();
     const register = registerOf(1, "value");
     const meta = ["identity", bytesOf("me")] as const;
@@ -42,7 +42,7 @@ function lifecycleTests(test: StoreTest): void {
     expect(await again.get(["key"])).toEqual([register]);
   });
 
-  test("nothing is answered before it is opened, and it is opened only once", async (_subject, store) => {
+  test("calls are rejected before open, and so is a second open", async (_subject, store) => {
     expect(await rejectionOf(store.get(["key"]))).toEqual("rejected");
     expect(await rejectionOf(store.write(empty))).toEqual("rejected");
     await store.open();
@@ -50,7 +50,7 @@ function lifecycleTests(test: StoreTest): void {
     expect(await store.get(["key"])).toEqual([undefined]);
   });
 
-  test("nothing is answered after it is closed, and closing twice is no error", async (_subject, store) => {
+  test("calls are rejected after close, and a second close succeeds", async (_subject, store) => {
     await store.open();
     await store.close();
     await store.close();
@@ -59,7 +59,7 @@ function lifecycleTests(test: StoreTest): void {
     }
   });
 
-  test("erasing removes every record and starts the numbers again, durably", async (subject, store) => {
+  test("erase durably removes all records and resets the sequence number", async (subject, store) => {
     await store.open();
     const registers = sampleKeys(300).map((key) => [key, registerOf(1, key)] as const);
     await store.write({ registers, meta: [["identity", bytesOf("me")]], counter: 9, registersTotal: 300 });
@@ -70,7 +70,7 @@ function lifecycleTests(test: StoreTest): void {
     expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
   });
 
-  test("an erased store takes new batches at once, and nothing of the old ones returns", async (subject, store) => {
+  test("an erased store accepts new batches immediately, and the old data does not reappear", async (subject, store) => {
     await store.open();
     const registers = [["old", registerOf(1, "x")]] as const;
     await store.write({ ...empty, registers, counter: 9, registersTotal: 1 });
@@ -85,7 +85,7 @@ function lifecycleTests(test: StoreTest): void {
 }
 
 function batchTests(test: StoreTest): void {
-  test("sequence numbers grow by one per batch, also across a reopening and for empty batches", async (subject, store) => {
+  test("the sequence number increases by one per batch, including empty batches and after a reopen", async (subject, store) => {
     await store.open();
     expect(await store.write(empty)).toEqual(1);
     expect(await store.write(empty)).toEqual(2);
@@ -94,7 +94,7 @@ function batchTests(test: StoreTest): void {
     expect(await again.write(empty)).toEqual(3);
   });
 
-  test("writes that do not wait for each other are applied in the order of the calls", async (subject, store) => {
+  test("concurrent writes are applied in call order", async (subject, store) => {
     await store.open();
     const calls = Array.from({ length: 100 }, (_, index) =>
       store.write({
@@ -110,7 +110,7 @@ function batchTests(test: StoreTest): void {
     expect(await again.get(["key"])).toEqual([registerOf(100, "99")]);
   });
 
-  test("writes that wait when it is closed are finished first", async (subject, store) => {
+  test("close completes the pending writes first", async (subject, store) => {
     await store.open();
     const calls = Promise.all([store.write(empty), store.write(empty)]);
     const again = await closeAndReopen(subject, store);
@@ -118,7 +118,7 @@ function batchTests(test: StoreTest): void {
     expect((await again.open()).sequence).toEqual(2);
   });
 
-  test("a batch that no store can take is refused whole, and the store stays usable", async (subject, store) => {
+  test("an invalid batch is rejected as a whole, and the store remains usable", async (subject, store) => {
     await store.open();
     const good = ["good", registerOf(1, "x")] as const;
     const bad = ["unpaired \ud800", registerOf(1, "x")] as const;
@@ -130,7 +130,7 @@ function batchTests(test: StoreTest): void {
     expect((await (await closeAndReopen(subject, store)).open()).sequence).toEqual(1);
   });
 
-  test("a meta record is replaced and removed, and never taken for a register of its name", async (subject, store) => {
+  test("a meta record can be replaced and deleted, and is separate from a register with the same name", async (subject, store) => {
     await store.open();
     await store.write({
       ...empty,
@@ -159,7 +159,7 @@ function batchTests(test: StoreTest): void {
     });
   });
 
-  test("the register total and the counter of the last batch are kept, whatever it held", async (subject, store) => {
+  test("the register count and the ballot counter of the last batch persist, whatever the batch contains", async (subject, store) => {
     await store.open();
     await store.write({
       ...empty,

@@ -50,7 +50,7 @@ export function transportSuite(runner: TestRunner, open: () => Promise<Transport
 type Test = (name: string, body: (bed: TransportBed) => Promise<void>) => void;
 
 function deliveryTests(test: Test): void {
-  test("carries frames one way and answers back on the same link", async (bed) => {
+  test("delivers a frame, and delivers the response on the same connection", async (bed) => {
     const requester = new Mailbox(bed.clock);
     const responder = new Mailbox(bed.clock);
     const { transport } = await bed.start(requester.receive);
@@ -65,13 +65,13 @@ function deliveryTests(test: Test): void {
     assertSame((await responder.next()).frame, numberedFrame(3), "the second question");
   });
 
-  test("gives the same link for the same address", async (bed) => {
+  test("returns the same connection for the same address", async (bed) => {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(new Mailbox(bed.clock).receive);
     assertSame(transport.connect(peer.address) === transport.connect(peer.address), true, "sameness");
   });
 
-  test("keeps the order of many frames", async (bed) => {
+  test("delivers many frames in order", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
@@ -82,14 +82,14 @@ function deliveryTests(test: Test): void {
     }
   });
 
-  test("carries a large frame of one message", async (bed) => {
+  test("delivers a frame with one large message", async (bed) => {
     const value = new Uint8Array(2 * 1024 * 1024).fill(7);
     const ballot = { epoch: 1, counter: 1, proposer: probeFrame.from.process };
     const body = { kind: "accept", key: "k", ballot, value, next: undefined } as const;
     await expectArrival(bed, frameWith([{ kind: "question", attempt: 1, body }]));
   });
 
-  test("carries every kind of message unchanged", async (bed) => {
+  test("delivers every kind of message unchanged", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
@@ -100,7 +100,7 @@ function deliveryTests(test: Test): void {
     }
   });
 
-  test("carries all kinds in one frame, and a frame without cluster, store and configuration", async (bed) => {
+  test("delivers all kinds of message in one frame, and a frame without cluster, store and configuration ids", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
@@ -127,7 +127,7 @@ function deliveryTests(test: Test): void {
 }
 
 function failureTests(test: Test): void {
-  test("takes frames for a dead address without a word, and serves the others", async (bed) => {
+  test("silently drops frames for an unreachable address, and still delivers to the others", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const dead = await bed.start(new Mailbox(bed.clock).receive);
@@ -137,7 +137,7 @@ function failureTests(test: Test): void {
     assertSame((await mailbox.next()).frame, numberedFrame(1), "the frame to the living peer");
   });
 
-  test("reaches a peer again after it restarted", async (bed) => {
+  test("reconnects to a peer after the peer restarts", async (bed) => {
     const before = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(before.receive);
@@ -153,7 +153,7 @@ function failureTests(test: Test): void {
     assertSame(arrived, numberedFrame(3), "a frame after the restart");
   });
 
-  test("does not mind sending after it was closed", async (bed) => {
+  test("does not throw on a send after close", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(mailbox.receive);
