@@ -1,6 +1,6 @@
 import type { BackupEntry, Client, Failure } from "@quorate/client";
-import { collect } from "../chaos/load/collect.ts";
 import { type Placement, article, fates, initialStock, order } from "./machines.ts";
+import { collect } from "../support/collect.ts";
 
 /** Draws an order for one of `articles` articles. `below` returns an integer below its argument. */
 export function randomPlacement(below: (limit: number) => number, articles: number): Placement {

@@ -1,18 +1,20 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { connect } from "@quorate/client";
+import { setTimeout as sleep } from "node:timers/promises";
 import { reject } from "@quorate/machine";
-import { type Cluster, startCluster } from "@quorate/demo";
+import { type Cluster, type ClusterOptions, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { button, deliver, deliverRoundTrips, press, region } from "./support/page-actions.ts";
 import { launchChromium } from "./support/chromium.ts";
 import { isGoalReached, mainButton } from "./support/lesson.ts";
 import { recompressPng } from "./support/png.ts";
 import { startSite } from "./support/site.ts";
+import { withClient } from "../cluster/support/cluster-fixture.ts";
 
 // Writes the screenshots for the documentation: each view on a desktop and on a phone.
 
 const folder = join(import.meta.dirname, "../../apps/visualizer/screenshots");
+const shop = join(import.meta.dirname, "../../examples/shop/src/shop.ts");
 const desktop = { width: 1280, height: 800 };
 const phone = { width: 390, height: 844 };
 const ACTION_MS = 20_000;
@@ -33,8 +35,8 @@ try {
   } finally {
     await site.close();
   }
-  await captureLiveView();
-  await captureInstancesView();
+  await captureLiveView("live", { names: ["n1", "n2", "n3"], flags: [] }, setUpLiveView);
+  await captureLiveView("instances", { names: ["n1"], flags: ["--machines", shop] }, setUpInstancesView);
 } finally {
   await browser.close();
 }
@@ -121,51 +123,41 @@ async function setUpClusterView(page: Page): Promise<void> {
   await page.evaluate("scrollTo(0, 0)");
 }
 
-async function captureLiveView(): Promise<void> {
-  const cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: [] });
+/** Starts a cluster, and captures the live view of its first node. */
+async function captureLiveView(
+  name: string,
+  options: ClusterOptions,
+  setUp: (page: Page, cluster: Cluster) => Promise<void>,
+): Promise<void> {
+  const cluster = await startCluster(options);
   try {
-    await captureView("live", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) => setUpLiveView(page, cluster));
+    await captureView(name, `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) => setUp(page, cluster));
   } finally {
     await cluster.close();
   }
 }
 
 async function setUpLiveView(page: Page, cluster: Cluster): Promise<void> {
-  const client = connect({ endpoints: cluster.endpoints("n1") });
-  try {
+  await withClient({ endpoints: cluster.endpoints("n1") }, async (client) => {
     for (const name of ["n4", "n5"]) await cluster.start(name, ["--standby"]);
+    const members = cluster.running().map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
     const until = performance.now() + LOAD_MS;
     for (let turn = 0; performance.now() < until; turn++) {
       await client.put(`colour/${turn % 20}`, "blue");
-      if (turn === 200) await growToFiveMembers(cluster);
+      if (turn === 200) await client.reconfigure(members);
       // Varies the delay so that the screenshot shows a fluctuating load.
-      await new Promise((resolve) => setTimeout(resolve, 5 + 5 * Math.sin(turn / 300)));
+      await sleep(5 + 5 * Math.sin(turn / 300));
     }
-  } finally {
-    client.close();
-  }
+  });
   await region(page, "Members")
     .getByText(/stable: quorum is 3 of 5/)
     .waitFor();
 }
 
-async function captureInstancesView(): Promise<void> {
-  const shop = join(import.meta.dirname, "../../examples/shop/src/shop.ts");
-  const cluster = await startCluster({ names: ["n1"], flags: ["--machines", shop] });
-  try {
-    await captureView("instances", `${cluster.node("n1").info.httpUrl}/ui/#live`, (page) =>
-      setUpInstancesView(page, cluster),
-    );
-  } finally {
-    await cluster.close();
-  }
-}
-
 /** Shows an open order, a paid one whose mail has failed, and one that is sold out. */
 async function setUpInstancesView(page: Page, cluster: Cluster): Promise<void> {
-  const client = connect({ endpoints: cluster.endpoints("n1") });
   const panel = region(page, "State machine instances");
-  try {
+  await withClient({ endpoints: cluster.endpoints("n1") }, async (client) => {
     const handlers = {
       charge: () => ({ chargeId: "ch-1" }),
       email: () => reject("BOUNCED", {}, "the mailbox is full"),
@@ -181,9 +173,7 @@ async function setUpInstancesView(page: Page, cluster: Cluster): Promise<void> {
     await client.machine("order", "1001").execute("pay", { card: "4242" });
     await page.getByText("the mailbox is full").waitFor();
     await panel.getByText(/"paid"/).waitFor();
-  } finally {
-    client.close();
-  }
+  });
   await panel.getByRole("button", { name: "1002" }).click();
   await panel.getByRole("list", { name: "Alarms" }).waitFor();
   await scrollToInstances(page);
@@ -193,14 +183,4 @@ async function scrollToInstances(page: Page): Promise<void> {
   await region(page, "State machine instances").evaluate((panel) => panel.scrollIntoView({ block: "start" }));
   // The page header would cover the panel's title.
   await page.evaluate("scrollBy(0, -52)");
-}
-
-async function growToFiveMembers(cluster: Cluster): Promise<void> {
-  const client = connect({ endpoints: cluster.endpoints("n1") });
-  try {
-    const names = ["n1", "n2", "n3", "n4", "n5"];
-    await client.reconfigure(names.map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl })));
-  } finally {
-    client.close();
-  }
 }

@@ -1,8 +1,11 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
-import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
-import { inParallel } from "../cluster/support/cluster-fixture.ts";
+import { type Cluster, startCluster, withTimeout } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
+import { sameUrl } from "../cluster/support/cluster-fixture.ts";
+import { sleepUnlessStopped } from "./faults/processes.ts";
 
 /** The options of the deleted-keys test. */
 export interface DeletedKeysOptions {
@@ -28,16 +31,15 @@ const RETRY_TIMEOUT_MS = 120_000;
  * with the violations.
  */
 export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promise<readonly string[]> {
-  const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
+  const cluster = await startCluster({ names: NODES, flags: ["--request-timeout", "2s"] });
   try {
-    const restart = await bootstrapCluster(cluster);
     const client = connect({ endpoints: cluster.endpoints() });
     const clients = NODES.map((name) => connect({ endpoints: cluster.endpoints(name) }));
     const before = await fetchStatuses(cluster, client);
     echo(`${before.map(({ registers }) => registers).join(", ")} registers before`);
     const startedAt = performance.now();
     const stop = new AbortController();
-    const killing = killNodesInTurn(restart, stop.signal, echo);
+    const killing = killNodesInTurn(cluster, stop.signal, echo);
     await createAndDelete(clients, keys, (done) =>
       echo(`${done} keys deleted after ${formatElapsedSeconds(startedAt)} s`),
     );
@@ -55,37 +57,16 @@ export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promis
   }
 }
 
-type Restart = (name: string) => Promise<void>;
-
-async function bootstrapCluster(cluster: Cluster): Promise<Restart> {
-  const ports = new Map<string, number>();
-  for (const name of NODES) ports.set(name, await freePort());
-  const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
-  for (const name of NODES) {
-    const bootstrapFlags = cluster.running().length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];
-    await cluster.start(name, [...listen(name), ...bootstrapFlags]);
-  }
-  return async (name) => {
-    await cluster.node(name).kill();
-    await new Promise((resolve) => setTimeout(resolve, DOWN_MS));
-    await withTimeout(`${name} to be back`, START_MS, cluster.start(name, listen(name)));
-  };
-}
-
 /** Kills the nodes in turn, never two at a time. */
-async function killNodesInTurn(restart: Restart, stop: AbortSignal, echo: (line: string) => void): Promise<void> {
+async function killNodesInTurn(cluster: Cluster, stop: AbortSignal, echo: (line: string) => void): Promise<void> {
   for (let turn = 0; !stop.aborted; turn++) {
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, DISTURB_EVERY_MS);
-      stop.addEventListener("abort", () => {
-        clearTimeout(timer);
-        resolve();
-      });
-    });
+    await sleepUnlessStopped(DISTURB_EVERY_MS, stop);
     if (stop.aborted) return;
     const name = NODES[turn % NODES.length] ?? "";
     echo(`${name} is killed and started again`);
-    await restart(name);
+    await cluster.node(name).kill();
+    await sleep(DOWN_MS);
+    await withTimeout(`${name} to be back`, START_MS, cluster.start(name, sameUrl(cluster, name)));
   }
 }
 
@@ -95,7 +76,7 @@ async function createAndDelete(
   onProgress: (done: number) => void,
 ): Promise<void> {
   let [done, reportedAt] = [0, performance.now()];
-  await inParallel(range(keys), WIDTH, async (index) => {
+  await mapConcurrently(range(keys), WIDTH, async (index) => {
     const client = clients.at(index % clients.length);
     if (client === undefined) throw new RangeError("there is no client");
     await retryUntilAcknowledged(() => client.put(keyAt(index), `value of ${index}`));
@@ -115,7 +96,7 @@ async function retryUntilAcknowledged<Result>(act: () => Promise<Result>): Promi
       return await act();
     } catch (error) {
       if (!(error instanceof QuorateError) || performance.now() > until) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 50));
+      await sleep(50);
     }
   }
 }
@@ -138,7 +119,7 @@ async function waitForGarbageCollection(
       reportedAt = performance.now();
       echo(description);
     }
-    await new Promise((resolve) => setTimeout(resolve, 250));
+    await sleep(250);
   }
 }
 
@@ -146,7 +127,7 @@ async function waitForGarbageCollection(
 async function checkKeysCanBeRecreated(client: Client, keys: number): Promise<readonly string[]> {
   const problems: string[] = [];
   const step = Math.max(1, Math.floor(keys / SAMPLE));
-  await inParallel(range(Math.floor(keys / step)), 16, async (index) => {
+  await mapConcurrently(range(Math.floor(keys / step)), 16, async (index) => {
     const key = keyAt(index * step);
     if ((await retryUntilAcknowledged(() => client.get(key))) !== undefined) problems.push(`${key} is back`);
     const { revision } = await client.compareAndSet(key, { absent: true }, "again");
@@ -166,15 +147,9 @@ async function formatDiskUsage(cluster: Cluster): Promise<string> {
   const all = await Promise.all(
     cluster.running().map(async ({ name, directory }) => {
       const files = await readdir(directory);
-      const bytes = await Promise.all(
-        files.map((file) =>
-          stat(join(directory, file)).then(
-            ({ size }) => size,
-            () => 0,
-          ),
-        ),
-      );
-      return `${name} ${(bytes.reduce((sum, size) => sum + size, 0) / 1e6).toFixed(1)} MB`;
+      // A compaction may delete a file at any time.
+      const stats = await Promise.all(files.map((file) => stat(join(directory, file)).catch(() => ({ size: 0 }))));
+      return `${name} ${(stats.reduce((sum, { size }) => sum + size, 0) / 1e6).toFixed(1)} MB`;
     }),
   );
   return `on disk: ${all.join(", ")}`;

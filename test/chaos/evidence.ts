@@ -7,7 +7,7 @@ import type { Evidence } from "./run.ts";
 
 /** Saves all evidence of a failed run, including the nodes' data, and resolves with its directory. */
 export async function saveEvidence(evidence: Evidence): Promise<string> {
-  const { options, load, fleet, tally, findings, strangeEnds, violations } = evidence;
+  const { options, load, fleet, tally, findings, violations } = evidence;
   const directory = await mkdtemp(join(tmpdir(), `quorate-chaos-seed-${options.seed}-`));
   // The data must not change while it is copied.
   for (const slot of fleet.slots) {
@@ -26,7 +26,7 @@ export async function saveEvidence(evidence: Evidence): Promise<string> {
     const model = key.startsWith("count/") ? counterModel : keyModel;
     await writeFile(`${file}.html`, renderTimeline(model as never, verdict as never));
   }
-  for (const { node, end, logs } of strangeEnds) {
+  for (const { node, end, logs } of fleet.unexpectedExits) {
     await writeFile(join(directory, `${node}-ended.txt`), `${end}\n${logs.join("\n")}\n`);
   }
   for (const slot of fleet.slots) {

@@ -16,16 +16,7 @@ async function main(): Promise<number> {
       return 0;
     case "chaos": {
       console.log(`seed ${seed}, ${what.minutes} minutes`);
-      const report = await runChaos(
-        {
-          seed,
-          durationMs: what.minutes * 60_000,
-          witness: what.witness === true,
-          autopilot: what.autopilot === true,
-          echo,
-        },
-        saveEvidence,
-      );
+      const report = await runChaos({ ...what, seed, durationMs: what.minutes * 60_000, echo }, saveEvidence);
       console.log(formatReport(report));
       return report.violations.length === 0 ? 0 : 1;
     }

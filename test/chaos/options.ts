@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { messageOf } from "@quorate/primitives";
 import { readSeed } from "./random.ts";
 
 /** The kind of run and its parameters. */
@@ -31,8 +32,8 @@ const MINUTES_DEFAULT = 5;
 
 /** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readOptions(argv: readonly string[]): Options {
-  const values = parseFlags(argv);
-  const common = { seed: parseSeed(values.seed), quiet: values.quiet };
+  const values = asUsageError(() => parseFlags(argv));
+  const common = { seed: asUsageError(() => readSeed(values.seed)), quiet: values.quiet };
   const chosen = [values.minutes, values["deleted-keys"], values.orders, values["disk-images"] || undefined];
   if (chosen.filter((one) => one !== undefined).length > 1) {
     throw new UsageError("choose one of --minutes, --disk-images, --deleted-keys and --orders");
@@ -71,32 +72,28 @@ export function readOptions(argv: readonly string[]): Options {
 }
 
 function parseFlags(argv: readonly string[]) {
-  try {
-    return parseArgs({
-      args: [...argv],
-      options: {
-        minutes: { type: "string" },
-        witness: { type: "boolean", default: false },
-        autopilot: { type: "boolean", default: false },
-        seed: { type: "string" },
-        "disk-images": { type: "boolean", default: false },
-        "deleted-keys": { type: "string" },
-        orders: { type: "string" },
-        secure: { type: "boolean", default: false },
-        quiet: { type: "boolean", default: false },
-        help: { type: "boolean", default: false },
-      },
-    }).values;
-  } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
-  }
+  return parseArgs({
+    args: [...argv],
+    options: {
+      minutes: { type: "string" },
+      witness: { type: "boolean", default: false },
+      autopilot: { type: "boolean", default: false },
+      seed: { type: "string" },
+      "disk-images": { type: "boolean", default: false },
+      "deleted-keys": { type: "string" },
+      orders: { type: "string" },
+      secure: { type: "boolean", default: false },
+      quiet: { type: "boolean", default: false },
+      help: { type: "boolean", default: false },
+    },
+  }).values;
 }
 
-function parseSeed(text: string | undefined): number {
+function asUsageError<Result>(parse: () => Result): Result {
   try {
-    return readSeed(text);
+    return parse();
   } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
+    throw new UsageError(messageOf(error));
   }
 }
 

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
 import type { EffectRun } from "../actors/handlers.ts";
-import { eventually } from "../cluster/support/cluster-fixture.ts";
+import { eventually, addAdministrator } from "../cluster/support/cluster-fixture.ts";
 import { quorate } from "../cluster/support/cli.ts";
 import type { Random } from "./random.ts";
 
@@ -157,10 +157,7 @@ export class ShopCluster {
   }
 
   async #enableAuthentication(): Promise<void> {
-    const { auth } = this.client();
-    await auth.change({ addUser: "root" });
-    await auth.change({ giveRole: { user: "root", role: "admin" } });
-    this.token = (await auth.change({ addToken: "root" })).token;
+    this.token = await addAdministrator(this.client());
     await this.client().auth.change({ enabled: true });
   }
 

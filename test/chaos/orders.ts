@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
 import { Audit } from "../actors/audit.ts";
 import { type Placement, order, workKinds } from "../actors/machines.ts";
 import { randomPlacement, retryFailures, readSnapshot } from "../actors/operations.ts";
-import { eventually, inParallel } from "../cluster/support/cluster-fixture.ts";
+import { eventually } from "../cluster/support/cluster-fixture.ts";
 import { ShopCluster } from "./orders-cluster.ts";
 import { type Random, createSeededRandom } from "./random.ts";
 
@@ -104,7 +105,7 @@ class Shop {
       const isHalfway = batch === Math.floor(batches / 2);
       const waiting = isHalfway ? ids.splice(-workKinds.length) : [];
       const startedAt = performance.now();
-      const placing = inParallel(ids.entries(), width, async ([index, id]) => {
+      const placing = mapConcurrently(ids.entries(), width, async ([index, id]) => {
         await sleep(Math.max(0, startedAt + (batchMs * index) / ids.length - performance.now()));
         const fate = firstFates.at(from + index);
         const drawn = randomPlacement((limit) => random.below(limit), articles);

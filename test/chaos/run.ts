@@ -1,11 +1,12 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "@quorate/demo";
+import { messageOf } from "@quorate/primitives";
 import { Administrator } from "./faults/administrator.ts";
 import { AutopilotOperator } from "./faults/autopilot.ts";
 import { injectNetworkFaults, isNetworkFault } from "./faults/network.ts";
 import { injectProcessFaults } from "./faults/processes.ts";
 import { FaultLog } from "./faults/fault-log.ts";
 import { Fleet } from "./fleet/fleet.ts";
-import type { UnexpectedExit } from "./fleet/slot.ts";
 import { readFinalState } from "./load/final-reads.ts";
 import { Bank } from "./load/bank.ts";
 import type { Finding } from "./load/history.ts";
@@ -50,7 +51,6 @@ export interface Evidence {
   readonly fleet: Fleet;
   readonly tally: FaultLog;
   readonly findings: readonly Finding[];
-  readonly strangeEnds: readonly UnexpectedExit[];
   readonly violations: readonly string[];
 }
 
@@ -73,21 +73,12 @@ export async function runChaos(
   const tally = new FaultLog(options.echo);
   const { witness = false, autopilot = false } = options;
   const note = (what: string): void => tally.record(what);
-  const fleet = await Fleet.create({
-    slots: SLOTS,
-    random: random.fork(),
-    note,
-    machines: witness || autopilot ? [reminderFile] : [],
-  });
+  const machines = witness || autopilot ? [reminderFile] : [];
+  const fleet = await Fleet.create({ slots: SLOTS, random: random.fork(), note, machines });
   try {
     const stop = new AbortController();
-    const administrator = new (autopilot ? AutopilotOperator : Administrator)({
-      fleet,
-      random: random.fork(),
-      tally,
-      stop: stop.signal,
-      witness,
-    });
+    const administration = { fleet, random: random.fork(), tally, stop: stop.signal, witness };
+    const administrator = autopilot ? new AutopilotOperator(administration) : new Administrator(administration);
     await administrator.bootstrap(witness ? 3 : 3 + 2 * random.below(2));
     const endpoints = (): readonly string[] => {
       const nodes = autopilot
@@ -106,9 +97,10 @@ export async function runChaos(
       injectNetworkFaults({ ...faults, random: random.fork() }),
       administrator.run(),
     ];
-    await monitorRun(options.durationMs, work, { fleet, load, bank, failures, tally });
+    const run = { fleet, load, bank, services, administrator, failures, tally };
+    await monitorRun(options.durationMs, work, run);
     stop.abort();
-    await recoverAndVerify({ fleet, load, bank, services, administrator, work, failures, tally });
+    await recoverAndVerify(work, run);
     failures.findings.push(...(await load.checkAll()));
     const violations = [
       ...failures.describe(fleet, load),
@@ -116,21 +108,16 @@ export async function runChaos(
       ...(services?.problems ?? []),
       ...tally.injectorBugs,
     ];
-    const found = { violations, findings: failures.findings, strangeEnds: fleet.strangeEnds };
+    const { findings } = failures;
     const evidence =
-      violations.length === 0 ? undefined : await saveEvidence({ options, load, fleet, tally, ...found });
+      violations.length === 0 ? undefined : await saveEvidence({ options, load, fleet, tally, findings, violations });
     return {
       seed: options.seed,
       seconds: (performance.now() - startedAt) / 1_000,
       faults: tally.counts(),
       kills: tally.total("kills", "pauses"),
       changesCompleted: tally.total("changes completed"),
-      operations: new Map([
-        ...load.keys.outcomes,
-        ...load.counters.outcomes,
-        ...bank.outcomes,
-        ...(services?.outcomes ?? []),
-      ]),
+      operations: new Map([load.keys, load.counters, bank, services].flatMap((part) => [...(part?.outcomes ?? [])])),
       keysChecked: load.keys.size + load.counters.size,
       stalls: load.stalls,
       violations,
@@ -152,13 +139,15 @@ class Failures {
 
   *describe(fleet: Fleet, load: Load): Iterable<string> {
     for (const { key, verdict } of this.findings) yield `the history of ${key}: ${verdict.kind}`;
-    for (const { node, end } of fleet.strangeEnds) yield `${node} ended by itself with ${end}`;
+    for (const { node, end } of fleet.unexpectedExits) yield `${node} ended by itself with ${end}`;
     yield* load.revisions.problems;
     yield* this.others;
   }
 }
 
 interface Run {
+  readonly administrator: Pick<Administrator, "healed">;
+  readonly services: ServiceLoad | undefined;
   readonly fleet: Fleet;
   readonly load: Load;
   readonly bank: Bank;
@@ -183,32 +172,22 @@ async function monitorRun(
     tally.total("kills", "pauses") === 0 ||
     ![...tally.counts().keys()].some(isNetworkFault);
   while (performance.now() < until + (isIncomplete() ? OVERTIME_MS : 0)) {
-    await Promise.race([new Promise((resolve) => setTimeout(resolve, RESTART_POLL_MS)), broken]);
+    await Promise.race([sleep(RESTART_POLL_MS), broken]);
     await fleet.restartExitedNodes();
     if (performance.now() >= checkAt) {
       checkAt = performance.now() + CHECK_MS;
       failures.findings.push(...load.checkRetired());
     }
-    if (failures.hasAny || fleet.strangeEnds.length > 0 || load.revisions.problems.length > 0) return;
+    if (failures.hasAny || fleet.unexpectedExits.length > 0 || load.revisions.problems.length > 0) return;
     if (bank.problems.length > 0) return;
   }
 }
 
 /** Stops the faults and the load, waits for the cluster to recover, and verifies the acknowledged writes. */
-async function recoverAndVerify({
-  fleet,
-  load,
-  bank,
-  services,
-  administrator,
-  work,
-  failures,
-  tally,
-}: Run & {
-  readonly services: ServiceLoad | undefined;
-  readonly administrator: Pick<Administrator, "healed">;
-  readonly work: readonly Promise<unknown>[];
-}): Promise<void> {
+async function recoverAndVerify(
+  work: readonly Promise<unknown>[],
+  { fleet, load, bank, services, administrator, failures, tally }: Run,
+): Promise<void> {
   tally.record("the faults end");
   fleet.network.heal();
   for (const slot of fleet.slots) {
@@ -222,7 +201,7 @@ async function recoverAndVerify({
     } finally {
       await withTimeout("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop(), services?.stop()]));
     }
-    if (fleet.strangeEnds.length > 0) return;
+    if (fleet.unexpectedExits.length > 0) return;
     const view = await administrator.healed(HEALED_MS);
     tally.record(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
     const members = view.members.map(({ name }) => fleet.slot(name));
@@ -230,7 +209,7 @@ async function recoverAndVerify({
     for (const { url } of members) await bank.audit(url);
     await services?.audit();
   } catch (error) {
-    failures.others.push(error instanceof Error ? error.message : String(error));
+    failures.others.push(messageOf(error));
   } finally {
     clearInterval(keeping);
   }

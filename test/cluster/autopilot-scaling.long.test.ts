@@ -8,9 +8,9 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, createCluster, freePort, withTimeout } from "@quorate/demo";
 import type { OpenOptions } from "@quorate/node";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
-import { collect } from "../chaos/load/collect.ts";
 import { readSeed, createSeededRandom } from "../chaos/random.ts";
-import { eventually } from "./support/cluster-fixture.ts";
+import { eventually, addAdministrator } from "./support/cluster-fixture.ts";
+import { collect } from "../support/collect.ts";
 
 const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
 const seed = readSeed(process.env["SEED"]);
@@ -66,10 +66,8 @@ class Service {
   }
 }
 
-async function enableAuthentication({ auth }: Client, asRoot: (token?: string) => Client): Promise<string | undefined> {
-  await auth.change({ addUser: "root" });
-  await auth.change({ giveRole: { user: "root", role: "admin" } });
-  const { token } = await auth.change({ addToken: "root" });
+async function enableAuthentication(client: Client, asRoot: (token?: string) => Client): Promise<string | undefined> {
+  const token = await addAdministrator(client);
   await asRoot(token).auth.change({ enabled: true });
   return token;
 }

@@ -2,12 +2,13 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AutopilotStatus, Client } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from "vitest";
-import { collect } from "../chaos/load/collect.ts";
 import { noImpairment } from "../chaos/network/fault.ts";
-import { eventually, inParallel } from "./support/cluster-fixture.ts";
+import { eventually } from "./support/cluster-fixture.ts";
 import { SecureCluster, withinMs } from "./witness/secure-cluster.ts";
 import { startWorkload } from "./witness/workload.ts";
+import { collect } from "../support/collect.ts";
 
 const keys = Number(process.env["AUTOPILOT_KEYS"] ?? 1_000);
 const timeout = 8 * withinMs;
@@ -29,7 +30,7 @@ beforeAll(async () => {
     ),
   );
   const filler = fixture.client(voters);
-  await inParallel(Array(keys).keys(), 256, async (index) => void (await filler.put(`filled/${index}`, "value")));
+  await mapConcurrently(Array(keys).keys(), 256, async (index) => void (await filler.put(`filled/${index}`, "value")));
 }, timeout);
 
 afterAll(() => fixture.close());

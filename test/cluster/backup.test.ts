@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it, onTestFinished } from "vitest";
-import { inParallel, withCluster } from "./support/cluster-fixture.ts";
+import { withCluster } from "./support/cluster-fixture.ts";
 import { expectIdle } from "./support/resources.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -20,7 +21,7 @@ it("keeps every node running and leaves no snapshot open after interrupted and c
     const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
     onTestFinished(() => clients.forEach((client) => client.close()));
     const [first] = clients as [Client];
-    await inParallel(Array(keys).keys(), 250, async (at) => void (await first.put(`key/${at}`, "x".repeat(200))));
+    await mapConcurrently(Array(keys).keys(), 250, async (at) => void (await first.put(`key/${at}`, "x".repeat(200))));
 
     for (let delayMs = 0; delayMs < 12; delayMs++) {
       const { entries } = await first.backup();

@@ -5,9 +5,9 @@ import { type AddressInfo, type Socket, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, quorateScript, startCluster } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { type Random, readSeed, createSeededRandom } from "../chaos/random.ts";
-import { inParallel } from "./support/cluster-fixture.ts";
 import { expectIdle, readGauges } from "./support/resources.ts";
 
 const seed = readSeed(process.env["SEED"] ?? "1");
@@ -27,7 +27,7 @@ const countOpenFiles = async (): Promise<readonly number[]> =>
 beforeAll(async () => {
   cluster = await startCluster({ names, flags: ["--reconfig-timeout", "2s"] });
   clients = new Map(names.map((name) => [name, connect({ endpoints: cluster.endpoints(name) })]));
-  await inParallel(
+  await mapConcurrently(
     Array(keys).keys(),
     250,
     async (at) => void (await clientOf("n1").put(`key/${at}`, "x".repeat(200))),
@@ -69,7 +69,7 @@ async function cancelRepeatedly(
   const calls = function* (): Generator<Random> {
     for (let started = 0; cancelled < times && started < 10 * times; started++) yield seeds.fork();
   };
-  await inParallel(calls(), concurrency, async (random) => {
+  await mapConcurrently(calls(), concurrency, async (random) => {
     const [name, stop] = [random.pick(names), new AbortController()];
     const { signal } = stop;
     const timer = setTimeout(() => stop.abort(), withinMs * random.unit() ** 2);

@@ -2,8 +2,9 @@ import { connect } from "@quorate/client";
 import { openLevelStore } from "@quorate/store-level";
 import type { Cluster } from "@quorate/demo";
 import { decodeEnvelope } from "@quorate/replica/steps";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { inParallel, withCluster } from "./support/cluster-fixture.ts";
+import { withCluster } from "./support/cluster-fixture.ts";
 
 const KEYS = 20_000;
 const SEEDERS = 256;
@@ -21,8 +22,8 @@ it("copies all values, revisions and deletions to a new member while clients wri
       await client.put(key, value);
       written.set(key, value);
     };
-    await inParallel(keys, SEEDERS, (key) => put(key, `first of ${key}`));
-    await inParallel(deleted, SEEDERS, async (key) => {
+    await mapConcurrently(keys, SEEDERS, (key) => put(key, `first of ${key}`));
+    await mapConcurrently(deleted, SEEDERS, async (key) => {
       await client.delete(key);
       written.delete(key);
     });
@@ -45,7 +46,7 @@ it("copies all values, revisions and deletions to a new member while clients wri
     expect(keysDone).toBeGreaterThanOrEqual(KEYS - deleted.size);
     expect(bytesDone).toBeGreaterThan(KEYS * "first of ".length);
     const reader = connect({ endpoints: cluster.endpoints("n4").slice(0, 1) });
-    await inParallel(deleted, SEEDERS, async (key) => {
+    await mapConcurrently(deleted, SEEDERS, async (key) => {
       expect(await reader.get(key), key).toBeUndefined();
     });
     for (const each of [client, reader]) each.close();

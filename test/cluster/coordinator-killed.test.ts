@@ -1,8 +1,9 @@
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, withTimeout } from "@quorate/demo";
 import { type ChangeProgressReceived, services } from "@quorate/protos";
+import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { clientWrite, roundRobin, Ledger, paced, rawRead, readBack, startWriter } from "./support/load.ts";
 import { type RawNode, rawNode, fetchView } from "./support/raw.ts";
 
@@ -88,7 +89,7 @@ function failpoint(setting: string): Readonly<Record<string, string>> {
 
 async function seedKeys(client: Client, ledger: Ledger): Promise<void> {
   const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
-  await inParallel(keys, KEYS, async (key) => {
+  await mapConcurrently(keys, KEYS, async (key) => {
     await client.put(key, "first", { timeoutMs: SEED_MS });
     ledger.acknowledge(key, "first");
   });

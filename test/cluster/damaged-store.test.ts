@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { type Member, connect } from "@quorate/client";
 import { type Cluster, type ReadyNode, freePort } from "@quorate/demo";
 import { services } from "@quorate/protos";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { Ledger, rawRead, readBack } from "./support/load.ts";
 import { rawNode } from "./support/raw.ts";
 
@@ -20,7 +21,7 @@ it.concurrent("a member automatically replaces its store when it reads a corrupt
     // The files are structurally valid, so the node starts. It fails at the first corrupt record that it reads.
     const node = await restartN2();
     const raw = rawNode(node.info.grpcUrl);
-    await inParallel(ledger.keys(), 16, async (key) => void (await raw.call(services.KV.Get, { key })));
+    await mapConcurrently(ledger.keys(), 16, async (key) => void (await raw.call(services.KV.Get, { key })));
     raw.close();
     await expectRecovered(cluster, n2.info.storeId, node, ledger);
   });
@@ -60,7 +61,7 @@ async function withThreeMembers(body: (fixture: Fixture) => Promise<void>): Prom
     const ledger = new Ledger();
     const client = connect({ endpoints: cluster.endpoints("n1") });
     const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
-    await inParallel(keys, KEYS, async (key) => {
+    await mapConcurrently(keys, KEYS, async (key) => {
       await client.put(key, key);
       ledger.acknowledge(key, key);
     });

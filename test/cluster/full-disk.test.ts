@@ -3,8 +3,9 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { QuorateError, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 const DISK_MEBIBYTES = 32;
@@ -37,7 +38,7 @@ async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): P
   const rejections: unknown[] = [];
   // More data than fits on the disks.
   const keys = Array.from({ length: 400 }, (_, index) => `key-${index}`);
-  await inParallel(keys, 4, async (key) => {
+  await mapConcurrently(keys, 4, async (key) => {
     if (rejections.length > 0) return;
     await client.put(key, VALUE).then(
       () => void stored.push(key),
@@ -56,11 +57,11 @@ async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): P
   expect([rejected.status, await rejected.json()]).toEqual([507, expect.objectContaining({ reason: "NOSPACE" })]);
   const command = await quorate(["put", "new", "value", "--endpoints", grpcUrl]);
   expect([command.code, command.stderr]).toEqual([5, expect.stringContaining("disk space")]);
-  await inParallel(stored, 4, async (key) => {
+  await mapConcurrently(stored, 4, async (key) => {
     const found = await eventually(`an answer about ${key}`, 30_000, () => client.get(key));
     expect(Buffer.from(found.value).toString() === VALUE, key).toBe(true);
   });
-  await inParallel(stored, 4, async (key) => {
+  await mapConcurrently(stored, 4, async (key) => {
     const { status } = await fetch(`${httpUrl}/v1/kv/${key}`, { method: "DELETE" });
     expect(status, key).toBe(204);
     expect(await client.get(key)).toBeUndefined();

@@ -1,7 +1,8 @@
 import { type Client, connect, type NodeStatus } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
-import { eventually, inParallel, withCluster } from "./support/cluster-fixture.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 // Tests garbage collection (R14) with real processes, disks and sockets.
@@ -22,11 +23,11 @@ describe.concurrent("garbage collection of deleted keys", () => {
     await withClients(async (cluster, clients) => {
       const startedAt = performance.now();
       const client = (key: string): Client => pick(clients, key.length);
-      await inParallel(KEYS, WIDTH, async (key) => void (await client(key).put(key, "value")));
+      await mapConcurrently(KEYS, WIDTH, async (key) => void (await client(key).put(key, "value")));
       expect(Math.min(...(await countRegisters(cluster, clients)))).toBeGreaterThanOrEqual(KEYS.length);
-      await inParallel(KEYS, WIDTH, async (key) => void (await client(`${key}.`).delete(key)));
+      await mapConcurrently(KEYS, WIDTH, async (key) => void (await client(`${key}.`).delete(key)));
       const missing = KEYS.slice(0, 500).map((key) => `missing/${key}`);
-      await inParallel(missing, WIDTH, async (key) => {
+      await mapConcurrently(missing, WIDTH, async (key) => {
         await client(key).delete(key);
         await client(key).get(key);
       });

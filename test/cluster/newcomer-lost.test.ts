@@ -1,9 +1,10 @@
 import { connect } from "@quorate/client";
 import { type Cluster, freePort } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
 import { Network } from "../chaos/network/network.ts";
 import { createSeededRandom } from "../chaos/random.ts";
-import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "./support/cli.ts";
 import { fetchView } from "./support/raw.ts";
 
@@ -77,7 +78,7 @@ async function startNodes(cluster: Cluster, change: Change, n4: readonly string[
   ]);
   const client = connect({ endpoints: cluster.endpoints("n1") });
   const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
-  await inParallel(keys, KEYS, async (key) => void (await client.put(key, "value")));
+  await mapConcurrently(keys, KEYS, async (key) => void (await client.put(key, "value")));
   client.close();
 }
 

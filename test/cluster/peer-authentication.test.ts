@@ -4,7 +4,7 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, type ReadyNode, quorateScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { createProject } from "../released/support/release.ts";
-import { eventually, withCluster, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withCluster, withEmptyCluster, addAdministrator } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
 
@@ -19,10 +19,7 @@ function clientOf(endpoints: readonly string[], token?: string): Client {
 
 /** Enables authentication and returns the administrator's token. */
 async function enableAuthentication(cluster: Cluster): Promise<string> {
-  const { auth } = clientOf(cluster.endpoints());
-  await auth.change({ addUser: "root" });
-  await auth.change({ giveRole: { user: "root", role: "admin" } });
-  const { token = "" } = await auth.change({ addToken: "root" });
+  const token = await addAdministrator(clientOf(cluster.endpoints()));
   await clientOf(cluster.endpoints(), token).auth.change({ enabled: true });
   return token;
 }

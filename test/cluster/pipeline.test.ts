@@ -1,7 +1,8 @@
 import { connect } from "@quorate/client";
 import { type Cluster, withTimeout } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { inParallel, withCluster } from "./support/cluster-fixture.ts";
+import { withCluster } from "./support/cluster-fixture.ts";
 
 const CONCURRENT = 256;
 const PUTS = 4_096;
@@ -14,7 +15,7 @@ it("batches 256 concurrent puts into shared frames and fsyncs", async () => {
     const keys = Array.from({ length: PUTS }, (_, index) => `key/${index}`);
     const before = await scrapeMetrics(cluster);
     const startedAt = performance.now();
-    const puts = inParallel(keys, CONCURRENT, async (key) => void (await client.put(key, "value")));
+    const puts = mapConcurrently(keys, CONCURRENT, async (key) => void (await client.put(key, "value")));
     await withTimeout(`${PUTS} puts`, PUTS_MS, puts);
     const seconds = (performance.now() - startedAt) / 1_000;
     const after = await scrapeMetrics(cluster);

@@ -1,7 +1,8 @@
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, freePort, type ReadyNode } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
 
 // Tests repair (R29) with real processes, disks and sockets.
@@ -80,7 +81,7 @@ function keysOf(from: number, to: number): readonly string[] {
 async function writeKeys(cluster: Cluster, keys: readonly string[], value: string): Promise<void> {
   const client: Client = connect({ endpoints: cluster.endpoints("n1") });
   try {
-    await inParallel(keys, WIDTH, async (key) => void (await client.put(key, value)));
+    await mapConcurrently(keys, WIDTH, async (key) => void (await client.put(key, value)));
   } finally {
     client.close();
   }

@@ -1,8 +1,9 @@
 import { rm } from "node:fs/promises";
 import { connect } from "@quorate/client";
 import { type Cluster, withTimeout } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withCluster } from "./support/cluster-fixture.ts";
+import { eventually, withCluster } from "./support/cluster-fixture.ts";
 import {
   type KeyChooser,
   clientRead,
@@ -67,7 +68,7 @@ async function seedKeys(cluster: Cluster, ledger: Ledger): Promise<void> {
     nodes.map(async ({ name }, share) => {
       const client = connect({ endpoints: cluster.endpoints(name) });
       const own = indices.filter((index) => index % nodes.length === share);
-      await inParallel(own, SEEDERS / nodes.length, async (index) => {
+      await mapConcurrently(own, SEEDERS / nodes.length, async (index) => {
         await client.put(keyAt(index), `seed ${index}`);
         ledger.acknowledge(keyAt(index), `seed ${index}`);
       });

@@ -1,8 +1,9 @@
 import { rm } from "node:fs/promises";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, freePort, withTimeout } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { eventually, inParallel, withEmptyCluster } from "./support/cluster-fixture.ts";
+import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { Ledger, rawRead, readBack } from "./support/load.ts";
 import { rawNode, fetchView } from "./support/raw.ts";
 import { openShell } from "./support/shell.ts";
@@ -84,7 +85,7 @@ async function expectRestartRejected(cluster: Cluster, flags: readonly string[])
 
 async function seedKeys(client: Client, ledger: Ledger): Promise<void> {
   const keys = Array.from({ length: KEYS }, (_, index) => `key/${index}`);
-  await inParallel(keys, KEYS, async (key) => {
+  await mapConcurrently(keys, KEYS, async (key) => {
     await client.put(key, key);
     ledger.acknowledge(key, key);
   });

@@ -8,7 +8,7 @@ import { type OpenNode, type OpenOptions, open } from "@quorate/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../../apps/node/src/cli/fake-cluster.test-support.ts";
 import { startNode } from "../../apps/node/src/start/process.test-support.ts";
-import { collect } from "./request.ts";
+import { collect } from "../support/collect.ts";
 
 // The limits of docs/reference/limits.md in combination, each at its maximum, at the lowest, the default and the highest
 // value limit. Whatever the cluster accepts must also be read, watched, ended, exported and restored.

@@ -113,13 +113,3 @@ export function stepResult({ value, created, deleted, output }: Result): Result 
     output,
   };
 }
-
-/** Reads an asynchronous sequence to its end and maps each item. */
-export async function collect<Item, Mapped>(
-  items: AsyncIterable<Item>,
-  map: (item: Item) => Mapped,
-): Promise<Mapped[]> {
-  const mapped: Mapped[] = [];
-  for await (const item of items) mapped.push(map(item));
-  return mapped;
-}

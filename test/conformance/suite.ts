@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { QuorateError } from "@quorate/client";
 import type { OpenNode } from "@quorate/node";
+import { mapConcurrently } from "@quorate/primitives";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Case, cases, casesByUser } from "./cases.ts";
 import { cliDriver } from "./drivers/cli.ts";
@@ -9,7 +10,8 @@ import { clientDriver, embeddedDriver } from "./drivers/client.ts";
 import { grpcAliasDriver, grpcDriver } from "./drivers/grpc.ts";
 import { restDriver } from "./drivers/rest.ts";
 import { Model, type User, counter, leaseTtlMs } from "./model.ts";
-import { type Call, type Driver, type Request, type Result, collect } from "./request.ts";
+import { type Call, type Driver, type Request, type Result } from "./request.ts";
+import { collect } from "../support/collect.ts";
 
 export const drivers: readonly Driver[] = [
   clientDriver,
@@ -88,20 +90,12 @@ export async function findModelMismatches(
   const { node, observer, ca } = cluster;
   const connection = driver.connect({ url: node.url, httpUrl: node.httpUrl ?? "", token, ca }, node);
   const found: string[] = [];
-  const queue = all.values();
-  const work = async (): Promise<void> => {
-    for (const one of queue) {
-      const [expected, actual] = [predict(driver, one), await run(observer, driver, connection, one)];
-      if (isDeepStrictEqual(actual, expected)) continue;
-      found.push(
-        Object.entries({ case: one, expected, actual })
-          .map(([name, value]) => `${name}: ${abbreviate(value)}`)
-          .join("\n"),
-      );
-    }
-  };
   try {
-    await Promise.all(Array.from({ length: concurrency }, work));
+    await mapConcurrently(all, concurrency, async (one) => {
+      const [expected, actual] = [predict(driver, one), await run(observer, driver, connection, one)];
+      if (isDeepStrictEqual(actual, expected)) return;
+      found.push(`case: ${abbreviate(one)}\nexpected: ${abbreviate(expected)}\nactual: ${abbreviate(actual)}`);
+    });
   } finally {
     driver.close(connection);
   }

@@ -35,6 +35,6 @@ it("the node parses the README's environment file", () => {
   const settings = parseEnv(findReadmeBlock("sh", "QUORATE_NAME"));
   expect(readOptions(mergeFlagSources({}, settings))).toMatchObject({
     name: "n1",
-    word: { kind: "initial-cluster", members: [{ node: "n1" }, { node: "n2" }, { node: "n3" }] },
+    bootstrapMode: { kind: "initial-cluster", members: [{ node: "n1" }, { node: "n2" }, { node: "n3" }] },
   });
 });

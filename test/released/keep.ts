@@ -2,17 +2,18 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { type Client, connect } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
 import { packAll } from "../../tools/pack/pack.ts";
 import { readManifest } from "../../tools/workspace.ts";
-import { inParallel, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { readContents, type Stored } from "./support/contents.ts";
 import { saveBackup, writeFeatures } from "./support/features.ts";
 import { writePendingWork } from "./support/pending-work.ts";
 import { dataArchivePath, packagesArchivePath } from "./support/release.ts";
 
-// Archives the packages of the current version and the data that its nodes store, for the tests in this directory: `npm
-// run keep`.
+// Archives the packages of the current version and the data that its nodes store, for the tests in this directory:
+// `npm run keep`.
 
 const machines = ["tally.ts", "order.ts", "desk.ts"].map((file) => join(import.meta.dirname, "support", file));
 const [registers, visits, width] = [300, 25, 16];
@@ -20,7 +21,7 @@ const [registers, visits, width] = [300, 25, 16];
 /** Writes, updates and deletes keys, and replaces a member. Returns every key that was written. */
 async function writeTestData(client: Client, replace: () => Promise<unknown>): Promise<readonly string[]> {
   const keys = Array.from({ length: registers }, (_, index) => `config/service-${index}`);
-  await inParallel(keys.entries(), width, async ([index, key]) => {
+  await mapConcurrently(keys.entries(), width, async ([index, key]) => {
     await client.put(key, `value ${index}`);
     if (index % 7 === 0) await client.put(key, `changed ${index}`);
     if (index % 10 === 9) await client.delete(key);

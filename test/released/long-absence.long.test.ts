@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { eventually, withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -29,13 +29,13 @@ describe("a member that was down for 300 backups", () => {
       await cluster.form(...names.map((name) => ({ name, script })));
       await cluster.node("n3").kill();
       await backUp(cluster, backups);
-      await Promise.all(["n1", "n2"].map((name) => restart(cluster, name)));
+      await Promise.all(["n1", "n2"].map((name) => restartNode(cluster, name)));
       await rejoinWithNewMember(cluster, script);
 
-      await Promise.all(["n1", "n3"].map((name) => restart(cluster, name)));
+      await Promise.all(["n1", "n3"].map((name) => restartNode(cluster, name)));
       const client = clientOf(cluster, "n4");
       await client.upgrade();
-      await Promise.all(["n1", "n3", "n4"].map((name) => restart(cluster, name)));
+      await Promise.all(["n1", "n3", "n4"].map((name) => restartNode(cluster, name)));
       expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(5);
       expect(await read(client)).toBe("written by n3");
     });
@@ -64,17 +64,11 @@ async function rejoinWithNewMember(cluster: Cluster, script?: string): Promise<v
   const n4 = await cluster.start("n4", ["--standby"]);
   await clientOf(cluster, "n1").replaceMember("n2", "n4", n4.info.grpcUrl);
   await Promise.all(["n1", "n2"].map((name) => cluster.node(name).kill()));
-  await restart(cluster, "n3", script);
+  await restartNode(cluster, "n3", script);
   const client = clientOf(cluster, "n3");
   expect(await read(client)).toBe("written without n3");
   await client.put("key", "written by n3");
   expect(await read(clientOf(cluster, "n4"))).toBe("written by n3");
-}
-
-async function restart(cluster: Cluster, name: string, script?: string): Promise<void> {
-  const node = cluster.node(name);
-  await node.stop();
-  await cluster.start(name, ["--listen-url", node.info.grpcUrl], { script });
 }
 
 async function read(client: Client): Promise<string> {

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -17,9 +17,7 @@ it("nodes of release 0.2.0 and current nodes commit concurrent transactions on t
   try {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await cluster.form(...names.map((name) => ({ name, script })));
-      const { grpcUrl } = cluster.node("n3").info;
-      await cluster.node("n3").stop();
-      await cluster.start("n3", ["--listen-url", grpcUrl]);
+      await restartNode(cluster, "n3");
       clients.push(...names.map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false })));
       const write = async (client: Client, caller: string): Promise<void> => {
         for (let call = 0; call < callsEach; call++) {

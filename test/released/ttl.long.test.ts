@@ -4,7 +4,7 @@ import { connect } from "@quorate/client";
 import { quorateScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { run } from "../../tools/run.ts";
-import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { eventually, withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -36,9 +36,7 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     await client.put("made permanent", "v", { ttlMs: 600_000 });
     await client.put("shortened", "v", { ttlMs: 600_000 });
     for (const name of names) {
-      const { grpcUrl } = cluster.node(name).info;
-      await cluster.node(name).stop();
-      await cluster.start(name, ["--listen-url", grpcUrl]);
+      await restartNode(cluster, name);
     }
     const [before, after] = [join(project, "level-3.backup"), join(project, "level-5.backup")];
     await cli(quorateScript(), "backup", "save", before, ...endpoints());

@@ -4,7 +4,7 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, quorateScript } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
-import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
 import { createProject, releases } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -68,9 +68,7 @@ describe.each(releases)("a cluster of release %s with the current release rolled
 /** Restarts these nodes one at a time with another release's script. */
 async function rollingRestart(cluster: Cluster, which: readonly string[], script: string | undefined): Promise<void> {
   for (const name of which) {
-    const { grpcUrl } = cluster.node(name).info;
-    await cluster.node(name).stop();
-    await cluster.start(name, ["--listen-url", grpcUrl], { script });
+    await restartNode(cluster, name, script);
   }
 }
 

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { expect, it } from "vitest";
-import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { eventually, withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
 import { createProject } from "./support/release.ts";
 
 const ttlMs = 600_000;
@@ -30,9 +30,7 @@ it("a node of release 0.2.0 rejects the write options that it lacks, and expires
   try {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, script })));
-      const { grpcUrl } = cluster.node("n3").info;
-      await cluster.node("n3").stop();
-      await cluster.start("n3", ["--listen-url", grpcUrl]);
+      await restartNode(cluster, "n3");
       clients.push(...["n1", "n3"].map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false })));
       const [old, current] = clients as [Client, Client];
       const { id: lease } = await old.leases.grant(ttlMs);

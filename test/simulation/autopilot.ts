@@ -56,11 +56,7 @@ export class AutopilotScenario {
         const before = replica.status().configuration;
         if (before?.kind === "stable" && before.epoch === request.expectedEpoch) this.#checkChange(before, request);
         if (request.expectedEpoch === undefined || request.allowDegraded === true) {
-          this.#reportViolation(
-            "autopilot names an epoch and allows no degraded change",
-            "G4",
-            JSON.stringify(request),
-          );
+          this.#context.report("autopilot names an epoch and allows no degraded change", "G4", JSON.stringify(request));
         }
         return await replica.reconfigure(request, onProgress, deadline);
       },
@@ -137,7 +133,7 @@ export class AutopilotScenario {
     const detail = `from ${members.map(({ node }) => node).join()} to ${target.map(({ node }) => node).join()}`;
     const mayShrink = this.#layout.event === "shrink" && voterCountOf(before) > this.#target;
     if (added.length > 1 || removed.length > 1 || (added.length === 0 && !mayShrink)) {
-      this.#reportViolation("autopilot swaps one voter at a time, and shrinks only to a lowered target", "G5", detail);
+      this.#context.report("autopilot swaps one voter at a time, and shrinks only to a lowered target", "G5", detail);
     }
     const [[voter], [standby]] = [removed, added];
     if (voter === undefined || standby === undefined || this.#leaving.has(voter.store)) return;
@@ -152,7 +148,7 @@ export class AutopilotScenario {
     const sizeOf = (name: string): number =>
       others.filter(({ node }) => zoneOf(this.#layout, node) === zoneOf(this.#layout, name)).length;
     if (sizeOf(standby.node) < sizeOf(voter.node)) return this.#context.count("autopilot spread");
-    this.#reportViolation(
+    this.#context.report(
       "a replaced voter was missed by a majority, is leaving, or improves the spread",
       "G6, G7",
       detail,
@@ -164,9 +160,5 @@ export class AutopilotScenario {
     const { nowMs } = this.#context.simulation.time;
     const { answeredAtMs = this.#startedAtMs, silentUntilMs = -Infinity } = this.#contacts.get(key) ?? {};
     return nowMs - answeredAtMs >= this.#replaceAfterMs ? nowMs : silentUntilMs;
-  }
-
-  #reportViolation(invariant: string, rule: string, detail: string): void {
-    this.#context.simulation.watch.reportViolation(invariant, rule, detail);
   }
 }

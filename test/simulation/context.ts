@@ -17,6 +17,8 @@ export interface Context {
   readonly isOver: () => boolean;
   /** Counts an event for the summary, which shows what the seeds have exercised. */
   readonly count: (event: string) => void;
+  /** Reports a violated invariant, with its rule in docs/internals/rules.md. */
+  readonly report: (invariant: string, rule: string, detail: string) => void;
 }
 
 /** The default timeout of a call. It allows the client to retry on another node. */
@@ -103,12 +105,12 @@ const expectedReasons: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the outcome of a failed call, and reports a violation if the error is not one that faults explain. */
-export function outcomeOf({ plan, simulation, count }: Context, error: unknown): "not-applied" | "unknown" {
+export function outcomeOf({ plan, report, count }: Context, error: unknown): "not-applied" | "unknown" {
   const isExpected = (reason: string): boolean =>
     expectedReasons.has(reason) || (reason === "MACHINE_OUTDATED" && plan.deployment !== undefined);
   if (!(error instanceof QuorateError) || !isExpected(error.reason)) {
     const detail = error instanceof QuorateError ? `${error.reason}: ${error.message}` : String((error as Error).stack);
-    simulation.watch.reportViolation("calls fail only for documented reasons", "R16", detail);
+    report("calls fail only for documented reasons", "R16", detail);
     return "unknown";
   }
   count(`error ${error.reason}`);

@@ -55,6 +55,11 @@ export class History {
     }
   }
 
+  /** Records a read of one key that is part of a listing or a watch. */
+  recordRead(client: string, key: string, call: number, value: string): void {
+    this.record(client, this.createRequest([{ kind: "get", subject: key }]), call, ["ok", value]);
+  }
+
   /** Allows a lease to expire at any time from `atMs` on. */
   allowExpiry(lease: string, atMs: number): void {
     const input = this.createRequest([{ kind: "expire", subject: lease }]);

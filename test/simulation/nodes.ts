@@ -17,6 +17,7 @@ import {
 import { payloadLimits } from "@quorate/services/values";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import type { ClientNetwork, Server } from "@quorate/testing/internal";
+import { sleep } from "@quorate/primitives";
 import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
@@ -66,7 +67,7 @@ export class Nodes {
     const stream = this.#simulation.stream.fork(`services ${process.name}`);
     const clock: Clock = { ...steady, wall: () => epochMs + time.nowMs };
     const { sandboxMs, requestTimeoutMs, layout, sizes } = this.#plan;
-    const delay = () => new Promise<void>((resolve) => clock.after(stream.between(0, sandboxMs), resolve));
+    const delay = () => sleep(clock, stream.between(0, sandboxMs));
     const machines = [account, article, order, ...this.#paymentMachinesOf(name)];
     const ignore = (): void => {};
     const error = (...args: readonly unknown[]): void => {

@@ -108,14 +108,9 @@ class SeedRun {
     const simulation = new Simulation(restored === undefined ? seed : (seed + 2 ** 31) % 2 ** 32, {
       plan: plan.cluster,
       guestOf: (name, clock) =>
-        this.#restoring !== undefined
-          ? { opened: () => {}, ...this.#nodes.limits() }
-          : this.#nodes.start(
-              name,
-              clock,
-              this.#network,
-              (replica) => this.#autopilot?.wrapReplica(replica) ?? replica,
-            ),
+        this.#restoring === undefined
+          ? this.#nodes.start(name, clock, this.#network, (replica) => this.#autopilot?.wrapReplica(replica) ?? replica)
+          : { opened: () => {}, ...this.#nodes.limits() },
       addressOf: urlOf,
       latencyOf: (from, to) => latencyOf(plan, from, to),
       settle: drainMicrotasks,
@@ -127,7 +122,8 @@ class SeedRun {
     const count = (event: string): void => void (this.#counts[event] = (this.#counts[event] ?? 0) + 1);
     this.#nodes = new Nodes(simulation, plan, count);
     this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url), inProcess);
-    this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
+    const report: Context["report"] = (...violation) => simulation.watch.reportViolation(...violation);
+    this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count, report };
     this.#autopilot = plan.layout?.event && new AutopilotScenario(this.#context, plan.layout);
     this.#restoring = restored;
     this.#shop = runsShop(seed)
@@ -156,11 +152,7 @@ class SeedRun {
   }
 
   fail(error: unknown): void {
-    this.#simulation.watch.reportViolation(
-      "no exception is uncaught",
-      "liveness",
-      String((error as Error).stack ?? error),
-    );
+    this.#context.report("no exception is uncaught", "liveness", String((error as Error).stack ?? error));
   }
 
   result(): RunResult {

@@ -1,6 +1,7 @@
 import type { Configuration } from "@quorate/replica";
 import { type Services, queryRetirement, viewOf } from "@quorate/services/internal";
 import type { Simulation } from "@quorate/simulator/services";
+import { sleep } from "@quorate/primitives";
 
 /** How often a process checks the stage of its store. */
 const pollMs = 100;
@@ -18,7 +19,7 @@ export async function runStandbyLifecycle(
   const { name, clock, role, relay } = services;
   const { address: url } = cluster.node(name);
   for (;;) {
-    await new Promise<void>((resolve) => void clock.after(pollMs, resolve));
+    await sleep(clock, pollMs);
     const replica = services.replica();
     const { stage, store, cluster: clusterId = "", configuration } = replica.status();
     const seeds = cluster.nodes.map(({ address }) => address).filter((address) => address !== url);

@@ -14,7 +14,7 @@ export function requireProgram({ skip }: Pick<TestContext, "skip">, name: string
   return folders.map((folder) => join(folder, name)).find(isExecutable) ?? skip(`${name} is not installed`);
 }
 
-function isExecutable(path: string): boolean {
+export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
     return true;

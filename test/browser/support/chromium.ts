@@ -1,9 +1,10 @@
 import { execFile } from "node:child_process";
-import { accessSync, constants, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { findChromium, type Host } from "./find-chromium.ts";
+import { isExecutable } from "../../support/programs.ts";
 
 /** The timeout for finding, installing if necessary, and starting a browser. */
 export const BROWSER_MS = 460_000;
@@ -52,14 +53,7 @@ export async function launchChromium(): Promise<Browser> {
 const thisMachine: Host = {
   env: process.env,
   isRoot: process.getuid?.() === 0,
-  isExecutable(path) {
-    try {
-      accessSync(path, constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  },
+  isExecutable,
   run: (program, args, timeout) =>
     new Promise((resolve, reject) => {
       const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };

@@ -1,4 +1,5 @@
 import { delimiter, join } from "node:path";
+import { messageOf } from "@quorate/primitives";
 
 /** The host facilities that the search for a browser needs. */
 export interface Host {
@@ -39,7 +40,7 @@ async function install(host: Host): Promise<string> {
     await host.run(aptGet, ["update"], UPDATE_MS);
     await host.run(aptGet, ["install", "-y", "--no-install-recommends", "chromium"], INSTALL_MS);
   } catch (error) {
-    throw new Error(installAdvice(`apt-get failed: ${firstLine(error)}`), { cause: error });
+    throw new Error(installAdvice(`apt-get failed: ${messageOf(error).split("\n")[0]}`), { cause: error });
   }
   const path = findInstalled(host);
   if (path === undefined) throw new Error(installAdvice("apt-get installed none"));
@@ -53,8 +54,4 @@ function pathCandidates(host: Host, name: string): readonly string[] {
 
 function installAdvice(why: string): string {
   return `The browser tests need Chromium; ${why}. Install it (apt-get install chromium, as root) or set QUORATE_CHROMIUM to its path.`;
-}
-
-function firstLine(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).split("\n", 1).join("");
 }

@@ -24,12 +24,11 @@ export async function readHighlight(page: Page, general: string): Promise<Highli
   // Right after a step, both the card and the highlight may still show the previous line.
   await waitForRepaint(page);
   const wanted = parseSourcePosition(await panelText(page, general));
-  const found = await eventually(`the highlight of ${general}`, WITHIN_MS, async () => {
+  return await eventually(`the highlight of ${general}`, WITHIN_MS, async () => {
     const all = await findHighlights(page, general.slice(0, 1));
     if (wanted === undefined) return all[0];
     return all.find(({ text, number }) => text === wanted.text && number === wanted.number);
   });
-  return found;
 }
 
 /** Parses the source position in a card's text. Returns undefined if it names none, as for a waiting proposer. */

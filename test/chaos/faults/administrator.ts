@@ -1,5 +1,6 @@
-import { type ChangeOptions, type Client, connect, QuorateError } from "@quorate/client";
-import { eventually } from "../../cluster/support/cluster-fixture.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ChangeOptions, type Client, QuorateError } from "@quorate/client";
+import { eventually, withClient } from "../../cluster/support/cluster-fixture.ts";
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
@@ -60,7 +61,7 @@ export class Administrator {
       );
       // With a witness, a node that stalls for the failover timeout aborts the change. It then waits to be added again.
       await eventually("the initial membership change", BOOTSTRAP_TIMEOUT_MS, () =>
-        this.#withClient([first], (client) => client.reconfigure(members)),
+        withClient({ endpoints: [first.url] }, (client) => client.reconfigure(members)),
       );
     }
     await this.waitForStableView();
@@ -91,10 +92,7 @@ export class Administrator {
     const until = performance.now() + withinMs;
     while (performance.now() < until && stop?.aborted !== true) {
       const views = await this.#options.fleet.views();
-      const latest = [...views.values()].reduce<View | undefined>(
-        (most, view) => (most === undefined || view.epoch > most.epoch ? view : most),
-        undefined,
-      );
+      const latest = [...views.values()].toSorted((a, b) => b.epoch - a.epoch).at(0);
       if (latest !== undefined && !latest.joint && latest.epoch >= this.#epoch && latest.members.length > 0) {
         const agreeing = latest.members.filter(({ name, storeId }) => {
           const view = views.get(name);
@@ -112,7 +110,7 @@ export class Administrator {
           return latest;
         }
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
     return undefined;
   }
@@ -140,7 +138,7 @@ export class Administrator {
         const slots = this.#options.fleet.slots.map((slot) => `\n  ${formatSlot(slot, views.get(slot.name))}`);
         throw new Error(`the members did not agree within ${withinMs} ms; ${latest}${slots.join("")}`);
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
   }
 
@@ -197,12 +195,8 @@ export class Administrator {
       return { kind: "add", newcomers: [fresh], wiped: [], request };
     }
     if (members.length > MEMBERS_MIN && choice < 0.5) {
-      return {
-        kind: "remove",
-        newcomers: [],
-        wiped: [],
-        request: (client) => client.removeMember(member.name, options),
-      };
+      const request = (client: Client) => client.removeMember(member.name, options);
+      return { kind: "remove", newcomers: [], wiped: [], request };
     }
     if (fresh !== undefined && choice < 0.7) {
       const request = (client: Client) => client.replaceMember(member.name, fresh.name, fresh.url, options);
@@ -234,7 +228,7 @@ export class Administrator {
     tally.record(`change: ${kind} from ${this.#members.join()}${aborts ? ", to be aborted" : ""}`);
     const targets = fleet.slots.filter(({ name, lost }) => this.#members.includes(name) && !lost);
     const aborted = aborts ? this.#abort(random.between(0, 400), random.fork()) : undefined;
-    const end = await this.#withClient(random.shuffled(targets), (client) => describeOutcome(() => request(client)));
+    const end = await describeOutcome(random.shuffled(targets), request);
     await aborted;
     tally.record(`change: ${end.summary}`);
     if (end.isUnknown) this.#markInDoubt(requestEpoch, newcomers);
@@ -278,7 +272,7 @@ export class Administrator {
         const roleOf = (node: string) => members.find((member) => member.name === node)?.role;
         if (!joint && roleOf(name) === "voter" && roleOf(slot.name) === "suspended") return;
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
     throw new Error(`${slot.name} was not suspended within ${SUSPENDED_MS} ms, so it keeps its disk`);
   }
@@ -286,19 +280,8 @@ export class Administrator {
   async #abort(afterMs: number, random: Random): Promise<void> {
     await sleepUnlessStopped(afterMs, this.#options.stop);
     const slots = random.shuffled(this.#members.map((name) => this.#options.fleet.slot(name)));
-    const { summary } = await this.#withClient(slots, (client) =>
-      describeOutcome(() => client.abortReconfiguration({ timeoutMs: CHANGE_MS })),
-    );
+    const { summary } = await describeOutcome(slots, (client) => client.abortReconfiguration({ timeoutMs: CHANGE_MS }));
     this.#options.tally.record(`abort: ${summary}`);
-  }
-
-  async #withClient<Result>(slots: readonly Slot[], act: (client: Client) => Promise<Result>): Promise<Result> {
-    const client = connect({ endpoints: slots.map(({ url }) => url) });
-    try {
-      return await act(client);
-    } finally {
-      client.close();
-    }
   }
 
   #toMemberList(slots: readonly Slot[]): { readonly name: string; readonly peerUrl: string }[] {
@@ -318,12 +301,13 @@ function storeIdsOf({ members }: View): string {
     .join();
 }
 
-/** Resolves with `done`, or with the failure reason and whether the change may still take effect. */
+/** Sends a request to these nodes. Resolves with `done`, or with the failure reason and whether the change may still take effect. */
 async function describeOutcome(
-  act: () => Promise<unknown>,
+  slots: readonly Slot[],
+  request: (client: Client) => Promise<unknown>,
 ): Promise<{ readonly summary: string; readonly isUnknown: boolean }> {
   try {
-    await act();
+    await withClient({ endpoints: slots.map(({ url }) => url) }, request);
     return { summary: "done", isUnknown: false };
   } catch (error) {
     if (error instanceof QuorateError) return { summary: error.reason, isUnknown: error.outcome === "unknown" };

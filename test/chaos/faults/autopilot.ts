@@ -1,8 +1,9 @@
-import { type Client, QuorateError, connect } from "@quorate/client";
+import { type Client, QuorateError } from "@quorate/client";
 import type { Slot } from "../fleet/slot.ts";
 import type { View } from "../fleet/view.ts";
 import { Administrator, type AdministratorOptions } from "./administrator.ts";
 import { sleepUnlessStopped } from "./processes.ts";
+import { withClient } from "../../cluster/support/cluster-fixture.ts";
 
 const voters = 3;
 const standbys = 2;
@@ -87,13 +88,11 @@ export class AutopilotOperator {
 
   async #waitUntilReplaced(store: string, withinMs: number): Promise<void> {
     const { stop, tally } = this.#options;
-    for (
-      const until = performance.now() + withinMs;
-      performance.now() < until && !stop.aborted;
-      await sleepUnlessStopped(pollMs, stop)
-    ) {
-      if ((await this.#waitForStableView())?.members.every(({ storeId }) => storeId !== store))
-        return tally.count("changes completed");
+    const until = performance.now() + withinMs;
+    while (performance.now() < until && !stop.aborted) {
+      const view = await this.#waitForStableView();
+      if (view?.members.every(({ storeId }) => storeId !== store)) return tally.count("changes completed");
+      await sleepUnlessStopped(pollMs, stop);
     }
   }
 
@@ -103,12 +102,7 @@ export class AutopilotOperator {
     throw new Error(`autopilot must keep ${voters} voters, but epoch ${view.epoch} has ${view.members.length}`);
   }
 
-  async #withClient<Result>(act: (client: Client) => Promise<Result>): Promise<Result> {
-    const client = connect({ endpoints: this.#slots.map(({ url }) => url) });
-    try {
-      return await act(client);
-    } finally {
-      client.close();
-    }
+  #withClient<Result>(use: (client: Client) => Promise<Result>): Promise<Result> {
+    return withClient({ endpoints: this.#slots.map(({ url }) => url) }, use);
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Fleet } from "../fleet/fleet.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { Random } from "../random.ts";
@@ -91,14 +92,5 @@ const FULL_MS = 2_500;
 
 /** Sleeps for `ms`, or until fault injection stops. */
 export async function sleepUnlessStopped(ms: number, stop: AbortSignal): Promise<void> {
-  if (stop.aborted) return;
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      stop.removeEventListener("abort", done);
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    stop.addEventListener("abort", done);
-  });
+  await sleep(ms, undefined, { signal: stop }).catch(() => undefined);
 }

@@ -32,7 +32,7 @@ export class Fleet {
   readonly network: Network;
   readonly slots: readonly Slot[];
   /** Processes that exited unexpectedly. */
-  readonly strangeEnds: UnexpectedExit[];
+  readonly unexpectedExits: UnexpectedExit[];
   readonly #note: (what: string) => void;
   readonly #atExit: () => void;
   readonly #priority: number;
@@ -40,14 +40,14 @@ export class Fleet {
   #isRestarting = false;
 
   private constructor(
-    parts: Pick<Fleet, "directory" | "network" | "slots" | "strangeEnds">,
+    parts: Pick<Fleet, "directory" | "network" | "slots" | "unexpectedExits">,
     note: (what: string) => void,
     priority: number,
   ) {
     this.directory = parts.directory;
     this.network = parts.network;
     this.slots = parts.slots;
-    this.strangeEnds = parts.strangeEnds;
+    this.unexpectedExits = parts.unexpectedExits;
     this.#note = note;
     this.#priority = priority;
     this.#atExit = () => this.#cleanUpSync();
@@ -61,9 +61,9 @@ export class Fleet {
     const parties = (): ReadonlyMap<number, string> =>
       new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
     const network = new Network(random.fork(), parties, clients);
-    const strangeEnds: UnexpectedExit[] = [];
+    const unexpectedExits: UnexpectedExit[] = [];
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
-    const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, strangeEnds, note);
+    const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, unexpectedExits, note);
     const priority = getPriority();
     const by = raisePriority(priority);
     for (let index = 0; index < count; index++) {
@@ -73,7 +73,7 @@ export class Fleet {
       const url = await network.openProxy(name, port);
       slots.push(new Slot({ name, port, url, disk, flags, by, onEnd }));
     }
-    return new Fleet({ directory, network, slots, strangeEnds }, note, priority);
+    return new Fleet({ directory, network, slots, unexpectedExits }, note, priority);
   }
 
   slot(name: string): Slot {
@@ -183,7 +183,7 @@ async function createDisk(path: string, small: boolean): Promise<Disk> {
 }
 
 /** Classifies a process exit: killed by the test, disk full, removed from the cluster, or unexpected. */
-function classifyExit(slot: Slot, exit: Exit, strangeEnds: UnexpectedExit[], note: (what: string) => void): void {
+function classifyExit(slot: Slot, exit: Exit, unexpectedExits: UnexpectedExit[], note: (what: string) => void): void {
   if (slot.wasKilled || !slot.enlisted) return;
   const end = exit.signal ?? `exit code ${exit.code}`;
   note(`${slot.name} ended with ${end}`);
@@ -194,5 +194,5 @@ function classifyExit(slot: Slot, exit: Exit, strangeEnds: UnexpectedExit[], not
   }
   if (exit.code === 1 && slot.diskIsFull) return;
   slot.enlisted = false;
-  strangeEnds.push({ node: slot.name, end, logs: slot.logs().slice(-LOGS_KEPT) });
+  unexpectedExits.push({ node: slot.name, end, logs: slot.logs().slice(-LOGS_KEPT) });
 }

@@ -1,5 +1,4 @@
-import type { Exit, NodeProcess } from "@quorate/demo";
-import { spawnNode } from "@quorate/demo";
+import { type Exit, type NodeProcess, spawnNode } from "@quorate/demo";
 import type { Disk } from "./disk.ts";
 
 /** The last known state of a node's process. */
@@ -30,9 +29,7 @@ export class Slot {
   readonly port: number;
   readonly url: string;
   readonly disk: Disk;
-  readonly #flags: readonly string[];
-  readonly #by: readonly string[];
-  readonly #onEnd: (slot: Slot, exit: Exit) => void;
+  readonly #options: SlotOptions;
   #process: NodeProcess | undefined;
   #paused = false;
   #killed = false;
@@ -49,14 +46,12 @@ export class Slot {
   /** Whether the node is a wiped member that has not been replaced yet. */
   lost = false;
 
-  constructor({ name, port, url, disk, flags, by, onEnd }: SlotOptions) {
-    this.name = name;
-    this.port = port;
-    this.url = url;
-    this.disk = disk;
-    this.#flags = flags;
-    this.#by = by;
-    this.#onEnd = onEnd;
+  constructor(options: SlotOptions) {
+    this.name = options.name;
+    this.port = options.port;
+    this.url = options.url;
+    this.disk = options.disk;
+    this.#options = options;
   }
 
   get condition(): ProcessState {
@@ -91,8 +86,9 @@ export class Slot {
   /** Starts a process. `bootstrapFlags` apply only if the data directory is empty. */
   start(bootstrapFlags: readonly string[]): NodeProcess {
     if (this.condition !== "off") throw new Error(`${this.name} runs already`);
-    const flags = ["--listen-url", this.directUrl, "--advertise-url", this.url, ...this.#flags, ...bootstrapFlags];
-    const started = spawnNode({ name: this.name, directory: this.disk.directory, flags, by: this.#by });
+    const urls = ["--listen-url", this.directUrl, "--advertise-url", this.url];
+    const flags = [...urls, ...this.#options.flags, ...bootstrapFlags];
+    const started = spawnNode({ name: this.name, directory: this.disk.directory, flags, by: this.#options.by });
     this.#process = started;
     this.#paused = false;
     this.#killed = false;
@@ -102,7 +98,7 @@ export class Slot {
     };
     started.ready.then(markReady, () => undefined);
     void started.exited.then((exit) => {
-      if (this.#process === started) this.#onEnd(this, exit);
+      if (this.#process === started) this.#options.onEnd(this, exit);
     });
     return started;
   }

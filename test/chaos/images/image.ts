@@ -1,8 +1,9 @@
 import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
-import { type Cluster, createCluster, freePort, type ReadyNode } from "@quorate/demo";
-import { inParallel } from "../../cluster/support/cluster-fixture.ts";
+import { type Cluster, startCluster } from "@quorate/demo";
+import { mapConcurrently } from "@quorate/primitives";
+import { sameUrl } from "../../cluster/support/cluster-fixture.ts";
 import type { Random } from "../random.ts";
 
 /** The data directories of a crashed three-node cluster, and the writes acknowledged before the crash. */
@@ -25,32 +26,29 @@ const WRITERS = 32;
  * stopped.
  */
 export async function createCrashImages(random: Random): Promise<Images> {
-  const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
-  const ports = new Map<string, number>();
-  for (const name of NODES) ports.set(name, await freePort());
-  const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
+  const cluster = await startCluster({ names: NODES, flags: ["--request-timeout", "2s"] });
   const acknowledged = new Map<string, string>();
   for (let session = 1; session <= SESSIONS; session++) {
-    const nodes = session === 1 ? await bootstrapCluster(cluster, listen) : await startAll(cluster, listen);
+    if (session > 1) await Promise.all(NODES.map((name) => cluster.start(name, sameUrl(cluster, name))));
     const client = connect({ endpoints: cluster.endpoints() });
     const turns = Array.from({ length: 2 * KEYS }, (_, turn) => ({ key: `key/${turn % KEYS}`, turn }));
     // Writes to a key are sequential, so its last value is the one acknowledged last.
     for (const half of [turns.slice(0, KEYS), turns.slice(KEYS)]) {
-      await inParallel(half, WRITERS, async ({ key, turn }) => {
+      await mapConcurrently(half, WRITERS, async ({ key, turn }) => {
         const value = `${session}.${turn} ${"y".repeat(random.below(600))}`;
         await client.put(key, value);
         acknowledged.set(key, value);
       });
     }
     client.close();
-    await Promise.all(nodes.map((node) => node.kill()));
+    await Promise.all(cluster.running().map((node) => node.kill()));
   }
   const directories = new Map(NODES.map((name) => [name, cluster.node(name).directory]));
   return {
     cluster,
     directories,
     acknowledged,
-    start: (name, directory) => cluster.spawn(name, listen(name), { directory }),
+    start: (name, directory) => cluster.spawn(name, sameUrl(cluster, name), { directory }),
   };
 }
 
@@ -72,19 +70,4 @@ export async function newestLog(directory: string): Promise<string> {
   const newest = logs.at(-1);
   if (newest === undefined) throw new Error(`there is no log in ${directory}`);
   return newest;
-}
-
-type Listen = (name: string) => readonly string[];
-
-async function bootstrapCluster(cluster: Cluster, listen: Listen): Promise<readonly ReadyNode[]> {
-  const nodes: ReadyNode[] = [];
-  for (const name of NODES) {
-    const bootstrapFlags = nodes.length === 0 ? ["--form"] : ["--join", cluster.endpoints().join(",")];
-    nodes.push(await cluster.start(name, [...listen(name), ...bootstrapFlags]));
-  }
-  return nodes;
-}
-
-async function startAll(cluster: Cluster, listen: Listen): Promise<readonly ReadyNode[]> {
-  return await Promise.all(NODES.map((name) => cluster.start(name, listen(name))));
 }

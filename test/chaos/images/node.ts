@@ -1,8 +1,10 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { services } from "@quorate/protos";
 import { type NodeProcess, type ReadyInfo, withTimeout } from "@quorate/demo";
-import { eventually, inParallel } from "../../cluster/support/cluster-fixture.ts";
+import { mapConcurrently } from "@quorate/primitives";
+import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { rawNode } from "../../cluster/support/raw.ts";
 import type { Random } from "../random.ts";
 import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
@@ -73,7 +75,7 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
   const client = rawNode(info.grpcUrl);
   try {
     const until = performance.now() + ANSWER_MS;
-    await inParallel(images.acknowledged, READERS, async ([key, value]) => {
+    await mapConcurrently(images.acknowledged, READERS, async ([key, value]) => {
       for (;;) {
         const response = await client.call(services.KV.Get, { key });
         if (response.kind === "answered") {
@@ -83,7 +85,7 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
         }
         if (!node.running()) return;
         if (performance.now() > until) return void wrong.push(`${key} was not answered: ${JSON.stringify(response)}`);
-        await new Promise((resolve) => setTimeout(resolve, 20));
+        await sleep(20);
       }
     });
   } finally {

@@ -16,10 +16,7 @@ export class Results {
   formatTable(): string {
     return [...this.#counts]
       .toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)))
-      .map(
-        ([what, counts]) =>
-          `${what.padEnd(28)} ${[...counts].map(([result, count]) => `${result} ${count}`).join(", ")}`,
-      )
+      .map(([what, counts]) => `${what.padEnd(28)} ${[...counts].map((entry) => entry.join(" ")).join(", ")}`)
       .join("\n");
   }
 }

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Register } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import type { Random } from "../random.ts";
-import { applyDamage, type Damage, damageKinds, randomDamage } from "./damage.ts";
+import { applyDamage, damageKinds, randomDamage } from "./damage.ts";
 import { copyDataDirectory, type Images, fileKind, newestLog } from "./image.ts";
 import type { Results } from "./results.ts";
 
@@ -43,7 +43,7 @@ export async function damageStores(
         const found = await readStoreContent(copy);
         const verdict = checkContent(found, intact.content, isTail);
         results.record(`${fileKind(file)}, ${kind}`, verdict.outcome);
-        if (!verdict.isRight) problems.push(`${file}, ${formatDamage(damage)}: ${verdict.outcome}`);
+        if (!verdict.isRight) problems.push(`${file}, ${JSON.stringify(damage)}: ${verdict.outcome}`);
         await rm(copy, { recursive: true });
       }
     }
@@ -100,8 +100,4 @@ function isOlder(register: Register, later: Register | undefined): boolean {
   if (isDeepStrictEqual(register, later)) return true;
   const [before, after] = [register.accepted, later.accepted];
   return before.epoch < after.epoch || (before.epoch === after.epoch && before.counter <= after.counter);
-}
-
-function formatDamage(damage: Damage): string {
-  return JSON.stringify(damage);
 }

@@ -1,13 +1,10 @@
-import { type Client, type ConnectOptions, QuorateError, connect } from "@quorate/client";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, type Transaction } from "@quorate/client";
 import type { Random } from "../random.ts";
+import { withClient } from "../../cluster/support/cluster-fixture.ts";
+import { type ClientOptions, anyNode, countOutcome } from "./clients.ts";
 
-export interface BankOptions {
-  readonly random: Random;
-  readonly workers: number;
-  /** The URLs of the nodes that are currently serving. */
-  readonly endpoints: () => readonly string[];
-  readonly credentials?: Pick<ConnectOptions, "tls" | "token" | "discovery">;
-}
+type BankOptions = ClientOptions & { readonly workers: number };
 
 /** The prefix of the accounts' keys. */
 export const bankPrefix = "bank/";
@@ -54,41 +51,30 @@ export class Bank {
 
   /** Reads all accounts through one node, retrying until it responds. */
   async audit(endpoint: string): Promise<void> {
-    const client = connect({ ...this.#options.credentials, endpoints: [endpoint], timeoutMs: 30_000 });
-    try {
-      await this.#checkTotal(client, endpoint);
-    } finally {
-      client.close();
-    }
+    const options = { ...this.#options.credentials, endpoints: [endpoint], timeoutMs: 30_000 };
+    await withClient(options, (client) => this.#checkTotal(client, endpoint));
   }
 
   /** Creates all accounts atomically, so that no reader sees only some. Repeating this does not change the total. */
   async #openAccounts(): Promise<void> {
-    const client = connect({ ...this.#options.credentials, endpoints: this.#options.endpoints(), timeoutMs: 30_000 });
-    try {
-      const openAccounts = () =>
-        client.transaction(async (tx) => {
-          for (const account of accounts) await tx.put(account, String(initialBalance));
-        });
-      while (!(await this.#runAndCount("open", openAccounts)));
-    } finally {
-      client.close();
-    }
+    const { credentials, endpoints } = this.#options;
+    const putAll = async (tx: Transaction): Promise<void> => {
+      for (const account of accounts) await tx.put(account, String(initialBalance));
+    };
+    await withClient({ ...credentials, endpoints: endpoints(), timeoutMs: 30_000 }, async (client) => {
+      while (!(await countOutcome(this.outcomes, "open", client.transaction(putAll))));
+    });
   }
 
   async #work(random: Random): Promise<void> {
     while (!this.#isStopped) {
-      const client = connect({ ...this.#options.credentials, endpoints: random.shuffled(this.#options.endpoints()) });
-      const until = performance.now() + clientMs;
-      try {
-        while (!this.#isStopped && performance.now() < until) {
-          if (random.chance(0.3)) await this.#runAndCount("sum", () => this.#checkTotal(client, "a client"));
-          else await this.#runAndCount("transfer", () => transfer(client, random));
-          await new Promise((resolve) => setTimeout(resolve, random.below(2 * pauseMs)));
+      await withClient(anyNode(this.#options, random), async (client) => {
+        for (const until = performance.now() + clientMs; !this.#isStopped && performance.now() < until; ) {
+          if (random.chance(0.3)) await countOutcome(this.outcomes, "sum", this.#checkTotal(client, "a client"));
+          else await countOutcome(this.outcomes, "transfer", transfer(client, random));
+          await sleep(random.below(2 * pauseMs));
         }
-      } finally {
-        client.close();
-      }
+      });
     }
   }
 
@@ -97,23 +83,7 @@ export class Bank {
     const problem = checkBankTotal(amounts, by);
     if (problem !== undefined) this.problems.push(problem);
   }
-
-  /** Runs an operation and counts its outcome. Resolves with whether it was applied. */
-  async #runAndCount(operation: string, act: () => Promise<void>): Promise<boolean> {
-    const end = await act().then(
-      () => "applied",
-      (error: unknown) => {
-        if (error instanceof QuorateError) return `${error.outcome} ${error.reason}`;
-        throw error;
-      },
-    );
-    const outcomeKey = `${operation} ${end}`;
-    this.outcomes.set(outcomeKey, (this.outcomes.get(outcomeKey) ?? 0) + 1);
-    return end === "applied";
-  }
 }
-
-type Transaction = Parameters<Parameters<Client["transaction"]>[0]>[0];
 
 async function readBalance(tx: Transaction, account: string): Promise<number> {
   const entry = await tx.get(account);

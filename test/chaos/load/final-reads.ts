@@ -1,7 +1,8 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { services } from "@quorate/protos";
-import { inParallel } from "../../cluster/support/cluster-fixture.ts";
+import { mapConcurrently } from "@quorate/primitives";
 import { type RawMethod, type RawNode, rawNode } from "../../cluster/support/raw.ts";
-import type { CounterState } from "../counter-state.ts";
+import type { CounterState } from "../../../apps/demo/src/machines/counter.ts";
 import type { Slot } from "../fleet/slot.ts";
 import type { Load } from "./load.ts";
 import { nameOf } from "./operations.ts";
@@ -14,29 +15,23 @@ const READ_MS = 30_000;
  * histories. Resolves with the discrepancies in the counters' records of applied increments.
  */
 export async function readFinalState(load: Load, members: readonly Slot[]): Promise<readonly string[]> {
+  if (members.length === 0) throw new Error("there is no member to read through");
   const problems: string[] = [];
   const nodes = members.map(({ name, directUrl }) => ({ name, node: rawNode(directUrl) }));
-  const asked = <Item extends string>(keys: readonly Item[]) =>
+  const readsOf = (keys: readonly string[]) =>
     keys.flatMap((key, index) =>
-      key.startsWith("many/") ? [{ key, at: nodes[index % nodes.length] }] : nodes.map((at) => ({ key, at })),
+      key.startsWith("many/") ? [{ key, at: nodes.at(index % nodes.length)! }] : nodes.map((at) => ({ key, at })),
     );
   try {
-    await inParallel(asked(load.keys.keys()), READERS, async ({ key, at }) => {
-      if (at === undefined) throw new Error("there is no member to read through");
+    await mapConcurrently(readsOf(load.keys.keys()), READERS, async ({ key, at }) => {
       const returned = load.keys.recordCall(`reader via ${at.name}`, key, { kind: "get" });
       const { value } = await callWithRetry(`reading ${key} through ${at.name}`, at.node, services.KV.Get, { key });
       returned({ outcome: "applied", output: { kind: "found", value: value === undefined ? null : nameOf(value) } });
     });
-    await inParallel(asked(load.counters.keys()), READERS, async ({ key, at }) => {
-      if (at === undefined) throw new Error("there is no member to read through");
+    await mapConcurrently(readsOf(load.counters.keys()), READERS, async ({ key, at }) => {
       const returned = load.counters.recordCall(`reader via ${at.name}`, key, { kind: "look" });
-      const asked = { machine: "counter", id: key };
-      const { stateJson } = await callWithRetry(
-        `reading ${key} through ${at.name}`,
-        at.node,
-        services.Machine.Get,
-        asked,
-      );
+      const what = `reading ${key} through ${at.name}`;
+      const { stateJson } = await callWithRetry(what, at.node, services.Machine.Get, { machine: "counter", id: key });
       const state = JSON.parse(stateJson) as CounterState;
       returned({ outcome: "applied", output: state.value });
       if (state.doubled > 0) problems.push(`${key} was incremented twice by ${state.doubledFirst.join()}`);
@@ -69,6 +64,6 @@ async function callWithRetry<Request, Response>(
     if (response.kind === "answered") return response.response;
     if (performance.now() > until)
       throw new Error(`${what}: ${JSON.stringify(response)}; ${await describePeers(node)}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await sleep(20);
   }
 }

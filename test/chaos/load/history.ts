@@ -94,9 +94,7 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
   /** Checks the full history of a key; undefined if it is linearizable. The key must have no pending operations. */
   check(key: string): Finding | undefined {
     if (this.pending(key) > 0) throw new Error(`${this.pending(key)} operations on ${key} are pending`);
-    const verdict = checkHistory(this.#model, this.#objectHistories.get(key)?.operations ?? [], {
-      statesMax: STATES_MAX,
-    });
+    const verdict = checkHistory(this.#model, this.history(key), { statesMax: STATES_MAX });
     return verdict.kind === "linearizable" ? undefined : { key, verdict: verdict as Finding["verdict"] };
   }
 

@@ -1,24 +1,14 @@
-import { type Client, type ConnectOptions, connect } from "@quorate/client";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client } from "@quorate/client";
 import type { Random } from "../random.ts";
-import {
-  counterHistories,
-  type CounterHistories,
-  type OperationResult,
-  type Finding,
-  keyHistories,
-  type KeyHistories,
-} from "./history.ts";
+import { type Finding, type OperationResult, counterHistories, keyHistories } from "./history.ts";
 import { ObjectPool } from "./keys.ts";
 import { CounterClient, KeyClient, Revisions, paddedValue } from "./operations.ts";
+import { withClient } from "../../cluster/support/cluster-fixture.ts";
+import { type ClientOptions, anyNode } from "./clients.ts";
 
 /** The options of a {@link Load}. */
-export interface LoadOptions {
-  readonly random: Random;
-  readonly workers: number;
-  /** The URLs of the nodes that are currently serving. A client connects to one of them first. */
-  readonly endpoints: () => readonly string[];
-  readonly credentials?: Pick<ConnectOptions, "tls" | "token" | "discovery">;
-}
+type LoadOptions = ClientOptions & { readonly workers: number };
 
 /** The number of objects that clients contend for. */
 const CONTENDED_KEYS = 6;
@@ -41,16 +31,16 @@ export interface Stall {
 
 /** Clients that get, put, compare-and-set, delete, recreate and increment until stopped. */
 export class Load {
-  readonly keys: KeyHistories = keyHistories();
-  readonly counters: CounterHistories = counterHistories();
+  readonly keys = keyHistories();
+  readonly counters = counterHistories();
   readonly revisions: Revisions = new Revisions();
   readonly counterClients: CounterClient[] = [];
   readonly #hot: ObjectPool = new ObjectPool("hot", CONTENDED_KEYS, this.keys);
   readonly #many: ObjectPool = new ObjectPool("many", MANY_KEYS, this.keys);
   readonly #counted: ObjectPool = new ObjectPool("count", CONTENDED_COUNTERS, this.counters);
   /** Histories that passed the check, oldest first. */
-  readonly #checked: { readonly histories: KeyHistories | CounterHistories; readonly key: string }[] = [];
-  #complete: { readonly histories: KeyHistories | CounterHistories; readonly key: string }[] = [];
+  readonly #checked: { readonly histories: Load["keys" | "counters"]; readonly key: string }[] = [];
+  #complete: { readonly histories: Load["keys" | "counters"]; readonly key: string }[] = [];
   readonly #options: LoadOptions;
   readonly #working: Promise<void>[] = [];
   readonly #stalls: Stall[] = [];
@@ -77,7 +67,7 @@ export class Load {
    * checked again at the end.
    */
   checkRetired(): readonly Finding[] {
-    const retired = (objects: ObjectPool, histories: KeyHistories | CounterHistories) =>
+    const retired = (objects: ObjectPool, histories: Load["keys" | "counters"]) =>
       objects.takeRetired().map((key) => ({ histories, key }));
     this.#complete.push(
       ...retired(this.#hot, this.keys),
@@ -124,30 +114,18 @@ export class Load {
     const counters = new CounterClient(name, this.counters);
     this.counterClients.push(counters);
     let written = 0;
+    const next = (): string => `${name}.${++written}`;
     while (!this.#stopped) {
-      const client = this.#connect(random);
-      const until = performance.now() + random.between(CLIENT_LEAST_MS, CLIENT_MOST_MS);
-      try {
+      await withClient(anyNode(this.#options, random), async (client) => {
+        const until = performance.now() + random.between(CLIENT_LEAST_MS, CLIENT_MOST_MS);
         while (!this.#stopped && performance.now() < until) {
-          const end = await this.#runRandomOperation({
-            keys,
-            counters,
-            client,
-            random,
-            next: () => `${name}.${++written}`,
-          });
+          const end = await this.#runRandomOperation({ keys, counters, client, random, next });
           if (end.outcome === "applied") this.#endStall();
           const pauseMs = end.outcome === "applied" ? THINKING_MS : AFTER_FAILURE_MS;
-          await new Promise((resolve) => setTimeout(resolve, random.below(2 * pauseMs)));
+          await sleep(random.below(2 * pauseMs));
         }
-      } finally {
-        client.close();
-      }
+      });
     }
-  }
-
-  #connect(random: Random): Client {
-    return connect({ ...this.#options.credentials, endpoints: random.shuffled(this.#options.endpoints()) });
   }
 
   async #runRandomOperation({ keys, counters, client, random, next }: Turn): Promise<OperationResult<unknown>> {

@@ -1,5 +1,6 @@
 import { type Client, QuorateError } from "@quorate/client";
-import type { CounterState } from "../counter-state.ts";
+import { BoundedMap } from "@quorate/primitives";
+import type { CounterState } from "../../../apps/demo/src/machines/counter.ts";
 import type { Random } from "../random.ts";
 import type { CounterHistories, OperationResult, KeyHistories } from "./history.ts";
 import type { KeyInput, KeyOutput } from "./models.ts";
@@ -54,7 +55,7 @@ export class KeyClient {
   readonly #name: string;
   readonly #histories: KeyHistories;
   readonly #revisions: Revisions;
-  readonly #lastObserved = new Map<string, Seen>();
+  readonly #lastObserved = new BoundedMap<string, Seen>(SEEN_MAX);
 
   constructor(name: string, histories: KeyHistories, revisions: Revisions) {
     this.#name = name;
@@ -105,7 +106,6 @@ export class KeyClient {
 
   #recordObserved(key: string, value: string | null, revision: string | undefined): KeyOutput {
     if (value !== null && revision !== undefined) this.#revisions.record(key, value, revision);
-    if (this.#lastObserved.size >= SEEN_MAX) this.#lastObserved.clear();
     this.#lastObserved.set(key, { value, revision });
     return { kind: "found", value };
   }

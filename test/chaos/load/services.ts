@@ -1,20 +1,15 @@
 import { fileURLToPath } from "node:url";
-import { type Client, type ConnectOptions, QuorateError, connect } from "@quorate/client";
-import { eventually, inParallel } from "../../cluster/support/cluster-fixture.ts";
+import { type Client } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
+import { eventually, withClient } from "../../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "../faults/processes.ts";
 import type { Random } from "../random.ts";
 import { bankPrefix, checkBankTotal } from "./bank.ts";
-import { collect } from "./collect.ts";
+import { type ClientOptions, anyNode, countOutcome } from "./clients.ts";
+import { collect } from "../../support/collect.ts";
 
 /** The `--machines` file that the alarms need. */
 export const reminderFile: string = fileURLToPath(new URL("../../cluster/leases/reminder.ts", import.meta.url));
-
-export interface ServiceLoadOptions {
-  readonly random: Random;
-  /** The URLs of the nodes that are currently serving. */
-  readonly endpoints: () => readonly string[];
-  readonly credentials?: Pick<ConnectOptions, "tls" | "token" | "discovery">;
-}
 
 const ttlMs = 1_000;
 const timeoutMs = 3_000;
@@ -29,7 +24,7 @@ export class ServiceLoad {
   /** Counts by operation, outcome and reason. */
   readonly outcomes: Map<string, number> = new Map();
   readonly problems: string[] = [];
-  readonly #options: ServiceLoadOptions;
+  readonly #options: ClientOptions;
   readonly #stop = new AbortController();
   readonly #working: Promise<unknown>;
   readonly #tokens = new Set<number>();
@@ -39,7 +34,7 @@ export class ServiceLoad {
   readonly #reminders: string[] = [];
   #remindersSent = 0;
 
-  constructor(options: ServiceLoadOptions) {
+  constructor(options: ClientOptions) {
     this.#options = options;
     this.#working = Promise.all([
       this.#repeat("lock", 100, (client) => this.#lock(client)),
@@ -62,23 +57,20 @@ export class ServiceLoad {
 
   /** Waits until every TTL has expired and every alarm has fired. Rejects if that does not happen. */
   async audit(): Promise<void> {
-    const client = this.#connect(this.#options.random);
-    try {
+    await this.#withClient(this.#options.random, async (client) => {
       await eventually("the expiry of all TTLs", settleMs, async () => {
         const keys = await collect(client.listKeys({ prefix: "ttl/" }));
         if (keys.length > 0) throw new Error(`${keys.join()} remain`);
         return true;
       });
-      await inParallel(this.#reminders, 16, async (id) => {
+      await mapConcurrently(this.#reminders, 16, async (id) => {
         const rings = await eventually(`the alarm of reminder ${id}`, settleMs, async () => {
           const { state } = await client.machine("reminder", id).get();
           return (state as { readonly rings: number }).rings || undefined;
         });
         if (rings !== 1) this.problems.push(`the alarm of reminder ${id} fired ${rings} times`);
       });
-    } finally {
-      client.close();
-    }
+    });
   }
 
   async #lock(client: Client): Promise<void> {
@@ -117,11 +109,8 @@ export class ServiceLoad {
   }
 
   async #snapshot(client: Client): Promise<void> {
-    const entries = await collect(client.list({ prefix: bankPrefix, snapshot: true }));
-    this.#checkBank(
-      "a snapshot",
-      entries.map(({ value }) => value),
-    );
+    const values = await collect(client.list({ prefix: bankPrefix, snapshot: true }), ({ value }) => value);
+    this.#checkBank("a snapshot", values);
   }
 
   async #backup(client: Client): Promise<void> {
@@ -144,31 +133,16 @@ export class ServiceLoad {
     const random = this.#options.random.fork();
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      const client = this.#connect(random);
-      try {
+      await this.#withClient(random, async (client) => {
         for (const until = performance.now() + clientMs; !signal.aborted && performance.now() < until; ) {
-          const counted = `${operation} ${await outcomeOf(act(client))}`;
-          this.outcomes.set(counted, (this.outcomes.get(counted) ?? 0) + 1);
+          await countOutcome(this.outcomes, operation, act(client));
           await sleepUnlessStopped(random.below(2 * pauseMs), signal);
         }
-      } finally {
-        client.close();
-      }
+      });
     }
   }
 
-  #connect(random: Random): Client {
-    const { endpoints, credentials } = this.#options;
-    return connect({ ...credentials, endpoints: random.shuffled(endpoints()), timeoutMs });
-  }
-}
-
-async function outcomeOf(operation: Promise<void>): Promise<string> {
-  try {
-    await operation;
-    return "applied";
-  } catch (error) {
-    if (error instanceof QuorateError) return `${error.outcome} ${error.reason}`;
-    throw error;
+  #withClient(random: Random, use: (client: Client) => Promise<void>): Promise<void> {
+    return withClient({ ...anyNode(this.#options, random), timeoutMs }, use);
   }
 }

@@ -1,4 +1,5 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../../cluster/support/cluster-fixture.ts";
 import { createSeededRandom } from "../random.ts";
@@ -92,7 +93,7 @@ async function openConnection(): Promise<{ readonly near: Endpoint; readonly far
 }
 
 async function waitForSilence(): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, SILENCE_MS));
+  await sleep(SILENCE_MS);
 }
 
 describe("chaos network link", () => {

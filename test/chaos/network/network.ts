@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import type { Random } from "../random.ts";
 import { Link } from "./link.ts";
@@ -32,10 +33,7 @@ export class Network {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => {
       void this.#routeConnection(socket, node, port);
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", reject);
-      server.listen(0, "127.0.0.1", resolve);
-    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
     this.#servers.set(node, server);
     const address = server.address();
     if (address === null || typeof address === "string") throw new Error(`the proxy of ${node} has no port`);
@@ -56,9 +54,7 @@ export class Network {
   }
 
   async close(): Promise<void> {
-    const closed = [...this.#servers.values()].map(
-      (server) => new Promise<void>((resolve) => server.close(() => resolve())),
-    );
+    const closed = [...this.#servers.values()].map((server) => new Promise((resolve) => server.close(resolve)));
     for (const link of this.#links.values()) link.close();
     await Promise.all(closed);
   }
@@ -70,9 +66,7 @@ export class Network {
     if (socket.destroyed) return;
     // The connection was only a probe, and it has already succeeded.
     if (owner === "gone") return void socket.destroy();
-    this.link((owner === undefined ? undefined : this.#parties().get(owner)) ?? this.#others, node).accept(
-      socket,
-      port,
-    );
+    const party = owner === undefined ? undefined : this.#parties().get(owner);
+    this.link(party ?? this.#others, node).accept(socket, port);
   }
 }

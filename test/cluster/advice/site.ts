@@ -5,7 +5,7 @@ import { createConnection } from "node:net";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { type Cluster, type NodeProcess, freePort, withTimeout } from "@quorate/demo";
-import { eventually } from "../support/cluster-fixture.ts";
+import { eventually, withClient } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** What can happen to a host. `dead` is permanent. A `reimaged` host restarts its node on an empty directory. */
@@ -152,9 +152,8 @@ export class Site {
     return quorate(args, { env: { QUORATE_ENDPOINTS: this.urls.join() } });
   }
 
-  async withClient<Result>(endpoints: readonly string[], use: (client: Client) => Promise<Result>): Promise<Result> {
-    const client = connect({ endpoints, timeoutMs: withinMs });
-    return await use(client).finally(() => client.close());
+  withClient<Result>(endpoints: readonly string[], use: (client: Client) => Promise<Result>): Promise<Result> {
+    return withClient({ endpoints, timeoutMs: withinMs }, use);
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import type { Readable } from "node:stream";
 import { quorateScript } from "@quorate/demo";
 
 /** The exit code and output of a command. */
@@ -31,16 +32,17 @@ export function runCommand(
   const { promise, resolve, reject } = Promise.withResolvers<CommandResult>();
   const own = Object.entries(process.env).filter(([name]) => !name.startsWith("QUORATE_") && name !== "NODE_OPTIONS");
   const child = spawn(program, args, { cwd, env: { ...Object.fromEntries(own), ...env }, timeout: COMMAND_MS });
-  const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];
-  child.stdout.on("data", (bytes: Buffer) => stdout.push(bytes));
-  child.stderr.on("data", (bytes: Buffer) => stderr.push(bytes));
+  const [stdout, stderr] = [recordText(child.stdout), recordText(child.stderr)];
   child.stdin.on("error", () => undefined);
   child.stdin.end(input);
   child.on("error", reject);
-  child.on("close", (code) => resolve({ code, stdout: textOf(stdout), stderr: textOf(stderr) }));
+  child.on("close", (code) => resolve({ code, stdout: stdout(), stderr: stderr() }));
   return promise;
 }
 
-function textOf(chunks: readonly Buffer[]): string {
-  return Buffer.concat(chunks).toString();
+/** Returns a function that returns the text which a stream has delivered so far. */
+export function recordText(stream: Readable): () => string {
+  let text = "";
+  stream.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
+  return () => text;
 }

@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import { type Cluster, type ClusterOptions, createCluster, startCluster, withTimeout } from "@quorate/demo";
 
 /** Runs a test body with a running cluster and closes it afterwards. If the body fails, prints the nodes' logs. */
@@ -18,6 +20,24 @@ export async function withEmptyCluster(
   await runAndClose(await createCluster(options), body, withinMs);
 }
 
+/** The flags that restart a node at its previous address. */
+export function sameUrl(cluster: Cluster, name: string): readonly string[] {
+  return ["--listen-url", cluster.node(name).info.grpcUrl];
+}
+
+/** Stops a node, and starts it again at its previous address, with the `script` of another release if one is given. */
+export async function restartNode(cluster: Cluster, name: string, script?: string): Promise<void> {
+  await cluster.node(name).stop();
+  await cluster.start(name, sameUrl(cluster, name), { script });
+}
+
+/** Adds the administrator `root`, and resolves with its token. */
+export async function addAdministrator({ auth }: Pick<Client, "auth">): Promise<string> {
+  await auth.change({ addUser: "root" });
+  await auth.change({ giveRole: { user: "root", role: "admin" } });
+  return (await auth.change({ addToken: "root" })).token ?? "";
+}
+
 /** Polls `check` until it returns a value. On timeout, rejects with its last error. */
 export async function eventually<Found>(
   what: string,
@@ -35,22 +55,21 @@ export async function eventually<Found>(
       last = `: ${String(error)}`;
     }
     if (performance.now() > deadline) throw new Error(`${what} did not happen within ${withinMs} ms${last}`);
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await sleep(pollMs);
   }
 }
 
-/** Runs at most `concurrency` tasks at a time, and rejects with the first failure. */
-export async function inParallel<Item>(
-  items: Iterable<Item>,
-  concurrency: number,
-  act: (item: Item) => Promise<void>,
-): Promise<void> {
-  const waiting = items[Symbol.iterator]();
-  await Promise.all(
-    Array.from({ length: concurrency }, async () => {
-      for (let next = waiting.next(); next.done !== true; next = waiting.next()) await act(next.value);
-    }),
-  );
+/** Runs `use` with a new client, and closes the client afterwards. */
+export async function withClient<Result>(
+  options: ConnectOptions,
+  use: (client: Client) => Promise<Result>,
+): Promise<Result> {
+  const client = connect(options);
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
 }
 
 const POLL_MIN_MS = 20;

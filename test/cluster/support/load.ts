@@ -1,6 +1,7 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
 import { services } from "@quorate/protos";
-import { inParallel } from "./cluster-fixture.ts";
+import { mapConcurrently } from "@quorate/primitives";
 import type { RawNode } from "./raw.ts";
 
 /** The outcome of one write. */
@@ -106,7 +107,7 @@ export function startWriter(writer: string, keyOf: KeyChooser, ledger: Ledger, w
       }
       if (written.kind === "unknown") ledger.markUnknown(key, value);
       (written.kind === "unknown" ? unknown : notApplied).push(written.why);
-      await new Promise((resolve) => setTimeout(resolve, AFTER_FAILURE_MS));
+      await sleep(AFTER_FAILURE_MS);
     }
     longestPauseMs = Math.max(longestPauseMs, performance.now() - lastAt);
   };
@@ -126,7 +127,7 @@ export function startWriter(writer: string, keyOf: KeyChooser, ledger: Ledger, w
 /** Delays each write briefly, for a steady load that leaves CPU time for the recovering nodes. */
 export function paced(write: Write): Write {
   return async (key, value) => {
-    await new Promise((resolve) => setTimeout(resolve, PACE_MS));
+    await sleep(PACE_MS);
     return await write(key, value);
   };
 }
@@ -199,7 +200,7 @@ export function rawRead(node: RawNode): Read {
 /** Reads back keys of the ledger and resolves with the mismatches. */
 export async function readBack(read: Read, ledger: Ledger, keys: Iterable<string>): Promise<readonly string[]> {
   const problems: string[] = [];
-  await inParallel(keys, READERS, async (key) => {
+  await mapConcurrently(keys, READERS, async (key) => {
     const problem = ledger.describeMismatch(key, await read(key));
     if (problem !== undefined) problems.push(problem);
   });

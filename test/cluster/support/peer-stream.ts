@@ -1,5 +1,8 @@
-import { Client, type ClientDuplexStream, credentials, Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ClientDuplexStream, Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { withTimeout } from "@quorate/demo";
 import { exchangeMethod, type Hello, helloType, type PeerMessageReceived, services } from "@quorate/protos";
+import { createGrpcClient } from "./raw.ts";
 
 /** How a stream to a node's peer service ended. */
 export interface StreamEnd {
@@ -26,11 +29,7 @@ interface PeerStream {
 }
 
 function openStream(url: string, hello: Hello | undefined): PeerStream {
-  const client = new Client(url.replace("http://", ""), credentials.createInsecure(), {
-    "grpc.enable_http_proxy": 0,
-    "grpc.max_send_message_length": -1,
-    "grpc.use_local_subchannel_pool": 1,
-  });
+  const client = createGrpcClient(url);
   const metadata = new Metadata();
   if (hello !== undefined) metadata.set("quorate-hello-bin", Buffer.from(helloType.serialize(hello)));
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -49,9 +48,7 @@ export function exchangeBytes(
   { hello = true }: { readonly hello?: boolean } = {},
 ): Promise<StreamEnd> {
   const { call, close } = openStream(url, hello ? firstRelease : undefined);
-  let timer: NodeJS.Timeout | undefined;
-  return new Promise<StreamEnd>((resolve) => {
-    timer = setTimeout(() => resolve({ code: "still open", reason: undefined }), OPEN_MS);
+  const ended = new Promise<StreamEnd>((resolve) => {
     call.on("data", () => undefined);
     call.on("error", (error: ServiceError) => {
       const [reason] = error.metadata.get("quorate-reason");
@@ -59,10 +56,8 @@ export function exchangeBytes(
     });
     call.on("end", () => resolve({ code: "OK", reason: undefined }));
     for (const frame of frames) call.write(frame);
-  }).finally(() => {
-    clearTimeout(timer);
-    close();
   });
+  return Promise.race([ended, sleep(OPEN_MS, { code: "still open", reason: undefined })]).finally(close);
 }
 
 /** A node's handshake and responses. */
@@ -74,13 +69,8 @@ interface PeerResponses {
 /** Opens a stream as a 0.1.0 node does, sends one frame of requests, and waits for all of their responses. */
 export function requestAsFirstRelease(url: string, frame: Buffer, requestCount: number): Promise<PeerResponses> {
   const { call, close } = openStream(url, firstRelease);
-  let timer: NodeJS.Timeout | undefined;
-  return new Promise<PeerResponses>((resolve, reject) => {
+  const responses = new Promise<PeerResponses>((resolve, reject) => {
     const messages: PeerMessageReceived[] = [];
-    timer = setTimeout(
-      () => reject(new Error(`${messages.length} answers within ${RESPONSE_TIMEOUT_MS} ms`)),
-      RESPONSE_TIMEOUT_MS,
-    );
     let hello: Hello | undefined;
     call.on("error", reject);
     call.on("metadata", (metadata: Metadata) => {
@@ -91,8 +81,6 @@ export function requestAsFirstRelease(url: string, frame: Buffer, requestCount: 
       if (hello !== undefined && messages.length >= requestCount) resolve({ hello, messages });
     });
     call.write(frame);
-  }).finally(() => {
-    clearTimeout(timer);
-    close();
   });
+  return withTimeout(`${requestCount} responses`, RESPONSE_TIMEOUT_MS, responses).finally(close);
 }

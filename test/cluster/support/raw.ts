@@ -35,14 +35,19 @@ export interface RawNode {
 /** Longer than the node's own timeout, so that the node is the one to end an operation. */
 const CALL_MS = 20_000;
 
-/** Creates a connection to a node, which is opened on first use. */
-export function rawNode(url: string): RawNode {
-  const client = new Client(url.replace("http://", ""), credentials.createInsecure(), {
+/** Creates a gRPC client with its own connection and no limit on the size of requests. */
+export function createGrpcClient(url: string): Client {
+  return new Client(url.replace("http://", ""), credentials.createInsecure(), {
     "grpc.enable_http_proxy": 0,
     "grpc.max_send_message_length": -1,
     "grpc.use_local_subchannel_pool": 1,
   });
-  const deadline = () => ({ deadline: Date.now() + CALL_MS });
+}
+
+/** Creates a connection to a node, which is opened on first use. */
+export function rawNode(url: string): RawNode {
+  const client = createGrpcClient(url);
+  const limit = () => ({ deadline: Date.now() + CALL_MS });
   const target = client.getChannel().getTarget();
   const call = <Request, Response>(
     { path, requestSerialize, responseDeserialize }: RawMethod<Request, Response>,
@@ -55,7 +60,7 @@ export function rawNode(url: string): RawNode {
         responseDeserialize,
         request,
         new Metadata(),
-        deadline(),
+        limit(),
         (error, response) => {
           if (error !== null) resolve(classifyError(error, running.getPeer() === target));
           else if (response !== undefined) resolve({ kind: "answered", response });
@@ -68,13 +73,7 @@ export function rawNode(url: string): RawNode {
       call({ path, requestSerialize: (given: Buffer) => given, responseDeserialize: (got) => got }, Buffer.from(bytes)),
     stream: ({ path, requestSerialize, responseDeserialize }, request, onMessage) =>
       new Promise((resolve) => {
-        const running = client.makeServerStreamRequest(
-          path,
-          requestSerialize,
-          responseDeserialize,
-          request,
-          deadline(),
-        );
+        const running = client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request, limit());
         running.on("data", onMessage);
         running.on("error", (error: ServiceError) => resolve(classifyError(error, running.getPeer() === target)));
         running.on("end", () => resolve({ kind: "answered", response: undefined }));

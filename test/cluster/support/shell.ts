@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { chmod, mkdir, writeFile } from "node:fs/promises";
+import { spawn } from "node:child_process";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { quorateScript, withTimeout } from "@quorate/demo";
+import { recordText } from "./cli.ts";
 
 /** A running shell command that was entered verbatim. */
 export interface TypedCommand {
@@ -20,15 +21,14 @@ export async function openShell(directory: string): Promise<{ type(line: string)
   const bin = join(directory, "bin");
   await mkdir(bin, { recursive: true });
   const quoted = [process.execPath, quorateScript()].map((word) => `'${word}'`).join(" ");
-  await writeFile(join(bin, "quorate"), `#!/bin/sh\nexec ${quoted} "$@"\n`);
-  await chmod(join(bin, "quorate"), 0o755);
+  await writeFile(join(bin, "quorate"), `#!/bin/sh\nexec ${quoted} "$@"\n`, { mode: 0o755 });
   return { type: (line) => startCommand(line, `${bin}:${process.env["PATH"] ?? ""}`) };
 }
 
 function startCommand(line: string, path: string): TypedCommand {
   // `exec` replaces the shell with the command, so that signals reach the command.
   const child = spawn("bash", ["-c", `exec ${line}`], { env: { PATH: path }, stdio: ["ignore", "pipe", "pipe"] });
-  const [stdout, stderr] = [collect(child, "stdout"), collect(child, "stderr")];
+  const [stdout, stderr] = [recordText(child.stdout), recordText(child.stderr)];
   const ended = new Promise<number | null>((resolve) => {
     child.once("close", (code) => resolve(code));
     child.once("error", () => resolve(null));
@@ -45,12 +45,4 @@ function startCommand(line: string, path: string): TypedCommand {
       return withTimeout(`"${line}" to stop`, STOP_MS, ended);
     },
   };
-}
-
-function collect(child: ChildProcess, stream: "stdout" | "stderr"): () => string {
-  let text = "";
-  child[stream]?.setEncoding("utf8").on("data", (chunk: string) => {
-    text += chunk;
-  });
-  return () => text;
 }

@@ -2,11 +2,12 @@
 //   WITNESS_FAULTS=20 WITNESS_KEYS=1000000 WITNESS_PAUSE_MS=2000 npm run -s pnpm -- exec vitest run test/cluster/witness/failover
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
-import { collect } from "../../chaos/load/collect.ts";
-import { eventually, inParallel } from "../support/cluster-fixture.ts";
+import { eventually } from "../support/cluster-fixture.ts";
 import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
+import { collect } from "../../support/collect.ts";
 
 const faults = Number(process.env["WITNESS_FAULTS"] ?? 6);
 const keys = Number(process.env["WITNESS_KEYS"] ?? 1_000);
@@ -86,7 +87,11 @@ it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} 
   await fixture.start("w1", "--join", fixture.url("n1"), "--role", "witness");
   await fixture.enableAuthentication("n1");
   const filler = fixture.client(["n1", "n2"]);
-  await inParallel(Array(keys).keys(), 512, async (index) => void (await filler.put(`${marker}/${index}`, marker)));
+  await mapConcurrently(
+    Array(keys).keys(),
+    512,
+    async (index) => void (await filler.put(`${marker}/${index}`, marker)),
+  );
   const workload = startWorkload(fixture, () => names, false);
   onTestFinished(() => workload.stop());
   const readers = new Map(names.map((name) => [name, fixture.client([name], { timeoutMs: 1_000 })]));

@@ -1,11 +1,12 @@
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { collect } from "../../chaos/load/collect.ts";
-import { eventually, inParallel } from "../support/cluster-fixture.ts";
+import { eventually } from "../support/cluster-fixture.ts";
 import { quorate } from "../support/cli.ts";
 import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
+import { collect } from "../../support/collect.ts";
 
 const keys = Number(process.env["WITNESS_KEYS"] ?? 1_000);
 const voters = { n1: "voter", n2: "voter" };
@@ -40,7 +41,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
     await client.reconfigure(["n1", "n2", "n3"].map((name) => ({ name, peerUrl: fixture.url(name) })));
     await fixture.enableAuthentication("n1");
     const filler = fixture.client(["n1"]);
-    await inParallel(Array(keys).keys(), 512, async (index) => void (await filler.put(`key/${index}`, "value")));
+    await mapConcurrently(Array(keys).keys(), 512, async (index) => void (await filler.put(`key/${index}`, "value")));
   }, 4 * withinMs);
   afterEach(({ task }) => {
     if (task.result?.state === "fail") console.error(fixture.cluster.logs());

@@ -5,7 +5,7 @@ import { type Cluster, type NodeProcess, createCluster, freePort, machineFiles, 
 import { reminderFile } from "../../chaos/load/services.ts";
 import { Network } from "../../chaos/network/network.ts";
 import { type Random, readSeed, createSeededRandom } from "../../chaos/random.ts";
-import { eventually } from "../support/cluster-fixture.ts";
+import { eventually, addAdministrator } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
 
 /** The timeout of every wait. It grows with the number of keys, because a returning voter copies all of them. */
@@ -84,10 +84,7 @@ export class SecureCluster {
   }
 
   async enableAuthentication(via: string): Promise<void> {
-    const { auth } = this.client([via]);
-    await auth.change({ addUser: "root" });
-    await auth.change({ giveRole: { user: "root", role: "admin" } });
-    this.#token = (await auth.change({ addToken: "root" })).token;
+    this.#token = await addAdministrator(this.client([via]));
     await this.client([via]).auth.change({ enabled: true });
   }
 

@@ -1,5 +1,6 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
-import { type Call, type Calls, type Driver, type Result, callFor, collect, stepResult } from "../request.ts";
+import { type Call, type Calls, type Driver, type Result, callFor, stepResult } from "../request.ts";
+import { collect } from "../../support/collect.ts";
 
 type Api = Omit<Client, "close" | "status" | "health">;
 
@@ -51,7 +52,7 @@ const calls: Calls<Api> = {
       return { ttlMs, keys };
     }),
   listLeases: ({ lease }) =>
-    call(async (client) => ({ isListed: (await collect(client.leases.list(), (id) => id)).includes(lease) })),
+    call(async (client) => ({ isListed: (await collect(client.leases.list())).includes(lease) })),
   lock: ({ name, value }) =>
     call(async (client) => {
       const lock = await client.lock(name, { value, ttlMs: 600_000 });

@@ -1,20 +1,13 @@
-import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { run } from "../../../tools/run.ts";
 import { root } from "../../../tools/workspace.ts";
+import { isExecutable } from "../../support/programs.ts";
 
 const installMs = 300_000;
 
 /** Returns the directory on the PATH that contains a program, or undefined if there is none. */
 function findOnPath(name: string, path: string = process.env["PATH"] ?? ""): string | undefined {
-  return path.split(delimiter).find((folder) => {
-    try {
-      accessSync(join(folder, name), constants.X_OK);
-      return folder !== "";
-    } catch {
-      return false;
-    }
-  });
+  return path.split(delimiter).find((folder) => folder !== "" && isExecutable(join(folder, name)));
 }
 
 /**

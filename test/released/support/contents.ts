@@ -1,4 +1,4 @@
-import { inParallel } from "../../cluster/support/cluster-fixture.ts";
+import { mapConcurrently } from "@quorate/primitives";
 import type { StoredFeatures } from "./features.ts";
 import type { PendingWork } from "./pending-work.ts";
 
@@ -29,7 +29,7 @@ export async function readContents(
   headers: Readonly<Record<string, string>> = {},
 ): Promise<Contents> {
   const found: Record<string, Contents["keys"][string]> = {};
-  await inParallel(keys.entries(), readers, async ([index, key]) => {
+  await mapConcurrently(keys.entries(), readers, async ([index, key]) => {
     const response = await fetch(`${urls[index % urls.length]}/v1/kv/${encodeURIComponent(key)}`, { headers });
     const bytes = Buffer.from(await response.arrayBuffer());
     if (!response.ok && response.status !== 404) throw new Error(`${key}: ${response.status} ${bytes.toString()}`);

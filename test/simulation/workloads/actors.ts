@@ -185,11 +185,10 @@ export class ActorWorkload implements Workload {
   }
 
   async #retryFailedWork({ client }: ClientProcess): Promise<void> {
-    const { simulation, count } = this.#context;
+    const { report, count } = this.#context;
     await retryFailures(client, {
       onRetry: (kind) => count(`retried ${kind}`),
-      onUnexpected: (problem) =>
-        simulation.watch.reportViolation("only rejected work is listed as a failure", "R35", problem),
+      onUnexpected: (problem) => report("only rejected work is listed as a failure", "R35", problem),
       onReview: async (id, failureId) => {
         if (!this.#stream.chance(0.3)) return;
         // The outcome stays unknown if this call finds nothing, because it may have been sent twice.
@@ -204,7 +203,7 @@ export class ActorWorkload implements Workload {
   #audit(entries: readonly BackupEntry[], observed: Observed): Audit {
     const audit = new Audit(entries);
     for (const { invariant, rule, detail } of audit.findings(observed)) {
-      this.#context.simulation.watch.reportViolation(invariant, rule, detail);
+      this.#context.report(invariant, rule, detail);
     }
     return audit;
   }

@@ -164,6 +164,6 @@ export class DeploymentWorkload implements Workload {
   }
 
   #reportViolation(invariant: string, detail: string): void {
-    this.#context.simulation.watch.reportViolation(invariant, "R30, R33, R34", detail);
+    this.#context.report(invariant, "R30, R33, R34", detail);
   }
 }

@@ -112,12 +112,12 @@ export class FollowedBankWorkload {
   }
 
   #checkTotal(reader: "follow" | "snapshot", accounts: Accounts): void {
-    const { simulation, count } = this.#context;
+    const { report, count } = this.#context;
     count(`bank total by ${reader}`);
     const sum = [...accounts.values()].reduce((all, entry) => all + amountOf(entry), 0);
     if (sum === total || (reader === "snapshot" && accounts.size === 0)) return;
     const detail = `${reader} shows a total of ${sum} instead of ${total}: ${formatAccounts(accounts)}`;
-    simulation.watch.reportViolation("readers see whole transactions", reader === "follow" ? "R32" : "R21", detail);
+    report("readers see whole transactions", reader === "follow" ? "R32" : "R21", detail);
   }
 }
 

@@ -74,9 +74,10 @@ export class LargeLeaseWorkload implements Workload {
     const keys = Array.from({ length: this.#sizes.keysPerLease }, (_, index) => padKey(plan, `${prefix}${index}/`));
     for (let batch = 128; keys.length > 0; ) {
       const then = keys.slice(0, batch).map((key) => ({ put: { key, value: "up", lease: lease.id } }));
+      // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
+      const txn = { then };
       const isAttached = await this.#withRetries(() =>
-        // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
-        this.#holder.client.txn({ then }).then(() => true, rethrowUnlessTooLarge),
+        this.#holder.client.txn(txn).then(() => true, rethrowUnlessTooLarge),
       );
       if (isAttached === undefined || lease.signal.aborted) return;
       if (isAttached) keys.splice(0, batch);
@@ -88,14 +89,13 @@ export class LargeLeaseWorkload implements Workload {
 
   /** Waits for the lock. The holder never releases it, so its lease has ended by then. */
   async #takeOverLock(process: ClientProcess): Promise<void> {
-    const { simulation, count } = this.#context;
+    const { report, count } = this.#context;
     for (this.#isWaiting = true; this.#isWaiting; await sleep(50)) {
       try {
         const lock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
         try {
           const leftover = await this.#findLeftoverKey(process);
-          if (leftover !== undefined)
-            simulation.watch.reportViolation("a lock outlasts the keys of its lease", "R24", leftover);
+          if (leftover !== undefined) report("a lock outlasts the keys of its lease", "R24", leftover);
         } finally {
           await lock.release();
         }

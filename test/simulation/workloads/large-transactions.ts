@@ -75,12 +75,12 @@ export class LargeTransactionWorkload implements Workload {
   }
 
   #check(entries: Entries): void {
-    const { simulation, count } = this.#context;
+    const { report, count } = this.#context;
     const generations = this.#generationsIn(entries);
     count("large change followed");
     if (generations.length === 1) return;
     const detail = `follow shows ${generations.join(" and ")} in ${this.#keys.length} keys that are only written together`;
-    simulation.watch.reportViolation("readers see whole transactions", "R32", detail);
+    report("readers see whole transactions", "R32", detail);
   }
 
   #generationsIn(entries: Entries): readonly string[] {

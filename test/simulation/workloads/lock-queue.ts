@@ -47,24 +47,16 @@ export class LockQueueWorkload {
     process: ClientProcess,
     options: { timeoutMs: number | undefined; signal?: AbortSignal },
   ): Promise<void> {
-    const { simulation, count } = this.#context;
+    const { report, count } = this.#context;
     const lock = await process.client.lock(name, { ttlMs, ...options });
     const last = this.#last;
     if (!lock.signal.aborted) {
       count("queued lock acquired");
       if (last?.signal.aborted === false) {
-        simulation.watch.reportViolation(
-          "a lock has one holder",
-          "R24",
-          `${lock.fence} was granted during ${last.fence}`,
-        );
+        report("a lock has one holder", "R24", `${lock.fence} was granted during ${last.fence}`);
       } else if (last !== undefined && lock.fence <= last.fence) {
         // Tokens are assigned on joining, so this also checks the order of service.
-        simulation.watch.reportViolation(
-          "fencing tokens increase",
-          "R24",
-          `${lock.fence} was granted after ${last.fence}`,
-        );
+        report("fencing tokens increase", "R24", `${lock.fence} was granted after ${last.fence}`);
       }
       this.#last = lock;
       // The first holder lets the queue grow.

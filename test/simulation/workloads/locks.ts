@@ -1,4 +1,4 @@
-import type { Lease } from "@quorate/client";
+import type { Lease, Lock } from "@quorate/client";
 import type { Stream } from "@quorate/simulator/services";
 import { type ClientProcess, type Context, randomCallOptions, outcomeOf } from "../context.ts";
 import { sleep } from "../globals.ts";
@@ -14,6 +14,10 @@ interface Holder {
   /** Whether the caller may still rely on the lock. */
   readonly isValid: () => boolean;
   readonly release: () => Promise<void>;
+}
+
+function holderOf({ name: holder }: ClientProcess, lock: Lock): Holder {
+  return { name: holder, fence: lock.fence, isValid: () => !lock.signal.aborted, release: () => lock.release() };
 }
 
 /** Contends for one lock, through `client.lock` and as REST callers do, and checks mutual exclusion and fencing tokens. */
@@ -45,41 +49,25 @@ export class LockWorkload {
    */
   async checkFree(process: ClientProcess): Promise<void> {
     const lock = await process.client.lock(name, { ttlMs, timeoutMs: 20_000 }).catch((error: unknown) => {
-      this.#context.simulation.watch.reportViolation("an abandoned lock becomes free", "R24, liveness", String(error));
+      this.#context.report("an abandoned lock becomes free", "R24, liveness", String(error));
     });
-    if (lock === undefined) return;
-    await this.#holdAndRelease({
-      name: process.name,
-      fence: lock.fence,
-      isValid: () => !lock.signal.aborted,
-      release: () => lock.release(),
-    });
+    if (lock !== undefined) await this.#holdAndRelease(holderOf(process, lock));
   }
 
   async #lockThroughClient(process: ClientProcess): Promise<void> {
     const lock = await process.client.lock(name, { ttlMs, ...randomCallOptions(this.#context, this.#stream, process) });
-    await this.#holdAndRelease({
-      name: process.name,
-      fence: lock.fence,
-      isValid: () => !lock.signal.aborted,
-      release: () => lock.release(),
-    });
+    await this.#holdAndRelease(holderOf(process, lock));
   }
 
   /** A REST caller brings its own lease, waits in a single request, and retries with that lease if the request fails. */
   async #lockThroughRest(process: ClientProcess): Promise<void> {
     const lease = await process.client.lease({ ttlMs });
+    const [isValid, release] = [() => !lease.signal.aborted, () => lease.end()];
     try {
       for (let attempt = 0; attempt < 4 && !lease.signal.aborted; attempt++) {
         const fence = await this.#sendRestRequest(process, lease);
         if (fence === undefined) continue;
-        const isValid = (): boolean => !lease.signal.aborted;
-        return await this.#holdAndRelease({
-          name: `${process.name} (REST)`,
-          fence,
-          isValid,
-          release: () => lease.end(),
-        });
+        return await this.#holdAndRelease({ name: `${process.name} (REST)`, fence, isValid, release });
       }
     } finally {
       await lease.end();
@@ -94,7 +82,7 @@ export class LockWorkload {
   }
 
   async #holdAndRelease(holder: Holder): Promise<void> {
-    const { simulation, count } = this.#context;
+    const { simulation, count, report } = this.#context;
     const { name: who, fence } = holder;
     // A caller that was frozen may read its response after its lease has run out.
     if (holder.isValid()) {
@@ -102,17 +90,9 @@ export class LockWorkload {
       simulation.trace.note("locked", who, fence, () => `with fencing token ${fence}`);
       const last = this.#last;
       if (last?.isValid() === true) {
-        simulation.watch.reportViolation(
-          "a lock has one holder",
-          "R24",
-          `${who} acquired the lock while ${last.name} held it`,
-        );
+        report("a lock has one holder", "R24", `${who} acquired the lock while ${last.name} held it`);
       } else if (last !== undefined && fence <= last.fence) {
-        simulation.watch.reportViolation(
-          "fencing tokens increase",
-          "R24",
-          `${who} got ${fence} after ${last.name} got ${last.fence}`,
-        );
+        report("fencing tokens increase", "R24", `${who} got ${fence} after ${last.name} got ${last.fence}`);
       }
       this.#last = holder;
       await sleep(this.#stream.pick([5, 50, 300]));

@@ -40,8 +40,9 @@ export class LogWorkload {
         this.#highestAcknowledged = Math.max(this.#highestAcknowledged, position);
         this.#recordPosition(event, position);
         if (position <= floor)
-          this.#reportViolation(
+          this.#context.report(
             "appends are ordered",
+            "R16",
             `event ${event} got position ${position} after ${floor} was acknowledged`,
           );
       } catch (error) {
@@ -65,11 +66,11 @@ export class LogWorkload {
     while (!(await this.#read(process))) await sleep(100);
     for (const event of this.#acknowledged) {
       if (!this.#consumed.has(event))
-        this.#reportViolation("no acknowledged append is lost", `event ${event} was never read`);
+        this.#context.report("no acknowledged append is lost", "R16", `event ${event} was never read`);
     }
     for (const event of this.#notApplied) {
       if (this.#consumed.has(event))
-        this.#reportViolation("a call reported as not applied has no effect", `event ${event} is in the log`);
+        this.#context.report("a call reported as not applied has no effect", "R16", `event ${event} is in the log`);
     }
   }
 
@@ -95,13 +96,15 @@ export class LogWorkload {
   #recordPosition(event: number, position: number): void {
     const [knownPosition = position, knownEvent = event] = [this.#positions.get(event), this.#events.get(position)];
     if (knownPosition !== position) {
-      this.#reportViolation(
+      this.#context.report(
         "an append happens at most once",
+        "R16",
         `event ${event} is at positions ${knownPosition} and ${position}`,
       );
     } else if (knownEvent !== event) {
-      this.#reportViolation(
+      this.#context.report(
         "a log position has one event",
+        "R16",
         `position ${position} has events ${knownEvent} and ${event}`,
       );
     }
@@ -113,9 +116,5 @@ export class LogWorkload {
     const log = this.#logs.get(client) ?? openLog<number>(client, "events");
     this.#logs.set(client, log);
     return log;
-  }
-
-  #reportViolation(invariant: string, detail: string): void {
-    this.#context.simulation.watch.reportViolation(invariant, "R16", detail);
   }
 }

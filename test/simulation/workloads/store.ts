@@ -87,13 +87,13 @@ export class StoreWorkload {
    * This finds a wrong outcome even if the write was overwritten before anyone read it.
    */
   async checkUnusedKeys({ client }: ClientProcess): Promise<void> {
-    const { history, simulation } = this.#context;
+    const { history, report } = this.#context;
     for (const request of this.#keyed.filter((each) => history.isNotApplied(each))) {
       await client.delete("unused", keyOf(request)).catch((error: unknown) => {
         if (!(error instanceof QuorateError) || error.reason !== "INVALID_ARGUMENT")
           return outcomeOf(this.#context, error);
         const detail = `${requestText(request)} was reported as not applied, but its idempotency key has a result`;
-        simulation.watch.reportViolation("a call reported as not applied has no effect", "R16", detail);
+        report("a call reported as not applied has no effect", "R16", detail);
       });
     }
   }
@@ -152,7 +152,7 @@ export class StoreWorkload {
     request: Request,
     options: Parameters<Send>[2] & { timeoutMs: number },
   ): Promise<CallResult> {
-    const { history, simulation } = this.#context;
+    const { history, simulation, report } = this.#context;
     const [call, frozenMs] = [history.nextTimestamp(), process.frozenMs];
     simulation.trace.note("call", process.name, request.id, () => `${requestText(request)} ${JSON.stringify(options)}`);
     const result = await send(process.client, request, options, (seen) => this.#seen.set(seen.subject, seen)).catch(
@@ -162,7 +162,7 @@ export class StoreWorkload {
     const tookMs = simulation.time.nowMs - call - (process.frozenMs - frozenMs);
     if (tookMs > options.timeoutMs + overrunMsMax) {
       const detail = `${requestText(request)} took ${Math.round(tookMs)} ms with a timeout of ${options.timeoutMs} ms`;
-      simulation.watch.reportViolation("a call ends within its timeout", "liveness", detail);
+      report("a call ends within its timeout", "liveness", detail);
     }
     return result;
   }
@@ -190,12 +190,7 @@ export class StoreWorkload {
       outcomeOf(this.#context, error);
       return;
     }
-    for (const subject of plan.keys) {
-      history.record(process.name, history.createRequest([{ kind: "get", subject }]), call, [
-        "ok",
-        found.get(subject) ?? absent,
-      ]);
-    }
+    for (const key of plan.keys) history.recordRead(process.name, key, call, found.get(key) ?? absent);
   }
 
   #randomCall(kind: Exclude<OperationKind, "list">): PlannedCall {
@@ -246,18 +241,8 @@ export class StoreWorkload {
         return { send: sendTxn(plan.accounts), request, acceptsKey: true };
       }
       case "function": {
-        const steps = this.#randomSteps([
-          "get",
-          "require",
-          "put",
-          "delete",
-          "read",
-          "deposit",
-          "take",
-          "drain",
-          "drain",
-        ]);
-        return { send: sendFunction, request: history.createRequest(steps) };
+        const kinds = ["get", "require", "put", "delete", "read", "deposit", "take", "drain", "drain"] as const;
+        return { send: sendFunction, request: history.createRequest(this.#randomSteps(kinds)) };
       }
       case "update": {
         const read = { kind: stream.pick(["get", "get", "require"] as const), subject: key };

@@ -28,7 +28,7 @@ export class WatchWorkload {
   }
 
   async #watch(process: ClientProcess): Promise<void> {
-    const { history, simulation, count } = this.#context;
+    const { history, report, count } = this.#context;
     const startedAt = history.nextTimestamp();
     const delivered = new Map<string, string[]>();
     this.values.clear();
@@ -37,19 +37,12 @@ export class WatchWorkload {
       count("watch event");
       const value = event.type === "put" ? textOf(event) : absent;
       this.values.set(event.key, value);
-      history.record(process.name, history.createRequest([{ kind: "get", subject: event.key }]), startedAt, [
-        "ok",
-        value,
-      ]);
+      history.recordRead(process.name, event.key, startedAt, value);
       if (value === absent) continue;
       const earlier = delivered.get(event.key) ?? [];
       const newer = earlier.find((other) => other === value || history.precedes(value, other));
       if (newer !== undefined) {
-        simulation.watch.reportViolation(
-          "a watch never goes back",
-          "R22",
-          `${event.key} was ${newer} and then ${value}`,
-        );
+        report("a watch never goes back", "R22", `${event.key} was ${newer} and then ${value}`);
       }
       delivered.set(event.key, [...earlier, value]);
     }

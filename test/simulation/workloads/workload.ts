@@ -2,7 +2,7 @@ import type { ClientProcess } from "../context.ts";
 
 /** A workload that leaves work behind, which the cluster must finish once the faults have stopped. */
 export interface Workload {
-  /** The liveness invariant that is violated if `unfinished` keeps finding work. */
+  /** The liveness invariant that is violated if `findUnfinishedWork` keeps finding work. */
   readonly invariant: string;
   /** Runs during the faults. The client faults apply to `processes`. */
   run(processes: readonly ClientProcess[]): Promise<void>;
