@@ -21,8 +21,9 @@ async function loadErrorClasses(): Promise<ReadonlyMap<string, ErrorClass>> {
   vi.resetModules();
   const classes = new Map<string, ErrorClass>();
   for (const entryPoint of entryPoints) {
-    for (const [name, value] of Object.entries((await import(entryPoint)) as object)) {
-      if (typeof value === "function" && value.prototype instanceof Error) classes.set(name, value as ErrorClass);
+    for (const value of Object.values((await import(entryPoint)) as object)) {
+      // Keyed by the name of the class, because a deprecated alias exports a class under a second name.
+      if (typeof value === "function" && value.prototype instanceof Error) classes.set(value.name, value as ErrorClass);
     }
   }
   return classes;

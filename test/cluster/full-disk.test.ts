@@ -7,12 +7,13 @@ import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { quorate } from "./support/cli.ts";
+import { canMount } from "./advice/site.ts";
 
 const DISK_MEBIBYTES = 32;
 const VALUE = "v".repeat(200_000);
 const NAMES = ["n1", "n2", "n3"] as const;
 
-it.skipIf(!isAllowedToMount())(
+it.skipIf(!canMount())(
   "serves reads and deletes while every disk is completely full, and resumes writes when space is freed",
   async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
@@ -80,13 +81,4 @@ function mountSmallDisk(cluster: Cluster, name: string): string {
   execFileSync("mkdir", [disk]);
   execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_MEBIBYTES}m`, "tmpfs", disk]);
   return disk;
-}
-
-function isAllowedToMount(): boolean {
-  try {
-    execFileSync("unshare", ["-m", "true"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -10,7 +10,7 @@ import { clientDriver, embeddedDriver } from "./drivers/client.ts";
 import { grpcAliasDriver, grpcDriver } from "./drivers/grpc.ts";
 import { restDriver } from "./drivers/rest.ts";
 import { Model, type User, counter, leaseTtlMs } from "./model.ts";
-import { type Call, type Driver, type Request, type Result } from "./request.ts";
+import type { Call, Driver, Request, Result } from "./request.ts";
 import { collect } from "../support/collect.ts";
 
 export const drivers: readonly Driver[] = [

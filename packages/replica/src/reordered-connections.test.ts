@@ -1,17 +1,12 @@
-import type { NodeId } from "@quorate/membership";
-import { afterEach, describe, expect, it } from "vitest";
-import { seededRandom, targets, testLimits } from "./test-support/cluster.test-support.ts";
-import { type ManualClock, createManualClock } from "./test-support/manual-clock.test-support.ts";
-import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "./memory/index.ts";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { type TestCluster, formCluster, seededRandom, startTestCluster } from "./test-support/cluster.test-support.ts";
+import { ManualClock } from "./test-support/manual-clock.test-support.ts";
 import { increment, incrementCommand, incrementCommands } from "./test-support/increment.test-support.ts";
 import { withOneWayLatency } from "./test-support/latency.test-support.ts";
-import { openReplica } from "./open-replica.ts";
 import type { Random } from "./api/ports.ts";
-import type { Replica } from "./api/replica.ts";
 import { decodeText } from "./encoding/text.ts";
 
 const [clients, turns, keys] = [48, 20, 8];
-const members = ["n1", "n2", "n3"].map((name) => ({ node: name as NodeId, address: `memory://${name}` }));
 
 /**
  * Returns a frame's delay. The network is lossless and ordered per connection, but occasional long delays let one
@@ -19,43 +14,23 @@ const members = ["n1", "n2", "n3"].map((name) => ({ node: name as NodeId, addres
  */
 const delayMs = (random: Random): number => random.uint32() % (random.uint32() % 10 === 0 ? 120 : 3);
 
-let nodes: Replica[] = [];
-afterEach(() => Promise.all(nodes.map((node) => node.close())));
-
-async function open(clock: ManualClock, random: Random): Promise<void> {
-  const network = createMemoryNetwork({ clock });
-  nodes = [];
-  for (const { node, address } of members) {
-    const transport = withOneWayLatency(network.transport(address), clock, node, () => delayMs(random));
-    const store = createMemoryStore(createMemoryDisk());
-    const limits = { ...testLimits, roundMs: 1_000 };
-    const [observe, failpoint] = [() => {}, () => Promise.resolve()];
-    nodes.push(
-      await openReplica({
-        node,
-        address,
-        store,
-        transport,
-        clock,
-        random,
-        limits,
-        observe,
-        failpoint,
-        commands: incrementCommands,
-      }),
-    );
+async function startCluster(clock: ManualClock, random: Random): Promise<TestCluster> {
+  const cluster = await startTestCluster([], 0, { clock, limits: { roundMs: 1_000 }, commands: incrementCommands });
+  onTestFinished(() => cluster.close());
+  for (const name of ["n1", "n2", "n3"]) {
+    const direct = cluster.network.transport(`memory://${name}`);
+    await cluster.start(name, { random, transport: withOneWayLatency(direct, clock, name, () => delayMs(random)) });
   }
-  await nodes[0]?.form();
-  const request = { target: targets(members), replace: [], expectedEpoch: undefined, dryRun: false };
-  await nodes[0]?.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
+  await formCluster(cluster);
+  return cluster;
 }
 
 /** Runs clients that change the same few keys through every node in turn, and resolves with the failures. */
-async function runLoad(clock: ManualClock, random: Random): Promise<readonly string[]> {
+async function runLoad({ nodes }: TestCluster, clock: ManualClock, random: Random): Promise<readonly string[]> {
   const failures: string[] = [];
   const client = async (index: number): Promise<void> => {
     for (let turn = 0; turn < turns; turn++) {
-      const node = nodes[(index + turn) % nodes.length];
+      const node = nodes[(index + turn) % nodes.length]?.replica;
       const change = node?.change(`k${random.uint32() % keys}`, increment, clock.now() + 5_000, incrementCommand);
       await change?.catch((error: unknown) => failures.push(String(error)));
     }
@@ -69,16 +44,12 @@ describe("a healthy cluster whose connections overtake each other", () => {
     "completes every operation exactly once, without unknown outcomes (seed %i)",
     { timeout: 60_000 },
     async (seed) => {
-      const [clock, random] = [createManualClock(), seededRandom(seed)];
-      let failures: readonly string[] | undefined;
-      const run = open(clock, random)
-        .then(() => runLoad(clock, random))
-        .then((ended) => (failures = ended));
-      while (failures === undefined && clock.now() < 60_000) await clock.advance(5);
-      expect(failures).toEqual([]);
-      await run;
+      const [clock, random] = [new ManualClock(), seededRandom(seed)];
+      const cluster = await clock.run(startCluster(clock, random));
+      expect(await clock.run(runLoad(cluster, clock, random))).toEqual([]);
+      expect(clock.now()).toBeLessThan(60_000);
       const reads = Promise.all(
-        Array.from({ length: keys }, (_, key) => nodes[0]?.read(`k${key}`, Number.POSITIVE_INFINITY)),
+        Array.from({ length: keys }, (_, key) => cluster.node("n1").replica.read(`k${key}`, Number.POSITIVE_INFINITY)),
       );
       await clock.advance(2_000);
       const counted = (await reads).map((current) => Number(current && decodeText(current.payload)));

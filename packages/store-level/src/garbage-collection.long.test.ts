@@ -1,72 +1,34 @@
-import { type Clock, type NodeId, type Replica, openReplica } from "@quorate/replica";
-import { createMemoryNetwork } from "@quorate/replica/memory";
+import { mapConcurrently } from "@quorate/primitives";
+import type { Replica } from "@quorate/replica";
+import { formCluster, startTestCluster, testLimits } from "@quorate/replica/test-support/cluster.test-support";
+import { realClock as clock } from "@quorate/replica/test-support/real-clock.test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "./index.ts";
 import { requireDefined, scratchDirectory, createTestStore } from "./level-store.test-support.ts";
 
 const keysTotal = 10_000;
-const names = ["a", "b", "c"] as NodeId[];
-
-const clock: Clock = {
-  now: () => performance.now(),
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
-  defer: (task) => void setImmediate(task),
-};
+const names = ["a", "b", "c"];
 
 /** Three members on LevelDB, in this process. */
 async function startCluster(directories: readonly string[]): Promise<readonly Replica[]> {
-  const network = createMemoryNetwork({ clock });
-  let state = Number(process.env["SEED"]);
-  const uint32 = (): number => (state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0);
-  const open = (node: NodeId, index: number): Promise<Replica> =>
-    openReplica({
-      node,
-      address: `memory://${node}`,
-      store: openLevelStore({ directory: directories[index] ?? "" }),
-      transport: network.transport(`memory://${node}`),
-      clock,
-      random: { uint32 },
-      limits: {
-        change: {
-          probeMs: 1_000,
-          reachMs: 5_000,
-          graceMs: 1_000,
-          retryMs: 100,
-          catchUp: "copy",
-          copyKeysPerSecond: 100_000,
-          copyBytesPerSecond: 10_000_000,
-        },
-        keyBytesMax: 1_024,
-        payloadBytesMax: 1_024,
-        frameBytesMax: 4 * 1_024 * 1_024,
-        pageBytesMax: 1_024 * 1_024,
-        pageEntriesMax: 1_000,
-        cachedRegistersBytesMax: 16 * 1024 * 1024,
-        cachedPromisesBytesMax: 16 * 1024 * 1024,
-        pendingOperationsMax: 2 * keysTotal,
-        roundMs: 2_000,
-        backoffMinMs: 2,
-        backoffMaxMs: 100,
-        settleMs: 1_000,
-        watchMs: 1_000,
-      },
-      observe: () => {},
-      failpoint: () => Promise.resolve(),
-    });
-  const replicas = await Promise.all(names.map(open));
-  onTestFinished(() => Promise.all(replicas.map((replica) => replica.close())).then(() => undefined));
-  const [first] = replicas as [Replica];
-  await first.form();
-  const target = names.map((node) => ({ node, address: `memory://${node}` }));
-  await first.reconfigure(
-    { target, replace: [], expectedEpoch: undefined, dryRun: false },
-    () => {},
-    performance.now() + 10_000,
-  );
-  return replicas;
+  const limits = {
+    change: { ...testLimits.change, reachMs: 5_000 },
+    pageBytesMax: 1_024 * 1_024,
+    pageEntriesMax: 1_000,
+    pendingOperationsMax: 2 * keysTotal,
+    roundMs: 2_000,
+    backoffMinMs: 2,
+    backoffMaxMs: 100,
+    settleMs: 1_000,
+    watchMs: 1_000,
+  };
+  const cluster = await startTestCluster([], Number(process.env["SEED"]), { limits });
+  onTestFinished(() => cluster.close());
+  for (const [index, name] of names.entries()) {
+    await cluster.start(name, { store: openLevelStore({ directory: directories[index] ?? "" }), observe: () => {} });
+  }
+  await formCluster(cluster);
+  return cluster.nodes.map(({ replica }) => replica);
 }
 
 it("garbage-collects 10,000 deleted keys completely, and keeps the floor ballot across a reopen (R14)", async () => {
@@ -97,11 +59,7 @@ it("garbage-collects 10,000 deleted keys completely, and keeps the floor ballot 
 
   /** Runs a task for each key with limited concurrency, so that no operation waits for long. */
   async function forEachKey(task: (key: string, index: number) => Promise<unknown>): Promise<void> {
-    const waiting = keys.entries();
-    const worker = async () => {
-      for (const [index, key] of waiting) await task(key, index);
-    };
-    await Promise.all(Array.from({ length: 200 }, worker));
+    await mapConcurrently(keys, 200, task);
   }
 
   async function waitForRegisterCount(isExpected: (count: number) => boolean): Promise<void> {

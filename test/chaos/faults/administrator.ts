@@ -301,7 +301,7 @@ function storeIdsOf({ members }: View): string {
     .join();
 }
 
-/** Sends a request to these nodes. Resolves with `done`, or with the failure reason and whether the change may still take effect. */
+/** Sends a request. Resolves with `done`, or with the failure reason and whether the change may still take effect. */
 async function describeOutcome(
   slots: readonly Slot[],
   request: (client: Client) => Promise<unknown>,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, type Transaction } from "@quorate/client";
+import type { Client, Transaction } from "@quorate/client";
 import type { Random } from "../random.ts";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import { type ClientOptions, anyNode, countOutcome } from "./clients.ts";

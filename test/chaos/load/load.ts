@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import type { Random } from "../random.ts";
 import { type Finding, type OperationResult, counterHistories, keyHistories } from "./history.ts";
 import { ObjectPool } from "./keys.ts";

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { type Client } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { mapConcurrently } from "@quorate/primitives";
 import { eventually, withClient } from "../../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "../faults/processes.ts";

@@ -25,7 +25,7 @@ export function sameUrl(cluster: Cluster, name: string): readonly string[] {
   return ["--listen-url", cluster.node(name).info.grpcUrl];
 }
 
-/** Stops a node, and starts it again at its previous address, with the `script` of another release if one is given. */
+/** Restarts a node at its previous address, with the `script` of another release if one is given. */
 export async function restartNode(cluster: Cluster, name: string, script?: string): Promise<void> {
   await cluster.node(name).stop();
   await cluster.start(name, sameUrl(cluster, name), { script });

@@ -118,7 +118,7 @@ export async function startTestCluster(
           node: name as NodeId,
           address,
           store: store(createMemoryStore(from)),
-          transport: transport(network.transport(address), clock),
+          transport: overrides.transport ?? transport(network.transport(address), clock),
           clock,
           random,
           limits: { ...testLimits, ...limits },
