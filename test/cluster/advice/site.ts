@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { createConnection } from "node:net";
 import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { type Cluster, type NodeProcess, freePort, withTimeout } from "@quorate/demo";
 import { eventually, withClient } from "../support/cluster-fixture.ts";
 import { type CommandResult, quorate } from "../support/cli.ts";
