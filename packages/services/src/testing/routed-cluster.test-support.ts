@@ -1,5 +1,5 @@
 import type { AnyMachine } from "@quorate/machine";
-import type { Clock, Frame, Transport } from "@quorate/replica";
+import type { Frame, Transport } from "@quorate/replica";
 import { formCluster, startTestCluster } from "@quorate/replica/test-support/cluster.test-support";
 import { streamOf } from "@quorate/simulator/services";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
@@ -10,7 +10,7 @@ import { silentLog as log, virtualEpochMs } from "./platform.test-support.ts";
 
 /** Three nodes with real replicas, in virtual time. */
 export interface RoutedCluster {
-  readonly clock: ManualClock & Required<Pick<Clock, "wall">>;
+  readonly clock: ManualClock;
   /** In the order of their store ids, so the first is the transaction coordinator. */
   readonly nodes: readonly [RequestContext, RequestContext, RequestContext];
   /** Controls the delivery of each frame. `deliver` may be called any number of times, at any time. */
@@ -27,7 +27,7 @@ export async function startRoutedCluster({
   readonly machines?: readonly AnyMachine[];
   readonly firstLevel?: number;
 } = {}): Promise<RoutedCluster> {
-  const clock: RoutedCluster["clock"] = Object.assign(new ManualClock(), { wall: () => virtualEpochMs + clock.now() });
+  const clock: ManualClock = Object.assign(new ManualClock(), { wall: () => virtualEpochMs + clock.now() });
   const routing: Pick<RoutedCluster, "route"> = { route: (_, deliver) => deliver() };
   const transport = (inner: Transport) =>
     interceptTransport(inner, (frame, deliver) => clock.after(latencyMs, () => routing.route(frame, deliver)));
