@@ -63,7 +63,7 @@ export type { Precondition } from "./idempotency/idempotency.ts";
 export { registerOfKey, quoteForMessage } from "./kv/kv.ts";
 export { LeaseAges } from "./leases/ages.ts";
 export { leasePrefix } from "./leases/content.ts";
-export { RestoredFences } from "./leases/fencing-tokens.ts";
+export { RestoredFences } from "./locks/fencing-tokens.ts";
 export { parseJson } from "./actors/instances/execute.ts";
 export { type Run, remoteChange } from "./actors/transitions/evaluation.ts";
 export type { TransitionHost } from "./actors/transitions/hosted-machine.ts";

@@ -82,7 +82,7 @@ export const clients: readonly Mutant[] = [
     breaks: "the cleanup of a failed REST lock request releases the lock that its retry holds",
     rewrites: [
       {
-        file: "packages/services/src/leases/lock.ts",
+        file: "packages/services/src/locks/lock.ts",
         from: "await withdraw(node, claim, !ended.aborted);",
         to: "await releaseLock(node, claim).catch(() => undefined);",
       },

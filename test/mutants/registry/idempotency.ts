@@ -17,14 +17,14 @@ export const idempotency: readonly Mutant[] = [
     name: "canonical-digest-written-early",
     rule: "R26",
     breaks: "a record has the canonical digest while a member may be unable to match it",
-    rewrites: [{ file: record, from: "level >= canonicalLevel", to: "true" }],
+    rewrites: [{ file: record, from: 'supports({ level }, "canonicalDigests")', to: "true" }],
     killer: byTest("apps/node/src/integration/idempotent-inputs.test.ts", "matches a record of level 4"),
   },
   {
     name: "rejection-recorded-early",
     rule: "R26",
     breaks: "a rejection is recorded while a member may be unable to read it",
-    rewrites: [{ file: record, from: " || level < recordsLevel)", to: ")" }],
+    rewrites: [{ file: record, from: " || !isUpgraded)", to: ")" }],
     killer: byTest(recordTest, "records no rejection while a member may run release 0.2.0"),
   },
   {
@@ -55,7 +55,7 @@ export const idempotency: readonly Mutant[] = [
     name: "collision-extends-retention",
     rule: "R27",
     breaks: "a user keeps another user's idempotency key in use by reusing it",
-    rewrites: [{ file: record, from: "if (level < recordsLevel) writes", to: "if (true) writes" }],
+    rewrites: [{ file: record, from: "if (!isUpgraded) writes", to: "if (true) writes" }],
     killer: byTest(retentionTest, "R16: users who use the same idempotency key have independent retention periods"),
   },
   {

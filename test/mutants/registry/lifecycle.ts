@@ -21,7 +21,9 @@ export const lifecycle: readonly Mutant[] = [
     name: "work-below-level-4",
     rule: "R26",
     breaks: "messages and effects are stored while an older member could drop them",
-    rewrites: [{ file: commit, from: "levelOf(configuration) < workLevel", to: "levelOf(configuration) < 2" }],
+    rewrites: [
+      { file: commit, from: 'clusterSupports(node, "pendingWork")', to: 'clusterSupports(node, "transactions")' },
+    ],
     killer: byTest(commitTest, "needs format level 4"),
   },
   {

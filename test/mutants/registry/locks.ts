@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/services/src/leases";
+const folder = "packages/services/src/locks";
 const queueTest = `${folder}/lock-queue.test.ts`;
 
 function lockQueueMutant(
@@ -42,7 +42,7 @@ export const locks: readonly Mutant[] = [
   lockQueueMutant(
     "lock-deleted-below-level",
     "free locks are deleted while a member may run release 0.2.0",
-    ["lock-maintenance.ts", "if (allMembersRecordGrants(node)) {", "if (node !== undefined) {"],
+    ["lock-maintenance.ts", 'if (clusterSupports(node, "lockRecords")) {', "if (node !== undefined) {"],
     "only from format level 4",
   ),
   lockQueueMutant(

@@ -27,7 +27,7 @@ export const roles: readonly Mutant[] = [
     name: "roles-below-level",
     rule: "R26",
     breaks: "a configuration has roles at a level whose members would count a witness as a voter",
-    rewrites: [{ file: configuration, from: "if (level < rolesLevel)", to: "if (level < 0)" }],
+    rewrites: [{ file: configuration, from: 'if (!supports(configuration, "roles"))', to: "if (false)" }],
     killer: byTest(rolesTest, "is invalid below format level 4"),
   },
   {

@@ -72,7 +72,7 @@ export const time: readonly Mutant[] = [
     breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
       {
-        file: "packages/services/src/leases/queue.ts",
+        file: "packages/services/src/locks/queue.ts",
         from: "hadPlace ? { ...lock, places }",
         to: "hadPlace ? { ...lock, fence: places.length === 0 ? 0 : lock.fence, places }",
       },
@@ -175,7 +175,7 @@ export const time: readonly Mutant[] = [
     breaks: "a failed lock request removes a queue entry that its retry has claimed",
     rewrites: [
       {
-        file: "packages/services/src/leases/queue.ts",
+        file: "packages/services/src/locks/queue.ts",
         from: "if (remaining.length === 0) return",
         to: "if (remaining.length >= 0) return",
       },
@@ -188,7 +188,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lock request that times out removes its queue entry although that entry has become the holder",
     rewrites: [
       {
-        file: "packages/services/src/leases/queue.ts",
+        file: "packages/services/src/locks/queue.ts",
         from: "isFinal && place !== lock.places[0]",
         to: "isFinal",
       },

@@ -42,7 +42,7 @@ export const ttl: readonly Mutant[] = [
     name: "ttl-tag-before-upgrade",
     rule: "R26",
     breaks: "a TTL is stored in a tag while a member may not expire it",
-    rewrites: [{ file: `${services}/kv/ttl.ts`, from: "ttlTagLevel = 4", to: "ttlTagLevel = 3" }],
+    rewrites: [{ file: `${services}/leases/attach.ts`, from: '"ttlTags"', to: '"snapshots"' }],
     killer: byTest(keyTtlTest, "below format level 4 a TTL is a lease"),
   },
   {

@@ -3,7 +3,7 @@ import { requestDeadline } from "../base/deadline.ts";
 import { clusterSupports } from "../base/features.ts";
 import { Scheduler } from "../base/scheduler.ts";
 import type { Lock } from "../leases/content.ts";
-import { raiseTokenFloor } from "../leases/fencing-tokens.ts";
+import { raiseTokenFloor } from "./fencing-tokens.ts";
 import { rankOf, shortId } from "../leases/lease.ts";
 import { HolderIndex } from "./lock-holders.ts";
 import { deletePage, pagePrefix, readPage, writePage } from "./lock-pages.ts";

@@ -3,7 +3,7 @@ import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "../testing/memory-node.test-support.ts";
 import { lockCommands } from "./commands.ts";
 import { encodeContent, leasePrefix, parseLock, lockPrefix } from "../leases/content.ts";
-import { RestoredFences } from "../leases/fencing-tokens.ts";
+import { RestoredFences } from "./fencing-tokens.ts";
 import { grantLease, revokeLease } from "../leases/lease.ts";
 import { acquireLock, readHolder, releaseLock, resumeLock } from "./lock.ts";
 import { notifyLockFollowers } from "./lock-events.ts";

@@ -1,7 +1,7 @@
 import { requestDeadline } from "../base/deadline.ts";
 import { lockCommand } from "./commands.ts";
 import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "../leases/content.ts";
-import { readTokenFloor } from "../leases/fencing-tokens.ts";
+import { readTokenFloor } from "./fencing-tokens.ts";
 import { readLease, shortId } from "../leases/lease.ts";
 import { readFullQueue, readPages } from "./lock-pages.ts";
 import type { LeaseContext } from "../leases/permissions.ts";

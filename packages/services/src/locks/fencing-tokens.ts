@@ -1,6 +1,6 @@
 import type { Change, BackupEntry, Replica } from "@quorate/replica";
 import { decodeJson, encodeJson } from "../base/commands.ts";
-import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "./content.ts";
+import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../leases/content.ts";
 
 // A new lock issues tokens above the token floor. The floor is raised to the last token of a lock before that lock is
 // deleted, so the tokens of a name keep increasing (R24).
