@@ -1,33 +1,22 @@
 import type { ConfigurationId } from "@quorate/membership";
-import type { ProposerId, StoreId } from "@quorate/synod";
-import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
-import type { Ballots } from "./acceptor/ballots.ts";
+import type { ProposerId } from "@quorate/synod";
 import { type ReceivedBatch, type BatchOperation, batchMax } from "./operations/received-batch.ts";
 import { type Bounded, type Bounds, boundChange, valueLimitOf } from "./operations/bounded-change.ts";
 import type { Change } from "./api/change.ts";
 import type { Commands } from "./api/command.ts";
-import type { Clock } from "./api/ports.ts";
 import { stageOf } from "./encoding/durable-state.ts";
 import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
-import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 import { checkKey } from "./encoding/keys.ts";
 import type { Proposer } from "./proposer/proposer.ts";
+import type { Transactions } from "./transactions/transactions.ts";
+import type { Dependencies } from "./membership/dependencies.ts";
 
-export interface ForwardReceiverOptions {
-  readonly self: StoreId;
-  readonly host: AcceptorHost;
-  readonly currentConfiguration: CurrentConfiguration;
-  readonly ballots: Ballots;
+export interface ForwardReceiverOptions extends Dependencies {
   readonly proposer: Pick<Proposer, "join" | "mayJoin">;
   /** Decodes forwarded changes. Without it, every batch is declined. */
   readonly commands: Commands | undefined;
-  readonly keyBytesMax: number;
   readonly bounds: Bounds;
-  readonly clock: Clock;
-  /** The typical latency of a Paxos phase. */
-  readonly phaseMs: () => number;
-  /** See `Transactions.decisionOn`. */
-  readonly decisionOn: (key: string) => Promise<void> | undefined;
+  readonly transactions: Pick<Transactions, "decisionOn">;
 }
 
 /**
@@ -48,8 +37,8 @@ export class ForwardReceiver {
 
   /** Handles a batch from `origin`, the process that sent the frame. `reply` reports its progress and result. */
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
-    const { clock, phaseMs, decisionOn } = this.#options;
-    const decision = decisionOn(body.key);
+    const { clock, phaseMs, transactions } = this.#options;
+    const decision = transactions.decisionOn(body.key);
     // Reads never wait, because the reply barrier is implemented as a forwarded read.
     if (decision === undefined || body.operations.every(({ command }) => command === undefined)) {
       return this.#admit(header, origin, body, reply);
@@ -89,7 +78,7 @@ export class ForwardReceiver {
   #isValid({ epoch }: FrameHeader, { key, birth, operations }: ForwardBody): boolean {
     if (operations.length === 0 || operations.length > batchMax || !areAscending(operations)) return false;
     try {
-      checkKey(key, this.#options.keyBytesMax);
+      checkKey(key, this.#options.limits.keyBytesMax);
     } catch {
       return false;
     }

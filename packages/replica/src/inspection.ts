@@ -1,6 +1,6 @@
 import type { GarbageCollector } from "./gc/garbage-collector.ts";
 import { type Envelope, decodeEnvelope, revisionOf } from "./encoding/envelope.ts";
-import { OperationError } from "./api/error.ts";
+import { notAppliedError } from "./api/error.ts";
 import { compareKeys, isReserved, reservedEnd } from "./encoding/keys.ts";
 import type { AcceptorStore, StorePage } from "./api/ports.ts";
 import type { RegisterPage, RegistersQuery, StoredContent, StoredRegister } from "./api/replica.ts";
@@ -8,7 +8,7 @@ import { encodeText } from "./encoding/text.ts";
 
 /** Throws INVALID_ARGUMENT if the query is invalid. */
 export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyBytesMax: number): void {
-  const invalidArgument = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
+  const invalidArgument = (detail: string) => notAppliedError("INVALID_ARGUMENT", detail);
   for (const text of [prefix, after ?? ""]) {
     if (!text.isWellFormed())
       throw invalidArgument(
@@ -47,23 +47,13 @@ export function describePage({ entries, last }: StorePage, collection: GarbageCo
     const bytes = value?.length ?? 0;
     if (value === undefined) return { key, promised, accepted, bytes, content: { kind: "promise" } };
     const envelope = decodeEnvelope(value);
-    return {
-      key,
-      promised,
-      accepted,
-      bytes,
-      content: contentOf(key, envelope, collection),
-      ...optionalFieldsOf(envelope),
-    };
+    const content = contentOf(key, envelope, collection);
+    return { key, promised, accepted, bytes, content, ...optionalFieldsOf(envelope) };
   });
   return { registers, last };
 }
 
-function optionalFieldsOf({
-  payload,
-  tag,
-  transactionState,
-}: Envelope): Pick<StoredRegister, "payload" | "tag" | "hold" | "note"> {
+function optionalFieldsOf({ payload, tag, transactionState }: Envelope): Partial<StoredRegister> {
   const { lock, commitRecord } = transactionState ?? {};
   return {
     ...(payload && { payload }),

@@ -1,5 +1,5 @@
 import { type ConfigurationEntry, type NodeId, type Target, membersOf } from "@quorate/membership";
-import { OperationError } from "./api/error.ts";
+import { notAppliedError } from "./api/error.ts";
 import type { Replica } from "./api/replica.ts";
 
 /**
@@ -16,7 +16,7 @@ export function addMember(
     const existing = members.find((member) => member.node === node || member.address === address);
     if (existing === undefined) return [...members, { node: node as NodeId, address, role }];
     const message = `cannot add ${node} at ${address}: ${existing.node} at ${existing.address} is already a member`;
-    throw new OperationError("MEMBER_EXISTS", "not-applied", message);
+    throw notAppliedError("MEMBER_EXISTS", message);
   });
 }
 
@@ -29,11 +29,11 @@ export function removeMember(replica: Replica, node: string, deadline: number): 
   return changeMembers(replica, deadline, (members) => {
     const remaining = members.filter((member) => member.node !== node);
     if (remaining.length === 0) {
-      throw new OperationError("LAST_MEMBER", "not-applied", `cannot remove ${node}: it is the only member`);
+      throw notAppliedError("LAST_MEMBER", `cannot remove ${node}: it is the only member`);
     }
     if (remaining.length < members.length) return remaining;
     const message = `cannot remove ${node}: the members are ${members.map((member) => member.node).join(", ")}`;
-    throw new OperationError("MEMBER_NOT_FOUND", "not-applied", message);
+    throw notAppliedError("MEMBER_NOT_FOUND", message);
   });
 }
 

@@ -1,4 +1,4 @@
-import { withDeadline } from "@quorate/primitives";
+import { withDeadline, sleep, withTimeout, toError } from "@quorate/primitives";
 import {
   type ChangeResult,
   type ConfigurationEntry,
@@ -7,6 +7,7 @@ import {
   type Progress,
   type Role,
   membersOf,
+  storesIn,
 } from "@quorate/membership";
 import { type Bounded, boundChange, unwrapResult, valueLimitOf } from "./operations/bounded-change.ts";
 import { LockedBy } from "./operations/operation.ts";
@@ -18,7 +19,7 @@ import {
   nothingToAbortError,
   abortTooLateError,
 } from "./membership/reconfiguration-failures.ts";
-import { probeAddress } from "./membership/probe.ts";
+import { probeAddress } from "./membership/requests.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
 import type { Command } from "./api/command.ts";
 import type { PeerChannel } from "./api/peer-channel.ts";
@@ -27,7 +28,7 @@ import { reportSlowOperation } from "./api/delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
 import { type Core, type OpenedStore, createCore, currentProgress, readStore } from "./core.ts";
 import { stageOf } from "./encoding/durable-state.ts";
-import { OperationError } from "./api/error.ts";
+import { type OperationError, notAppliedError } from "./api/error.ts";
 import { Bootstrap } from "./bootstrap.ts";
 import { checkQuery, describePage, readPage } from "./inspection.ts";
 import { forwardingCodecOf } from "./operations/key-queue.ts";
@@ -47,6 +48,7 @@ import type { Contents, Transform } from "./api/transaction.ts";
 import type { Watch, WatchQuery } from "./api/watching.ts";
 import { checkServing, notReady } from "./serving.ts";
 import { PendingDecision } from "./api/pending-decision.ts";
+import { dispatchFrame } from "./frame-dispatch.ts";
 
 /** How often a drain checks for pending operations. */
 const drainPollMs = 10;
@@ -87,8 +89,8 @@ class OpenReplica implements Replica {
       change: (request) => this.#change(request, () => {}, Number.POSITIVE_INFINITY),
       isStopped: () => this.#stopped,
     });
-    options.transport.listen((frame, link) => {
-      if (!this.#stopped) this.#core.receive(frame, link);
+    options.transport.listen((frame, connection) => {
+      if (!this.#stopped) dispatchFrame(this.#core, frame, connection);
     });
     this.#bootstrap.resume();
   }
@@ -115,15 +117,11 @@ class OpenReplica implements Replica {
 
   status(): ReplicaStatus {
     const { host, currentConfiguration, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
-    const { transactions, ballots, relay, peers } = this.#core;
+    const { transactions, ballots, channelSender, peers, isFull } = this.#core;
     const { unreachable } = this.#core.failover;
-    const members =
-      currentConfiguration.configuration && (host.isFull || peers.isAnyFull)
-        ? membersOf(currentConfiguration.configuration)
-        : [];
-    const full = members
-      .map(({ store }) => store)
-      .filter((store) => (store === self ? host.isFull : peers.isFull(store)));
+    const { configuration } = currentConfiguration;
+    const members = configuration && (host.isFull || peers.isAnyFull) ? membersOf(configuration) : [];
+    const full = storesIn(members).filter((store) => isFull(store));
     return {
       node: this.#options.node,
       store: self,
@@ -133,14 +131,14 @@ class OpenReplica implements Replica {
       role: currentConfiguration.role,
       ...(unreachable && { unreachable }),
       ...(full.length > 0 && { full }),
-      configuration: currentConfiguration.configuration,
+      configuration,
       progress: currentProgress(this.#core),
       lastChange: reconfigurations.lastResult,
       level: host.state.level,
       durableSequence: host.durable,
       registers: host.registers,
       room: this.#options.store.room?.() ?? "ample",
-      pendingOperations: proposer.pending + reader.pending + transactions.pending + relay.pending,
+      pendingOperations: proposer.pending + reader.pending + transactions.pending + channelSender.pending,
       held: transactions.unfinishedCount,
       cuts: { snapshots: host.snapshots, waiting: this.#core.snapshotCoordinator.waiting },
       collection: collection.status,
@@ -156,7 +154,7 @@ class OpenReplica implements Replica {
     const page = await readPage(this.#options.store, bounded, pageBytesMax).catch((error: unknown) => {
       this.#checkRunning();
       // A corrupt record is never skipped, regardless of which operation found it (R19).
-      this.#fail(error instanceof Error ? error : new Error(String(error)));
+      this.#fail(toError(error));
       throw error;
     });
     return describePage(page, this.#core.collection);
@@ -177,9 +175,9 @@ class OpenReplica implements Replica {
       const bounded = boundChange(change, bounds, payloadBytesMax);
       const noOp = bounds.hasSpace() ? undefined : await this.#tryAsRead(key, bounded, deadline);
       if (noOp !== undefined) return unwrapResult(noOp, payloadBytesMax);
-      const travel = command && forwardingCodecOf(command);
+      const codec = command && forwardingCodecOf(command);
       for (;;) {
-        const applied = await proposer.change(key, bounded, deadline, travel);
+        const applied = await proposer.change(key, bounded, deadline, codec);
         const { output } = applied;
         if (!(output instanceof LockedBy)) return unwrapResult(applied as Applied<Bounded<Output>>, payloadBytesMax);
         await this.#core.transactions.waitForUnlockAsChange(key, output.lock, deadline);
@@ -222,8 +220,7 @@ class OpenReplica implements Replica {
   }
 
   async readTogether(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
-    this.#checkServing();
-    for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
+    this.#checkServing(keys);
     return await this.#core.snapshots.keys(keys, bytesMax, deadline);
   }
 
@@ -232,21 +229,19 @@ class OpenReplica implements Replica {
     deadline: number,
     isWanted?: (contents: Contents) => boolean,
   ): Promise<Contents | undefined> {
-    this.#checkServing();
-    for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
-    return await this.#core.transactions.readWithoutLocks(keys, deadline, isWanted);
+    this.#checkServing(keys);
+    return await this.#core.transactions.lockFreeReader.read(keys, deadline, isWanted);
   }
 
   async transact<Output>(
     keys: readonly string[],
     transform: Transform<Output>,
     deadline: number,
-    onPrimary?: (home: Omit<Applied<unknown>, "output">) => void,
+    onPrimary?: (primary: Omit<Applied<unknown>, "output">) => void,
     onKey?: OnKey,
     shouldYield?: () => boolean,
   ): Promise<Output> {
-    this.#checkServing();
-    for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
+    this.#checkServing(keys);
     const sorted = [...new Set(keys)].toSorted(compareKeys);
     const [only, ...others] = sorted;
     // A single-key transaction runs as an ordinary change, unless a transaction group is using the key: it would then
@@ -265,12 +260,12 @@ class OpenReplica implements Replica {
   }
 
   get relay(): PeerChannel {
-    return this.#core.relay;
+    return this.#core.channelSender;
   }
 
   async probe(address: string, deadline: number): Promise<ProbeResponse | undefined> {
     this.#checkRunning();
-    return await probeAddress(this.#core, this.#options.clock, address, deadline);
+    return await probeAddress(this.#core, address, deadline);
   }
 
   watch(query: WatchQuery): Watch {
@@ -351,9 +346,8 @@ class OpenReplica implements Replica {
   async reformat(): Promise<void> {
     this.#checkRunning();
     if (this.#reformatting || stageOf(this.#core.host.state).kind !== "retired") {
-      throw new OperationError(
+      throw notAppliedError(
         "STORE_MISMATCH",
-        "not-applied",
         "cannot erase this store: it has not been removed from its cluster, or has already been erased",
       );
     }
@@ -368,7 +362,7 @@ class OpenReplica implements Replica {
       this.#core = this.#createCore(opened);
     } catch (error) {
       // A partly erased store must not serve anything (R18).
-      this.#fail(error instanceof Error ? error : new Error(String(error)));
+      this.#fail(toError(error));
       throw error;
     } finally {
       this.#reformatting = false;
@@ -379,13 +373,11 @@ class OpenReplica implements Replica {
     this.#draining = true;
     this.#core.failover.drain();
     this.#core.proposer.close();
-    this.#core.relay.close();
+    this.#core.channelSender.close();
     this.#core.learner.stop(drainingError());
     const { clock } = this.#options;
     while (this.status().pendingOperations > 0 && clock.now() < deadline) {
-      await new Promise<void>((resolve) => {
-        clock.after(drainPollMs, resolve);
-      });
+      await sleep(clock, drainPollMs);
     }
     await this.#core.failover.handOver(deadline);
   }
@@ -404,10 +396,8 @@ class OpenReplica implements Replica {
   ): Promise<ConfigurationEntry> {
     const { reconfigurations, currentConfiguration } = this.#core;
     const { clock, limits } = this.#options;
-    await this.#waitAtMost(
-      reconfigurations.pendingCompletion(),
-      Math.min(2 * limits.change.graceMs, deadline - clock.now()),
-    );
+    const waitMs = Math.min(2 * limits.change.graceMs, deadline - clock.now());
+    await this.#waitAtMost(reconfigurations.pendingCompletion(), waitMs);
     // The node may have stopped during the wait.
     this.#checkRunning();
     const { adopted } = currentConfiguration;
@@ -421,23 +411,13 @@ class OpenReplica implements Replica {
       const metadata = { epoch: String(configuration.epoch), target, phase: progress?.phase ?? "JOINT", ...keys };
       const copied = keys === undefined ? "" : `, ${keys.keysDone} of about ${keys.keysTotal} keys`;
       const detail = `a membership change to ${target} is in progress (${metadata.phase}${copied})`;
-      throw new OperationError(
-        "RECONFIG_IN_PROGRESS",
-        "not-applied",
-        `${detail}; wait for it to finish, or abort it`,
-        metadata,
-      );
+      throw notAppliedError("RECONFIG_IN_PROGRESS", `${detail}; wait for it to finish, or abort it`, metadata);
     }
     this.#checkDeadline(deadline, "the membership change");
     const result = reconfigurations.begin(request, adopted, currentConfiguration.context().cluster, onProgress);
     // The change continues after the deadline (R9, R16).
     const timeoutError = request.dryRun ? dryRunTimeoutError : changeContinuesError;
-    return withDeadline(
-      this.#options.clock,
-      deadline,
-      this.#awaitAdoption(result).then(unwrapChangeResult),
-      timeoutError,
-    );
+    return withDeadline(clock, deadline, this.#awaitAdoption(result).then(unwrapChangeResult), timeoutError);
   }
 
   /**
@@ -456,30 +436,25 @@ class OpenReplica implements Replica {
   /** Waits for a task, but no longer than `timeoutMs`. */
   async #waitAtMost(task: Promise<unknown> | undefined, timeoutMs: number): Promise<void> {
     if (task === undefined) return;
-    await new Promise<void>((resolve) => {
-      const cancel = this.#options.clock.after(Math.max(0, timeoutMs), resolve);
-      const end = () => {
-        cancel();
-        resolve();
-      };
-      task.then(end, end);
-    });
+    await withTimeout(this.#options.clock, timeoutMs, task).catch(() => undefined);
   }
 
   /** Throws if the deadline has passed, because the change would continue with no caller waiting for it. */
   #checkDeadline(deadline: number, what: string): void {
     if (this.#options.clock.now() < deadline) return;
-    throw new OperationError("NO_QUORUM", "not-applied", `the deadline expired before ${what} started`);
+    throw notAppliedError("NO_QUORUM", `the deadline expired before ${what} started`);
   }
 
   #checkRunning(): void {
     if (this.#stopped) throw notReady("this node is stopping");
   }
 
-  #checkServing(): void {
+  /** Throws unless this node serves clients, and `keys` are valid. */
+  #checkServing(keys?: readonly string[]): void {
     this.#checkRunning();
     checkServing(this.#core);
     if (this.#draining) throw drainingError();
+    if (keys !== undefined) for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
   }
 
   #fail(error: Error): void {
@@ -491,5 +466,5 @@ class OpenReplica implements Replica {
 }
 
 function drainingError(): OperationError {
-  return new OperationError("DRAINING", "not-applied", "this node is stopping; use another member");
+  return notAppliedError("DRAINING", "this node is stopping; use another member");
 }

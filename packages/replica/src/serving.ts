@@ -1,12 +1,12 @@
 import { votersOf } from "@quorate/membership";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { stageOf } from "./encoding/durable-state.ts";
-import { OperationError } from "./api/error.ts";
+import { type OperationError, notAppliedError } from "./api/error.ts";
 import type { CurrentConfiguration } from "./membership/current-configuration.ts";
 
 /** Returns the error of a node that is not serving yet, or has stopped. The operation was not applied. */
 export function notReady(detail: string): OperationError {
-  return new OperationError("NOT_READY", "not-applied", detail);
+  return notAppliedError("NOT_READY", detail);
 }
 
 /** The components that determine whether a node may serve. */
@@ -28,8 +28,8 @@ export function checkServing({ host, currentConfiguration }: ServingState): void
   if (stage.kind !== "retired" && role !== undefined) {
     const what = role === "witness" ? "a witness and holds no data" : "a suspended voter and its data is stale";
     const metadata = { role, members: members.join(",") };
-    throw new OperationError("NOT_READY", "not-applied", `this node is ${what}; use a voter`, metadata);
+    throw notAppliedError("NOT_READY", `this node is ${what}; use a voter`, metadata);
   }
   const detail = "this node is no longer a member of the cluster; use another member";
-  throw new OperationError("NOT_A_MEMBER", "not-applied", detail, { members: members.join(",") });
+  throw notAppliedError("NOT_A_MEMBER", detail, { members: members.join(",") });
 }

@@ -1,4 +1,5 @@
 import { type Configuration, type Copies, type ConfigurationEntry, findMember } from "@quorate/membership";
+import { toError } from "@quorate/primitives";
 import { type Ballot, type Register, type StoreId, assert, compareBallots, isAbsent } from "@quorate/synod";
 import { adopt, handleFormatLevel, reserve } from "./adoption.ts";
 import type { Ballots } from "./ballots.ts";
@@ -456,6 +457,6 @@ export class AcceptorHost {
   #fail(error: unknown): void {
     if (this.#stopped) return;
     this.stop();
-    this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
+    this.#options.onFatal(toError(error));
   }
 }

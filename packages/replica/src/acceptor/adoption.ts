@@ -50,37 +50,34 @@ export function adopt(
   retainedLinks: number = defaultRetainedEntries,
 ): AdoptionStep {
   const { identity } = state;
+  const unchanged = (answer: ResponseBody): AdoptionStep => ({ state, answer, link: undefined });
   const start = state.history.length === 0 ? initialHistory(state, offer.entries) : state.history;
   if (start === undefined) {
     const detail = `none of the received configurations includes store ${identity.store} and matches its bootstrap reservation`;
-    return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
+    return unchanged({ kind: "refused", why: "not-voting", detail });
   }
   const step = extendConfigurationHistory(start, offer.entries);
   if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (rule R3)`);
   const epoch = adoptedConfiguration(state)?.epoch ?? 0;
-  if (step.kind === "gap") return { state, answer: { kind: "refused", why: "behind", epoch }, link: undefined };
-  if (step.kind === "unfit") {
-    return {
-      state,
-      answer: rejectInvalidSuccessor(reporters, step.epoch, adoptedConfiguration(state)),
-      link: undefined,
-    };
-  }
+  if (step.kind === "gap") return unchanged({ kind: "refused", why: "behind", epoch });
+  if (step.kind === "unfit")
+    return unchanged(rejectInvalidSuccessor(reporters, step.epoch, adoptedConfiguration(state)));
   const extended = step.kind === "extended" ? step.chain : start;
   const history = state.history.length === 0 ? dropAbortedAttempts(state, extended) : extended;
   const added = history.filter(({ configuration }) => configuration.epoch > epoch);
   const entry = added.at(-1);
-  if (entry === undefined) return { state, answer: adoptionResponse(state), link: undefined };
+  if (entry === undefined) return unchanged(adoptionResponse(state));
 
   // A correct member never sends such an entry: all members record a level before it is used, and new members are
   // checked for it (R26).
-  if (levelOf(entry.configuration) > newestLevel) {
-    const detail = `configuration ${entry.configuration.id} uses format level ${levelOf(entry.configuration)}; ${knownLevels}`;
-    return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
+  const level = levelOf(entry.configuration);
+  if (level > newestLevel) {
+    const detail = `configuration ${entry.configuration.id} uses format level ${level}; ${knownLevels}`;
+    return unchanged({ kind: "refused", why: "not-voting", detail });
   }
   for (const { ballot } of added) {
     const rejection = checkBallotCounter(reporters, ballot);
-    if (rejection !== undefined) return { state, answer: rejection, link: undefined };
+    if (rejection !== undefined) return unchanged(rejection);
   }
   const retained = truncateHistory(history, retainedLinks);
   replaceHistory(pending, state.history, retained);
@@ -88,11 +85,7 @@ export function adopt(
   const retired = retirementAfter(state, history);
   const settled = { ...identity, cluster: offer.cluster, reservation: undefined, ...(retired && { retired }) };
   pending.putMeta(identityMeta(settled));
-  const after = raiseFormatLevel(
-    pending,
-    { ...state, identity: settled, history: retained },
-    levelOf(entry.configuration),
-  );
+  const after = raiseFormatLevel(pending, { ...state, identity: settled, history: retained }, level);
   return { state: after, answer: adoptionResponse(after), link: entry };
 }
 

@@ -30,10 +30,8 @@ export function hasQuorumWithFreeSpace(
   { quorum, members }: RoundTargets,
   isFull: (store: StoreId) => boolean,
 ): boolean {
-  return isQuorum(
-    quorum,
-    members.flatMap(({ store }) => (isFull(store) ? [] : [store])),
-  );
+  const withSpace = members.flatMap(({ store }) => (isFull(store) ? [] : [store]));
+  return isQuorum(quorum, withSpace);
 }
 
 function addsData(body: FencedBody | ControlBody, registers: Pick<PendingBatch, "get">): boolean {

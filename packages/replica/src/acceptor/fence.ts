@@ -5,6 +5,7 @@ import {
   entriesFrom,
   findMember,
   newestLevel,
+  type NodeId,
 } from "@quorate/membership";
 import { type DurableState, adoptedConfiguration, stageOf } from "../encoding/durable-state.ts";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Rejection } from "../api/frame.ts";
@@ -80,7 +81,7 @@ export class Fence {
     return {
       kind: "probed",
       answer: {
-        node: node as Extract<ResponseBody, { readonly kind: "probed" }>["answer"]["node"],
+        node: node as NodeId,
         store: state.identity.store,
         stage: stage === "blank" || stage === "retired" ? stage : "member",
         cluster: state.identity.cluster,
@@ -108,12 +109,9 @@ export class Fence {
 
   #checkReservable(state: DurableState): Rejection | undefined {
     if (this.#declaredRole === "witness") return rejectionOf("reserved", noWitnessAtBootstrap);
-    return stageOf(state).kind === "blank"
-      ? undefined
-      : rejectionOf(
-          "reserved",
-          `store ${state.identity.store} is already in use and cannot be reserved for a new cluster`,
-        );
+    if (stageOf(state).kind === "blank") return undefined;
+    const detail = `store ${state.identity.store} is already in use and cannot be reserved for a new cluster`;
+    return rejectionOf("reserved", detail);
   }
 
   #checkEpoch(state: DurableState, header: FrameHeader): Rejection | Error | undefined {

@@ -19,7 +19,7 @@ export interface QueuedPeerRequest {
   readonly bytes: number;
 }
 
-/** A request from this process. Its transaction delivers the result once that is durable. */
+/** A request from this process. Its batch delivers the result once that is durable. */
 export interface QueuedLocalRequest {
   readonly kind: "local";
   /** The registers that the step needs in memory. */
@@ -126,7 +126,7 @@ export async function loadRegisters(
   return { loaded: new Map(wanted.map((key, index) => [key, registers[index]])), uncached };
 }
 
-/** Responds to the requests of a batch. Local entries already got their results from their transaction. */
+/** Responds to the requests of a batch. Local entries already got their results from their step. */
 export function respondToBatch(batch: readonly QueueEntry[], votes: readonly (Vote | void)[]): void {
   let index = 0;
   for (const entry of batch) {

@@ -1,4 +1,4 @@
-import { type Configuration, isValidSuccessor } from "@quorate/membership";
+import { type Configuration, isValidSuccessor, type ConfigurationEntry } from "@quorate/membership";
 import {
   type AcceptorStep,
   type Ballot,
@@ -30,7 +30,7 @@ export type RegisterBody = Extract<
 >;
 
 /**
- * Applies the acceptor's rules to a register request and returns the reply. The request must have passed the {@link
+ * Applies the acceptor's rules to a register request and returns the reply. The request must have passed the {@entry
  * Fence} in the configuration `adopted`.
  */
 export function vote(
@@ -99,9 +99,9 @@ function install(
   pending: PendingBatch,
   reporters: Reporters,
   adopted: Configuration,
-  link: Extract<FencedBody, { readonly kind: "install" }>["link"],
+  entry: ConfigurationEntry,
 ): ResponseBody {
-  const { configuration, ballot } = link;
+  const { configuration, ballot } = entry;
   // This store has adopted a later configuration, which is already in the register (R3), so the coordinator need not
   // wait.
   if (configuration.epoch < adopted.epoch) return { kind: "installed" };
@@ -110,17 +110,14 @@ function install(
   }
   const rejection = checkBallotCounter(reporters, ballot);
   if (rejection !== undefined) return rejection;
-  installConfiguration(pending, link);
+  installConfiguration(pending, entry);
   return { kind: "installed" };
 }
 
 /** Writes a chosen configuration as the accepted value of the configuration register (R3, R10). */
-export function installConfiguration(
-  pending: PendingBatch,
-  link: Extract<FencedBody, { readonly kind: "install" }>["link"],
-): void {
-  const value = encodeConfiguration(link.configuration);
-  const step = installChosen(pending.slot(configurationKey), { ballot: link.ballot, value });
+export function installConfiguration(pending: PendingBatch, entry: ConfigurationEntry): void {
+  const value = encodeConfiguration(entry.configuration);
+  const step = installChosen(pending.slot(configurationKey), { ballot: entry.ballot, value });
   if (step.changed) pending.put(configurationKey, step.register);
 }
 

@@ -71,3 +71,12 @@ export class OperationError extends Error {
     this.metadata = metadata;
   }
 }
+
+/** Creates the error of an operation that certainly had no effect (R16). */
+export function notAppliedError(
+  reason: Reason,
+  message: string,
+  metadata?: OperationError["metadata"],
+): OperationError {
+  return new OperationError(reason, "not-applied", message, metadata);
+}

@@ -1,22 +1,24 @@
 import {
-  type Configuration,
   type Member,
   isValidSnapshot,
-  snapshotLevel,
   levelOf,
   findMember,
   votersIn,
   withSnapshot,
+  type Stable,
+  supports,
+  featureLevels,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { openSnapshotsMax } from "../acceptor/backup-snapshots.ts";
 import type { BackupSnapshot } from "../api/backup-snapshot.ts";
-import { OperationError } from "../api/error.ts";
+import { notAppliedError } from "../api/error.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import type { Failpoint } from "../api/ports.ts";
-import { SnapshotQueue, SnapshotAttemptError, type ConfirmedSnapshot, notAppliedError } from "./snapshot-queue.ts";
+import { SnapshotQueue, SnapshotAttemptError, type ConfirmedSnapshot } from "./snapshot-queue.ts";
 import { type WriteBarrierOptions, adoptOnAllMembers } from "./write-barrier.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
+import { requestMembers } from "../membership/requests.ts";
 
 export interface SnapshotCoordinatorOptions extends Omit<WriteBarrierOptions, "onFatal" | "phaseMs"> {
   /** Returns the approximate number of registers. */
@@ -35,8 +37,6 @@ const gateRoundsMax = 10;
 
 /** How many failed proposals are remembered. The stores free the snapshots of any others after their idle timeout. */
 const abandonedMax = 16;
-
-type Stable = Extract<Configuration, { readonly kind: "stable" }>;
 
 /** Takes consistent snapshots of all registers, for backups (R25). */
 export class SnapshotCoordinator {
@@ -73,14 +73,10 @@ export class SnapshotCoordinator {
       this.#releaseAbandoned();
       throw error;
     }
-    const [epoch, level, snapshotMembers, registers] = [
-      next.epoch,
-      levelOf(next),
-      snapshotMembersOf(next),
-      this.#options.registers(),
-    ];
+    const [snapshotMembers, registers] = [snapshotMembersOf(next), this.#options.registers()];
+    const snapshot = { epoch: next.epoch, level: levelOf(next), snapshotMembers, registers };
     return {
-      open: (onClosed) => new SnapshotReader({ ...this.#options, epoch, level, snapshotMembers, registers, onClosed }),
+      open: (onClosed) => new SnapshotReader({ ...this.#options, ...snapshot, onClosed }),
       release: () => this.#release(next),
     };
   }
@@ -111,13 +107,12 @@ export class SnapshotCoordinator {
     }
     if (currentConfiguration.role === "suspended") {
       const detail = "this node was suspended before the backup started; retry on a voter";
-      throw new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
+      throw notAppliedError("NOT_READY", detail, { role: "suspended" });
     }
     if (configuration?.kind !== "stable")
       throw new SnapshotAttemptError("RECONFIG_IN_PROGRESS", "a membership change is in progress");
-    const level = levelOf(configuration);
-    if (level < snapshotLevel) {
-      const detail = `a backup requires format level ${snapshotLevel}, but the cluster uses level ${level}; run quorate upgrade first`;
+    if (!supports(configuration, "snapshots")) {
+      const detail = `a backup requires format level ${featureLevels.snapshots}, but the cluster uses level ${levelOf(configuration)}; run quorate upgrade first`;
       throw notAppliedError("MEMBER_OUTDATED", detail);
     }
     return configuration;
@@ -162,25 +157,12 @@ export class SnapshotCoordinator {
   /**
    * Asks members whether they are in the current epoch. Resolves to false unless `isDone` is satisfied within a round.
    */
-  #pollMembers(members: readonly Member[], isDone: (store: StoreId, body: ResponseBody) => boolean): Promise<boolean> {
-    const { exchange, currentConfiguration, clock, roundMs } = this.#options;
-    return new Promise((resolve) => {
-      const end = (isAnswered: boolean) => {
-        cancelRequest();
-        cancel();
-        resolve(isAnswered);
-      };
-      const cancel = clock.after(roundMs, () => end(false));
-      let cancelRequest = () => {};
-      let isFinished = false;
-      cancelRequest = exchange.request(members, currentConfiguration.context(), { kind: "meet" }, (store, body) => {
-        if (isFinished || !isDone(store, body)) return;
-        isFinished = true;
-        end(true);
-      });
-      // The local store may have replied synchronously.
-      if (isFinished) cancelRequest();
-    });
+  async #pollMembers(
+    members: readonly Member[],
+    isDone: (store: StoreId, body: ResponseBody) => boolean,
+  ): Promise<boolean> {
+    const resultOf = (body: ResponseBody, store: StoreId) => (isDone(store, body) ? true : undefined);
+    return (await requestMembers(this.#options, members, { kind: "meet" }, this.#options.roundMs, resultOf)) ?? false;
   }
 
   /** Releases the abandoned proposals that were chosen. If another proposal won the epoch, its snapshots are in use. */
@@ -188,24 +170,20 @@ export class SnapshotCoordinator {
     const { currentConfiguration } = this.#options;
     const { epoch } = currentConfiguration.context();
     const chosen = this.#abandoned.filter(
-      (cut) => currentConfiguration.entryAt(cut.epoch)?.configuration.id === cut.id,
+      (proposal) => currentConfiguration.entryAt(proposal.epoch)?.configuration.id === proposal.id,
     );
-    this.#abandoned = this.#abandoned.filter((cut) => cut.epoch > epoch);
-    for (const cut of chosen) this.#release(cut);
+    this.#abandoned = this.#abandoned.filter((proposal) => proposal.epoch > epoch);
+    for (const proposal of chosen) this.#release(proposal);
   }
 
   /**
    * Asks the members to release a snapshot. No reply is needed: a store that misses the message frees its snapshot
    * after the idle timeout.
    */
-  #release(cut: Stable): void {
+  #release(proposal: Stable): void {
     const { exchange, currentConfiguration } = this.#options;
-    const cancelRequest = exchange.request(
-      snapshotMembersOf(cut),
-      currentConfiguration.context(),
-      { kind: "release", epoch: cut.epoch },
-      () => undefined,
-    );
+    const body = { kind: "release", epoch: proposal.epoch } as const;
+    const cancelRequest = exchange.request(snapshotMembersOf(proposal), currentConfiguration.context(), body, () => {});
     cancelRequest();
   }
 }

@@ -1,6 +1,7 @@
+import { backoffMs, withJitter, sleep } from "@quorate/primitives";
 import type { BackupSnapshot } from "../api/backup-snapshot.ts";
-import { OperationError, type Reason } from "../api/error.ts";
-import type { Clock, Random } from "../api/ports.ts";
+import { type Reason, notAppliedError } from "../api/error.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /** An attempt failed for a transient reason, without affecting client data. */
 export class SnapshotAttemptError extends Error {
@@ -20,20 +21,17 @@ export interface ConfirmedSnapshot {
   readonly release: () => void;
 }
 
-export interface SnapshotQueueOptions {
+export interface SnapshotQueueOptions extends Pick<Dependencies, "clock" | "random" | "roundMs"> {
   /**
    * Makes one attempt, which ends in bounded time. Rejects with {@link SnapshotAttemptError} if another attempt may
    * succeed.
    */
   readonly attempt: () => Promise<ConfirmedSnapshot>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly roundMs: number;
 }
 
 interface Request {
   readonly isWanted: () => boolean;
-  readonly resolve: (cut: BackupSnapshot) => void;
+  readonly resolve: (snapshot: BackupSnapshot) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -117,14 +115,12 @@ export class SnapshotQueue {
   /** Sleeps in short steps, so that no timer outlives the last request by much. */
   async #backOff(failures: number): Promise<void> {
     const { clock, random, roundMs } = this.#options;
-    const windowMs = roundMs * Math.min(backoffMax, backoffMin * 2 ** failures);
-    let remainingMs = windowMs * (0.5 + random.uint32() / 2 ** 33);
+    const windowMs = roundMs * backoffMs(backoffMin, failures, backoffMax);
+    let remainingMs = withJitter(windowMs, 0.5, random.uint32() / 2 ** 32);
     for (this.#dropCancelled(); remainingMs > 0 && this.#waiting.size > 0; this.#dropCancelled()) {
       const stepMs = Math.min(remainingMs, roundMs / 4);
       remainingMs -= stepMs;
-      await new Promise<void>((resolve) => {
-        clock.after(stepMs, resolve);
-      });
+      await sleep(clock, stepMs);
     }
   }
 
@@ -138,8 +134,4 @@ export class SnapshotQueue {
   #reject(request: Request, error: unknown): void {
     if (this.#waiting.delete(request)) request.reject(error);
   }
-}
-
-export function notAppliedError(reason: Reason, detail: string): OperationError {
-  return new OperationError(reason, "not-applied", detail);
 }

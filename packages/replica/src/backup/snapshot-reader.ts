@@ -1,19 +1,15 @@
 import type { Member, NodeId, ScanPage } from "@quorate/membership";
+import { sleep } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot.ts";
-import { OperationError } from "../api/error.ts";
-import type { ResponseBody, ControlBody } from "../api/frame.ts";
-import type { Clock } from "../api/ports.ts";
+import { notAppliedError } from "../api/error.ts";
+import type { ControlBody } from "../api/frame.ts";
 import { keyAfter } from "../encoding/ranges.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Exchange } from "../peers/exchange.ts";
 import { type SnapshotPage, mergeSnapshotPages } from "./merge-pages.ts";
+import { type Requester, requestMembers } from "../membership/requests.ts";
 
-export interface SnapshotReaderOptions extends Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
+export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
   readonly self: StoreId;
-  readonly exchange: Pick<Exchange, "request">;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "context">;
-  readonly clock: Clock;
   readonly roundMs: number;
   /** The members that hold a store snapshot for this backup. */
   readonly snapshotMembers: readonly Member[];
@@ -106,21 +102,14 @@ export class SnapshotReader implements BackupSnapshot {
   /** Reads a page of this node's own store, and asks the others whether they hold the same. */
   async #startPage(after: string | undefined): Promise<StartedPage> {
     const { snapshotMembers, self, clock } = this.#options;
-    const paused = new Promise<void>((resolve) => {
-      clock.after(pageMs, resolve);
-    });
+    const paused = sleep(clock, pageMs);
     const request = { after, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
     const begunMs = clock.now();
     const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
     this.#pageEntries = clock.now() - begunMs > longMs ? largePageEntries : pageEntries;
     const others = snapshotMembers.filter(({ store }) => store !== self);
-    return {
-      page,
-      parts: suppressUnhandledRejection(
-        Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page))),
-      ),
-      paused,
-    };
+    const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page)));
+    return { page, parts: suppressUnhandledRejection(parts), paused };
   }
 
   /** Returns another member's snapshot of the page's range, or nothing if it is identical. */
@@ -138,9 +127,10 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   async #page(member: Member, request: PageRequest): Promise<ScanPage> {
-    const { epoch } = this.#options;
+    const { epoch, roundMs } = this.#options;
+    const body = { kind: "cut", epoch, ...request } as const;
     for (let tries = 0; tries < attemptsMax && !this.#isClosed; tries++) {
-      const pending = this.#sendRequest(member, { kind: "cut", epoch, ...request });
+      const pending = requestMembers(this.#options, [member], body, roundMs, (response) => response);
       this.#outstanding.add(pending);
       const response = await pending;
       this.#outstanding.delete(pending);
@@ -148,25 +138,8 @@ export class SnapshotReader implements BackupSnapshot {
       if (response !== undefined) break;
     }
     const why = this.#isClosed ? "it was closed" : `${member.node} no longer has it or is unreachable`;
-    throw new OperationError(
-      "MEMBER_UNREACHABLE",
-      "not-applied",
-      `cannot read the snapshot for this backup (configuration epoch ${epoch}): ${why}`,
-    );
-  }
-
-  #sendRequest(member: Member, request: ControlBody): Promise<ResponseBody | undefined> {
-    const { exchange, currentConfiguration, clock, roundMs } = this.#options;
-    return new Promise((resolve) => {
-      const cancelRequest = exchange.request([member], currentConfiguration.context(), request, (_, body) => {
-        cancel();
-        resolve(body);
-      });
-      const cancel = clock.after(roundMs, () => {
-        cancelRequest();
-        resolve(undefined);
-      });
-    });
+    const detail = `cannot read the snapshot for this backup (configuration epoch ${epoch}): ${why}`;
+    throw notAppliedError("MEMBER_UNREACHABLE", detail);
   }
 }
 

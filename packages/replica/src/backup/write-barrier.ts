@@ -1,30 +1,15 @@
-import {
-  type Configuration,
-  type ConfigurationId,
-  type ConfigurationEntry,
-  membersOf,
-  votersOf,
-  withSnapshot,
-} from "@quorate/membership";
-import type { StoreId } from "@quorate/synod";
-import type { Clock, Random } from "../api/ports.ts";
+import { type ConfigurationEntry, membersOf, votersOf, withSnapshot, type Stable } from "@quorate/membership";
 import type { Exchange } from "../peers/exchange.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { ConfigurationRegister } from "../membership/register.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface WriteBarrierOptions {
-  readonly self: StoreId;
-  readonly currentConfiguration: CurrentConfiguration;
+export interface WriteBarrierOptions
+  extends Pick<
+    Dependencies,
+    "self" | "currentConfiguration" | "clock" | "random" | "roundMs" | "phaseMs" | "newId" | "narrate" | "onFatal"
+  > {
   readonly exchange: Pick<Exchange, "request" | "notify">;
   readonly register: Pick<ConfigurationRegister, "decide">;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly roundMs: number;
-  /** Returns the typical latency of a Paxos phase. */
-  readonly phaseMs: () => number;
-  readonly newId: () => ConfigurationId;
-  readonly narrate: (detail: string) => void;
-  readonly onFatal: (error: Error) => void;
 }
 
 /** The retry interval, as a fraction of the round timeout. */
@@ -97,16 +82,12 @@ export class WriteBarrier {
     const { currentConfiguration, exchange, clock, roundMs } = this.#options;
     const { gate, configuration } = currentConfiguration;
     if (gate === undefined || gate.isOpen || configuration === undefined) return;
-    const cancelRequest = exchange.request(
-      votersOf(configuration),
-      currentConfiguration.context(),
-      { kind: "meet" },
-      (store, body) => {
-        if (body.kind !== "met") return;
-        if (body.mayBegin) gate.open();
-        else gate.recordAdoption(store);
-      },
-    );
+    const context = currentConfiguration.context();
+    const cancelRequest = exchange.request(votersOf(configuration), context, { kind: "meet" }, (store, body) => {
+      if (body.kind !== "met") return;
+      if (body.mayBegin) gate.open();
+      else gate.recordAdoption(store);
+    });
     this.#requests.push(cancelRequest);
     if (this.#requests.length > requestsMax) this.#requests.shift()?.();
     this.#cancelPoll = clock.after(roundMs * pollIntervalShare, () => this.#pollVoters());
@@ -122,16 +103,13 @@ export class WriteBarrier {
       .map((store) => currentConfiguration.memberOf(store)?.node ?? store)
       .join(", ");
     narrate(`abandoning the backup snapshot of epoch ${configuration.epoch}: ${unresponsive} did not answer`);
-    this.#proposeSnapshotEnd(configuration).then(
-      () => {
-        if (this.#isStopped || currentConfiguration.adopted !== from) return;
-        this.#cancelAbandonTimer = clock.after(roundMs * timeoutShare, () => this.#abandonSnapshot(from));
-      },
-      (error: unknown) => onFatal(error instanceof Error ? error : new Error(String(error))),
-    );
+    this.#proposeSnapshotEnd(configuration).then(() => {
+      if (this.#isStopped || currentConfiguration.adopted !== from) return;
+      this.#cancelAbandonTimer = clock.after(roundMs * timeoutShare, () => this.#abandonSnapshot(from));
+    }, onFatal);
   }
 
-  async #proposeSnapshotEnd(configuration: Extract<Configuration, { readonly kind: "stable" }>): Promise<void> {
+  async #proposeSnapshotEnd(configuration: Stable): Promise<void> {
     const { register, newId } = this.#options;
     const next = withSnapshot(configuration, [], newId());
     const result = await register.decide(configuration.id, next);
@@ -142,12 +120,12 @@ export class WriteBarrier {
 /** Makes all members, including this node, adopt a configuration that has the same members. */
 export async function adoptOnAllMembers(
   { self, currentConfiguration, exchange }: Pick<WriteBarrierOptions, "self" | "currentConfiguration" | "exchange">,
-  link: ConfigurationEntry,
+  entry: ConfigurationEntry,
 ): Promise<void> {
   // Include the previous history entry, which a member may be missing.
-  const links = currentConfiguration.adopted === undefined ? [link] : [currentConfiguration.adopted, link];
-  for (const member of membersOf(link.configuration)) {
+  const links = currentConfiguration.adopted === undefined ? [entry] : [currentConfiguration.adopted, entry];
+  for (const member of membersOf(entry.configuration)) {
     if (member.store !== self) exchange.notify(member, currentConfiguration.context(), { kind: "adopt", links });
   }
-  await currentConfiguration.adopt([link]);
+  await currentConfiguration.adopt([entry]);
 }

@@ -186,7 +186,7 @@ function findStage(identity: Identity, history: ConfigurationHistory): Stage {
 }
 
 /** Whether a store is a member, and not merely the newcomer of a change in progress. */
-function isCommitted(configuration: Configuration, store: StoreId): boolean {
+export function isCommitted(configuration: Configuration, store: StoreId): boolean {
   const members = configuration.kind === "stable" ? configuration.members : configuration.old;
   return members.some((member) => member.store === store);
 }

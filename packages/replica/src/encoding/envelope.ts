@@ -16,6 +16,7 @@ import {
   readTransactionState,
   writeTransactionState,
 } from "./transaction-state.ts";
+import { copyForCaller } from "./slab.ts";
 
 /** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
 export interface AppliedEntry {
@@ -160,6 +161,11 @@ export function currentOf(content: Content): Current | undefined {
   const { payload, transactionState } = content;
   assert(transactionState?.lock === undefined, "a value locked by a transaction must not be read (rule R23)");
   return payload && new LazyCurrent(content, payload);
+}
+
+/** Returns a copy whose payload the caller may modify. A spread would lose the getters of a register's content. */
+export function copyCurrent({ payload, version, revision, tag }: Current): Current {
+  return { payload: copyForCaller(payload), version, revision, tag };
 }
 
 /** Computes the revision lazily, because few changes read it. */

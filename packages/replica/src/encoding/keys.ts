@@ -1,5 +1,5 @@
 import { compareByCodePoint } from "@quorate/membership";
-import { OperationError } from "../api/error.ts";
+import { notAppliedError } from "../api/error.ts";
 import { encodeText } from "./text.ts";
 /** Compares two keys by Unicode code point. Every store must list keys in this order, so that pages can be merged. */
 export const compareKeys: (a: string, b: string) => number = compareByCodePoint;
@@ -23,7 +23,7 @@ export function isReserved(key: string): boolean {
 
 /** Throws unless the key is valid for a client. */
 export function checkKey(key: string, keyBytesMax: number): void {
-  const invalidKey = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
+  const invalidKey = (detail: string) => notAppliedError("INVALID_ARGUMENT", detail);
   // A key with an unpaired surrogate would have the same UTF-8 bytes as another key.
   if (!key.isWellFormed())
     throw invalidKey(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);

@@ -27,7 +27,7 @@ export interface Write {
   readonly tag?: string | undefined;
   /**
    * The revision and version to store, if the write is the last of a group's writes to the key. Without them, the round
-   * that applies the write assigns them. Requires `assignedLevel`.
+   * that applies the write assigns them. Requires the `groupCommit` feature.
    */
   readonly assigned?: (Position & { readonly version: number }) | undefined;
 }
@@ -39,9 +39,6 @@ export interface Position {
   /** The operation's index in that round. */
   readonly index: number;
 }
-
-/** The first format level at which a commit record may assign revisions and versions (R26). */
-export const assignedLevel = 4;
 
 /** A transaction's commit record. It stays on the primary key until all other keys are updated. */
 export interface CommitRecord {

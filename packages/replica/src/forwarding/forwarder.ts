@@ -1,26 +1,16 @@
 import { type Configuration, type Member, dataQuorum, findMember, votersOf } from "@quorate/membership";
-import {
-  type Ballot,
-  type ProposerId,
-  type StoreId,
-  assert,
-  ballotBefore,
-  compareBallots,
-  maxBallot,
-  sameBallot,
-} from "@quorate/synod";
+import { BoundedMap } from "@quorate/primitives";
+import { type Ballot, type StoreId, assert, ballotBefore, compareBallots, maxBallot, sameBallot } from "@quorate/synod";
 import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
-import type { Exchange } from "../peers/exchange.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
-import type { Peers } from "../peers/peers.ts";
-import type { Clock } from "../api/ports.ts";
 import { SharedKeyDetector } from "./shared-key-detector.ts";
-import { type ForwardTimeouts, isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";
+import { type ForwardTimeouts, isNear, isWorthForwarding, quorumDistance, forwardTimeoutsFor } from "./preference.ts";
+import { Timer } from "../peers/timer.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /** The node that should apply a key's operations, and the highest known promise for the key. */
 export interface Owner {
@@ -37,16 +27,9 @@ export type ForwardResult =
   | { readonly kind: "declined" }
   | { readonly kind: "late" };
 
-export interface ForwarderOptions {
-  readonly self: { readonly store: StoreId; readonly process: ProposerId };
-  readonly exchange: Exchange;
-  readonly currentConfiguration: CurrentConfiguration;
-  readonly peers: Peers;
+export interface ForwarderOptions extends Dependencies {
   /** Whether forwarding is enabled on this node. */
   readonly isEnabled: boolean;
-  /** Returns the local store's promise for a key, if it is above the accepted ballot and the register is cached. */
-  readonly promisedOf: (key: string) => Ballot | undefined;
-  readonly clock: Clock;
   /** The size limit for the commands of one batch. */
   readonly batchBytesMax: number;
 }
@@ -87,34 +70,34 @@ const streaksMax = 4096;
 export class Forwarder {
   readonly #options: ForwarderOptions;
   /** For each key, how many batches of this node were applied in a row without a change by any other node. */
-  readonly #streaks = new Map<string, number>();
+  readonly #streaks = new BoundedMap<string, number>(streaksMax);
   readonly #sharing: SharedKeyDetector;
   /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
   /** For each owner, the total size of the commands that await its response. */
   readonly #pendingBytes = new Map<StoreId, number>();
-  #nextCheckAtMs: number = Number.POSITIVE_INFINITY;
-  #cancelCheck: () => void = () => {};
+  readonly #timer: Timer;
   /** Whether the last timeout check was postponed to read the messages that arrived during a stall. */
   #wasCheckPostponed = false;
   readonly #replyBarrier: ReplyBarrier;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
+    this.#timer = new Timer(options.clock, (dueMs) => this.#checkTimeouts(dueMs));
     this.#replyBarrier = new ReplyBarrier(options);
-    this.#sharing = new SharedKeyDetector(options.self.store, options.peers, options.clock);
+    this.#sharing = new SharedKeyDetector(options.self, options.peers, options.clock);
   }
 
   /** Returns the preferred proposer of a queue's key, or undefined if this node should propose itself. */
   ownerOf({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
-    const { self, peers, promisedOf, currentConfiguration, isEnabled } = this.#options;
+    const { self, process, host, peers, currentConfiguration, isEnabled } = this.#options;
     if (!isEnabled) return undefined;
-    const known = promisedOf(key);
+    const known = host.promisedOf(key);
     // A competing ballot alone may be just a promise floor. An operation whose lower-bound ballot is below the floor
     // could not be proven unapplied on an absent register.
     if (known === undefined) return undefined;
     const promised = competingBallot === undefined ? known : maxBallot(known, competingBallot);
-    if (promised.proposer === self.process) return undefined;
+    if (promised.proposer === process) return undefined;
     const { configuration } = currentConfiguration;
     if (promised.epoch !== configuration?.epoch) return undefined;
     const store = peers.storeOf(promised.proposer);
@@ -126,18 +109,15 @@ export class Forwarder {
     if ((this.#streaks.get(key) ?? 0) >= streakMax && this.#streaks.delete(key)) return undefined;
     const preferred = staysWithOwner ? undefined : this.#sharing.preferredProposerFor(member, configuration);
     if (preferred !== undefined)
-      return preferred.store === self.store ? undefined : { member: preferred, promised, isNew: true };
+      return preferred.store === self ? undefined : { member: preferred, promised, isNew: true };
     return this.#shouldForwardTo(member.store, configuration) ? { member, promised } : undefined;
   }
 
   /** Whether this node takes shared keys over when others forward their operations to it. */
   get takesOverSharedKeys(): boolean {
     const { isEnabled, currentConfiguration } = this.#options;
-    return (
-      isEnabled &&
-      currentConfiguration.configuration !== undefined &&
-      this.#sharing.mayOwnSharedKeys(votersOf(currentConfiguration.configuration).length)
-    );
+    const { configuration } = currentConfiguration;
+    return isEnabled && configuration !== undefined && this.#sharing.mayOwnSharedKeys(votersOf(configuration).length);
   }
 
   /** Selects the operations of a queue that can be forwarded to this owner. */
@@ -154,7 +134,7 @@ export class Forwarder {
     key: string,
     { operations, commands, bytes, lowerBound }: ForwardedBatch,
   ): { readonly end: Promise<ForwardResult>; readonly forget: () => void } {
-    const { exchange, currentConfiguration, clock } = this.#options;
+    const { exchange, currentConfiguration, peers, clock } = this.#options;
     const sent = operations.map(({ doubt }, index) => ({ number: doubt?.number ?? 0, command: commands[index] }));
     let forget = (): void => {};
     const end = new Promise<ForwardResult>((resolve) => {
@@ -164,11 +144,11 @@ export class Forwarder {
         resolve(result);
       };
       const pendingBytes = this.#addPending(owner.member.store, bytes);
-      const [sentAtMs, timeouts] = [clock.now(), this.#timeoutFor(owner, pendingBytes)];
+      const [sentAtMs, timeouts] = [clock.now(), forwardTimeoutsFor(peers, owner.member.store, pendingBytes)];
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
       this.#waiting.add(wait);
-      this.#scheduleTimeoutCheck(sentAtMs + timeouts.silentMs);
+      this.#timer.fireBy(sentAtMs + timeouts.silentMs);
       const body = { kind: "forward", key, birth: lowerBound, operations: sent } as const;
       forget = exchange.forward(owner.member, currentConfiguration.context(), body, (_, reply) =>
         this.#handleReply(forwarded, key, reply),
@@ -192,7 +172,7 @@ export class Forwarder {
   /** Ends all pending waits with a timeout. */
   stop(): void {
     this.#replyBarrier.stop();
-    this.#cancelCheck();
+    this.#timer.stop();
     for (const { end } of this.#waiting) end({ kind: "late" });
   }
 
@@ -208,7 +188,8 @@ export class Forwarder {
         peers.recordForwardLatency(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
         if (forwarded.owner.isNew === true) this.#sharing.recordTakeoverResponse(forwarded.owner.member.store, true);
         if (forwarded.operations.some(({ kind }) => kind === "change")) this.#sharing.recordChange(reply.alone);
-        this.#updateStreak(key, reply.alone);
+        if (reply.alone) this.#streaks.set(key, (this.#streaks.get(key) ?? 0) + 1);
+        else this.#streaks.delete(key);
         return forwarded.end({ kind: "chosen", results });
       }
       default:
@@ -245,34 +226,18 @@ export class Forwarder {
     return total;
   }
 
-  #timeoutFor({ member }: Owner, pendingBytes: number): ForwardTimeouts {
-    const { peers } = this.#options;
-    const { leastMs, typicalMs } = peers.forwardLatencyOf(member.store);
-    return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0), pendingBytes);
-  }
-
-  #scheduleTimeoutCheck(atMs: number): void {
-    if (this.#nextCheckAtMs <= atMs) return;
-    this.#cancelCheck();
-    this.#nextCheckAtMs = atMs;
-    const { clock } = this.#options;
-    this.#cancelCheck = clock.after(Math.max(0, atMs - clock.now()), () => this.#checkTimeouts());
-  }
-
   /** Times out owners that are unresponsive, or alive but too slow. */
-  #checkTimeouts(): void {
+  #checkTimeouts(dueMs: number): void {
     const { clock, peers, exchange } = this.#options;
     const nowMs = clock.now();
     // If this process stalled, first read the messages that arrived in the meantime. Postpone only once in a row,
     // because the process may stall constantly.
-    const isStalled = nowMs - this.#nextCheckAtMs > stallMs && !this.#wasCheckPostponed;
+    const isStalled = nowMs - dueMs > stallMs && !this.#wasCheckPostponed;
     let nextMs = Number.POSITIVE_INFINITY;
-    this.#nextCheckAtMs = nextMs;
     this.#wasCheckPostponed = isStalled;
-    if (isStalled) return this.#scheduleTimeoutCheck(nowMs + 1);
+    if (isStalled) return this.#timer.fireBy(nowMs + 1);
     for (const { owner: store, sentAtMs, timeouts, end } of this.#waiting) {
-      const silentSinceMs = Math.max(sentAtMs, peers.lastFrameAtMs(store) ?? sentAtMs);
-      const endMs = Math.min(silentSinceMs + timeouts.silentMs, sentAtMs + timeouts.longestMs);
+      const endMs = Math.min(peers.silentSinceMs(store, sentAtMs) + timeouts.silentMs, sentAtMs + timeouts.longestMs);
       if (nowMs < endMs) {
         nextMs = Math.min(nextMs, endMs);
         continue;
@@ -281,7 +246,7 @@ export class Forwarder {
       this.#sharing.recordTimeout(store);
       end({ kind: "late" });
     }
-    if (nextMs < Number.POSITIVE_INFINITY) this.#scheduleTimeoutCheck(nextMs);
+    this.#timer.fireBy(nextMs);
   }
 
   #shouldForwardTo(owner: StoreId, configuration: Configuration): boolean {
@@ -289,25 +254,11 @@ export class Forwarder {
     const distance = peers.distanceOf(owner);
     if (distance === undefined || isNear(distance)) return distance !== undefined;
     const distanceOf = (store: StoreId): number =>
-      store === self.store ? 0 : (peers.distanceOf(store) ?? Number.POSITIVE_INFINITY);
+      store === self ? 0 : (peers.distanceOf(store) ?? Number.POSITIVE_INFINITY);
     const { groups } = dataQuorum(configuration);
-    const others = votersOf(configuration).flatMap(({ store }) => (store === self.store ? [] : [distanceOf(store)]));
-    return isWorthForwarding({
-      owner: distance,
-      forwarded: peers.forwardLatencyOf(owner).leastMs,
-      own: quorumDistance(groups, distanceOf),
-      others,
-    });
-  }
-
-  #updateStreak(key: string, isAlone: boolean): void {
-    const streak = isAlone ? (this.#streaks.get(key) ?? 0) + 1 : 0;
-    this.#streaks.delete(key);
-    if (streak === 0) return;
-    this.#streaks.set(key, streak);
-    if (this.#streaks.size <= streaksMax) return;
-    const oldest = this.#streaks.keys().next();
-    if (!oldest.done) this.#streaks.delete(oldest.value);
+    const others = votersOf(configuration).flatMap(({ store }) => (store === self ? [] : [distanceOf(store)]));
+    const forwarded = peers.forwardLatencyOf(owner).leastMs;
+    return isWorthForwarding({ owner: distance, forwarded, own: quorumDistance(groups, distanceOf), others });
   }
 }
 

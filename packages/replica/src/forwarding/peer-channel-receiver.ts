@@ -1,13 +1,9 @@
 import type { ProposerId } from "@quorate/synod";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
-import type { Clock } from "../api/ports.ts";
 import type { PeerChannelHandler } from "../api/peer-channel.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface PeerChannelReceiverOptions {
-  readonly process: ProposerId;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "context" | "memberOf">;
-  readonly clock: Clock;
+export interface PeerChannelReceiverOptions extends Pick<Dependencies, "process" | "currentConfiguration" | "clock"> {
   readonly handler: PeerChannelHandler | undefined;
 }
 

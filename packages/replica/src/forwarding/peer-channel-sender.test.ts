@@ -1,6 +1,9 @@
+import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { PeerChannelSender, type PeerChannelSenderOptions } from "./peer-channel-sender.ts";
+import { Peers } from "../peers/peers.ts";
+import { peerProtocol } from "../api/protocol.ts";
 
 type StoreId = PeerChannelSenderOptions["self"];
 
@@ -8,38 +11,34 @@ type StoreId = PeerChannelSenderOptions["self"];
 async function timeOut() {
   const clock = createManualClock();
   const store = "coordinator" as StoreId;
-  const seen = { heardAtMs: undefined as number | undefined, gone: [] as StoreId[] };
+  const peers = new Peers();
+  const receiveFrame = () => peers.recordFrame(store, "process" as ProposerId, clock.now(), peerProtocol);
+  receiveFrame();
   const sender = new PeerChannelSender({
     clock,
-    phaseMs: () => 0,
-    exchange: { forward: () => () => {}, tell: () => {}, lastAttempt: 0 },
-    inForce: { configuration: { kind: "stable", members: [{ store }] }, context: () => ({}) },
-    peers: {
-      processOf: () => "process",
-      understands: () => true,
-      distanceOf: () => 0,
-      heardAtMs: () => seen.heardAtMs,
-      gone: (gone: StoreId) => seen.gone.push(gone),
-    },
+    peers,
+    latencyMs: () => 0,
+    exchange: { forward: () => () => {}, notify: () => {}, lastAttempt: 0 },
+    currentConfiguration: { configuration: { kind: "stable", members: [{ store }] }, context: () => ({}) },
   } as unknown as PeerChannelSenderOptions);
   const response = sender.send(store, new Uint8Array(), clock.now() + 100);
   expect(sender.pending).toBe(1);
   await clock.advance(60);
   expect(await response).toBeUndefined();
-  return { clock, store, seen };
+  return { clock, receiveFrame, isUnresponsive: () => peers.isUnresponsive(store) };
 }
 
 describe("a coordinator whose request timed out before the failure timeout", () => {
   it("is considered failed if it remains unresponsive", async () => {
-    const { clock, store, seen } = await timeOut();
+    const { clock, isUnresponsive } = await timeOut();
     await clock.advance(1_000);
-    expect(seen.gone).toEqual([store]);
+    expect(isUnresponsive()).toBe(true);
   });
 
   it("is not considered failed if it responds to a probe", async () => {
-    const { clock, seen } = await timeOut();
-    seen.heardAtMs = clock.now();
+    const { clock, receiveFrame, isUnresponsive } = await timeOut();
+    receiveFrame();
     await clock.advance(1_000);
-    expect(seen.gone).toEqual([]);
+    expect(isUnresponsive()).toBe(false);
   });
 });

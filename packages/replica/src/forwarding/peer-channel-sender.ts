@@ -1,22 +1,19 @@
-import { levelOf, findMember, votersOf } from "@quorate/membership";
-import type { Ballot, StoreId } from "@quorate/synod";
-import type { Clock } from "../api/ports.ts";
+import { findMember, votersOf, type Member, supports } from "@quorate/membership";
+import { waitForCallback } from "@quorate/primitives";
+import type { StoreId, ProposerId } from "@quorate/synod";
 import type { PeerChannel } from "../api/peer-channel.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Exchange } from "../peers/exchange.ts";
-import type { Peers } from "../peers/peers.ts";
 import { isNear } from "./preference.ts";
+import { Timer } from "../peers/timer.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface PeerChannelSenderOptions {
-  readonly self: StoreId;
-  readonly exchange: Pick<Exchange, "forward" | "notify" | "lastAttempt">;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration" | "context">;
-  readonly peers: Peers;
-  readonly clock: Clock;
+export interface PeerChannelSenderOptions extends Dependencies {
   readonly isContended: PeerChannel["isContended"];
-  readonly phaseMs: () => number;
-  /** Returns the promise for a key's next round from the local cache. */
-  readonly promisedOf: (key: string) => Ballot | undefined;
+}
+
+/** A member that can serve requests, and the process that they address. */
+interface Recipient {
+  readonly member: Member;
+  readonly process: ProposerId;
 }
 
 interface Wait {
@@ -25,9 +22,6 @@ interface Wait {
   readonly untilMs: number;
   readonly end: (response: Uint8Array | undefined) => void;
 }
-
-/** The first format level at which every member can serve peer channel requests. */
-const peerChannelLevel = 4;
 
 /**
  * A coordinator that sends no frame for this long, plus a few round trips, counts as failed. A shorter timeout would
@@ -61,11 +55,14 @@ export class PeerChannelSender implements PeerChannel {
   readonly #silentSinceMs = new Map<StoreId, number>();
   readonly #avoidedUntilMs = new Map<StoreId, number>();
   #lastSequence = 0;
-  #cancelCheck: (() => void) | undefined;
+  readonly #timer: Timer;
   #isClosed = false;
 
   constructor(options: PeerChannelSenderOptions) {
     this.#options = options;
+    // If this process stalled, responses may still be unread. Using the scheduled time instead of the current time
+    // gives them one more period.
+    this.#timer = new Timer(options.clock, (dueMs) => this.#expire(dueMs));
   }
 
   /** The number of requests that wait for a response. */
@@ -74,7 +71,7 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   get phaseMs(): number {
-    return this.#options.phaseMs();
+    return this.#options.latencyMs();
   }
 
   isContended(key: string, sinceMs: number): boolean {
@@ -82,8 +79,8 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   isOwnedElsewhere(key: string): boolean {
-    const { self, currentConfiguration, peers, promisedOf } = this.#options;
-    const promised = promisedOf(key);
+    const { self, currentConfiguration, peers, host } = this.#options;
+    const promised = host.promisedOf(key);
     if (promised === undefined || promised.epoch !== currentConfiguration.configuration?.epoch) return false;
     return (peers.storeOf(promised.proposer) ?? self) !== self;
   }
@@ -95,21 +92,16 @@ export class PeerChannelSender implements PeerChannel {
   coordinator(): StoreId | undefined {
     const { self, currentConfiguration } = this.#options;
     const { configuration } = currentConfiguration;
-    if (this.#isClosed || configuration === undefined || levelOf(configuration) < peerChannelLevel) return undefined;
+    if (this.#isClosed || configuration === undefined || !supports(configuration, "peerChannel")) return undefined;
     let lowest = self;
     for (const { store } of votersOf(configuration)) if (store < lowest && this.#isEligible(store)) lowest = store;
     return lowest === self ? undefined : lowest;
   }
 
   send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
-    const { exchange, currentConfiguration, peers, clock } = this.#options;
-    const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
-    const process = peers.processOf(store);
-    const sentAtMs = clock.now();
-    const isVoter = member !== undefined && member.role === undefined;
-    if (this.#isClosed || !isVoter || process === undefined || !peers.supports(store, "relay")) {
-      return Promise.resolve(undefined);
-    }
+    const recipient = this.#recipientOf(store);
+    if (recipient === undefined || recipient.member.role !== undefined) return Promise.resolve(undefined);
+    const sentAtMs = this.#options.clock.now();
     const timeoutMs = Math.max(0, deadline - sentAtMs);
     const untilMs = sentAtMs + responseTimeoutMs(timeoutMs, this.phaseMs);
     return new Promise((resolve) => {
@@ -120,34 +112,19 @@ export class PeerChannelSender implements PeerChannel {
       };
       const wait: Wait = { store, sentAtMs, untilMs, end };
       this.#waiting.add(wait);
-      const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
-      const forget = exchange.forward(member, currentConfiguration.context(), body, (_, reply) =>
-        end(reply.kind === "relayed" ? reply.response : undefined),
-      );
-      this.#scheduleCheck();
+      const forget = this.#forward(recipient, request, timeoutMs, end);
+      this.#timer.start(checkMs);
     });
   }
 
   ask(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
-    const { exchange, currentConfiguration, peers, clock } = this.#options;
-    const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
-    const process = peers.processOf(store);
-    if (this.#isClosed || member === undefined || process === undefined || !peers.supports(store, "relay")) {
-      return Promise.resolve(undefined);
-    }
+    const { clock } = this.#options;
+    const recipient = this.#recipientOf(store);
+    if (recipient === undefined) return Promise.resolve(undefined);
     const timeoutMs = Math.max(0, deadline - clock.now());
-    return new Promise((resolve) => {
-      const end = (response?: Uint8Array): void => {
-        cancel();
-        forget();
-        resolve(response);
-      };
-      const cancel = clock.after(timeoutMs, () => end());
-      const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
-      const forget = exchange.forward(member, currentConfiguration.context(), body, (_, reply) =>
-        end(reply.kind === "relayed" ? reply.response : undefined),
-      );
-    });
+    return waitForCallback<Uint8Array | undefined>(clock, timeoutMs, (end) =>
+      this.#forward(recipient, request, timeoutMs, end),
+    );
   }
 
   avoid(store: StoreId): void {
@@ -162,7 +139,7 @@ export class PeerChannelSender implements PeerChannel {
   /** Closes the sender, and resolves all pending requests without a response. */
   stop(): void {
     this.close();
-    this.#cancelCheck?.();
+    this.#timer.stop();
     for (const { end } of this.#waiting) end(undefined);
   }
 
@@ -173,17 +150,21 @@ export class PeerChannelSender implements PeerChannel {
     return untilMs === undefined || (untilMs <= clock.now() && this.#avoidedUntilMs.delete(store));
   }
 
-  #scheduleCheck(): void {
-    if (this.#cancelCheck !== undefined || this.#waiting.size + this.#silentSinceMs.size === 0) return;
-    const { clock } = this.#options;
-    const dueMs = clock.now() + checkMs;
-    this.#cancelCheck = clock.after(checkMs, () => {
-      this.#cancelCheck = undefined;
-      // If this process stalled, responses may still be unread. Using the scheduled time instead of the current time
-      // gives them one more period.
-      this.#expire(dueMs);
-      this.#scheduleCheck();
-    });
+  #recipientOf(store: StoreId): Recipient | undefined {
+    const { currentConfiguration, peers } = this.#options;
+    const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
+    const process = peers.processOf(store);
+    if (this.#isClosed || member === undefined || process === undefined) return undefined;
+    return peers.supports(store, "relay") ? { member, process } : undefined;
+  }
+
+  /** Sends a request. Returns a function that stops listening for the response. */
+  #forward({ member, process }: Recipient, request: Uint8Array, timeoutMs: number, end: Wait["end"]): () => void {
+    const { exchange, currentConfiguration } = this.#options;
+    const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
+    return exchange.forward(member, currentConfiguration.context(), body, (_, reply) =>
+      end(reply.kind === "relayed" ? reply.response : undefined),
+    );
   }
 
   #expire(nowMs: number): void {
@@ -194,12 +175,12 @@ export class PeerChannelSender implements PeerChannel {
       else if (nowMs - sinceMs >= checkMs) quiet.add(store);
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {
-      if ((peers.lastFrameAtMs(store) ?? sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
+      if (peers.silentSinceMs(store, sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
       else classify(store, sinceMs);
     }
     // The oldest request comes first, so all requests to an unresponsive coordinator fail together.
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
-      const silentSinceMs = Math.max(sentAtMs, peers.lastFrameAtMs(store) ?? sentAtMs);
+      const silentSinceMs = peers.silentSinceMs(store, sentAtMs);
       classify(store, silentSinceMs);
       if (!silent.has(store) && nowMs < untilMs) continue;
       if (!this.#silentSinceMs.has(store)) this.#silentSinceMs.set(store, silentSinceMs);
@@ -214,6 +195,7 @@ export class PeerChannelSender implements PeerChannel {
       const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
       if (member !== undefined) exchange.notify(member, currentConfiguration.context(), { kind: "probe" });
     }
+    if (this.#waiting.size + this.#silentSinceMs.size > 0) this.#timer.start(checkMs);
   }
 }
 

@@ -1,4 +1,5 @@
-import { majority } from "@quorate/synod";
+import { majority, type StoreId } from "@quorate/synod";
+import type { Peers } from "../peers/peers.ts";
 
 /**
  * The round-trip times, in milliseconds, from which a node decides whether to forward an operation and how long to
@@ -77,4 +78,10 @@ export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number
   const transferMs = Math.min(transferMsMax, Math.floor(pendingBytes / bytesPerMs));
   const silentMs = Math.min(most, Math.max(timeoutMsMin, 1.5 * leastMs, 4 * typical)) + transferMs;
   return { silentMs, longestMs: aliveFactor * silentMs };
+}
+
+/** Computes the timeouts for an owner from its measured latencies. */
+export function forwardTimeoutsFor(peers: Peers, owner: StoreId, pendingBytes = 0): ForwardTimeouts {
+  const { leastMs, typicalMs } = peers.forwardLatencyOf(owner);
+  return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(owner) ?? 0), pendingBytes);
 }

@@ -1,17 +1,10 @@
 import { findMember } from "@quorate/membership";
+import { waitForCallback } from "@quorate/primitives";
 import { type Ballot, sameBallot } from "@quorate/synod";
-import type { Exchange } from "../peers/exchange.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Peers } from "../peers/peers.ts";
-import type { Clock } from "../api/ports.ts";
-import { forwardTimeoutsOf } from "./preference.ts";
+import { forwardTimeoutsFor } from "./preference.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface ReplyBarrierOptions {
-  readonly exchange: Exchange;
-  readonly currentConfiguration: CurrentConfiguration;
-  readonly peers: Peers;
-  readonly clock: Clock;
-}
+export type ReplyBarrierOptions = Pick<Dependencies, "exchange" | "currentConfiguration" | "peers" | "clock">;
 
 /** A wait for the results of the round with this ballot. */
 interface Waiter {
@@ -39,25 +32,19 @@ export class ReplyBarrier {
     const { configuration } = currentConfiguration;
     const member = store && configuration && findMember(configuration, store);
     if (member === undefined) return Promise.resolve();
-    const { leastMs, typicalMs } = peers.forwardLatencyOf(member.store);
     // Use the longest timeout: there is no alternative to waiting, and an unknown outcome is worse for the client than
     // a delay.
-    const { longestMs } = forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0));
-    return new Promise((resolve) => {
-      const waiter: Waiter = {
-        ballot,
-        end: () => {
-          this.#waiting.delete(waiter);
-          cancel();
-          forget();
-          resolve();
-        },
-      };
+    const { longestMs } = forwardTimeoutsFor(peers, member.store);
+    return waitForCallback<void>(clock, longestMs, (end) => {
+      const waiter: Waiter = { ballot, end };
       this.#waiting.add(waiter);
-      const cancel = clock.after(longestMs, waiter.end);
       // Any reply suffices, even a rejection. The request is a read, so applying it is harmless.
       const body = { kind: "forward", key, birth: ballot, operations: [{ number: 0, command: undefined }] } as const;
-      const forget = exchange.forward(member, currentConfiguration.context(), body, waiter.end);
+      const forget = exchange.forward(member, currentConfiguration.context(), body, () => end());
+      return () => {
+        this.#waiting.delete(waiter);
+        forget();
+      };
     });
   }
 

@@ -1,22 +1,16 @@
 import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import type { Ballots } from "../acceptor/ballots.ts";
 import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import type { Rounds } from "../peers/rounds.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
+import { Timer } from "../peers/timer.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface TombstoneCollectorOptions {
+export interface TombstoneCollectorOptions
+  extends Pick<Dependencies, "currentConfiguration" | "rounds" | "ballots" | "clock" | "onFatal"> {
   readonly tombstones: Tombstones;
-  readonly currentConfiguration: CurrentConfiguration;
   readonly proposer: Proposer;
-  readonly rounds: Rounds;
-  readonly ballots: Ballots;
-  readonly clock: Clock;
   readonly settleMs: number;
-  readonly onError: (error: unknown) => void;
 }
 
 /** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
@@ -53,11 +47,15 @@ export class TombstoneCollector {
   #blockage: Blockage | undefined;
   #runningAttempts = 0;
   #removing = 0;
-  #cancelTick: (() => void) | undefined;
+  readonly #timer: Timer;
   #stopped = false;
 
   constructor(options: TombstoneCollectorOptions) {
     this.#options = options;
+    this.#timer = new Timer(options.clock, () => {
+      this.#startDueWork();
+      if (options.tombstones.size > 0 || this.#pendingRemovals.size > 0) this.wake();
+    });
   }
 
   /** The members that did not answer the last attempt, while any tombstone is waiting. */
@@ -67,13 +65,7 @@ export class TombstoneCollector {
 
   /** Starts the timer that checks for due tombstones, unless it is running. */
   wake(): void {
-    if (this.#cancelTick !== undefined || this.#stopped) return;
-    const { clock, settleMs, tombstones } = this.#options;
-    this.#cancelTick = clock.after(Math.max(1, settleMs / 8), () => {
-      this.#cancelTick = undefined;
-      this.#startDueWork();
-      if (tombstones.size > 0 || this.#pendingRemovals.size > 0) this.wake();
-    });
+    this.#timer.start(Math.max(1, this.#options.settleMs / 8));
   }
 
   /** Called when a frame arrives from a store. If that store blocks collection, the next attempt comes sooner. */
@@ -95,7 +87,7 @@ export class TombstoneCollector {
 
   stop(): void {
     this.#stopped = true;
-    this.#cancelTick?.();
+    this.#timer.stop();
   }
 
   #startDueWork(): void {
@@ -108,7 +100,7 @@ export class TombstoneCollector {
       const tombstone = this.#options.tombstones.takeDue(nowMs);
       if (tombstone === undefined) return;
       this.#runningAttempts++;
-      this.#attemptCollection(tombstone).catch((error: unknown) => this.#options.onError(error));
+      this.#attemptCollection(tombstone).catch(this.#options.onFatal);
     }
   }
 
@@ -169,11 +161,7 @@ export class TombstoneCollector {
     const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
     // If a key were removed everywhere except on the unreachable member, all members would have to accept it again.
     this.#requeuePendingRemovals(nowMs);
-    this.#blockage = {
-      by: new Map(by.map((member) => [member.store, member])),
-      probeMs,
-      probeAtMs: nowMs + probeMs,
-    };
+    this.#blockage = { by: new Map(by.map((member) => [member.store, member])), probeMs, probeAtMs: nowMs + probeMs };
   }
 
   #startDueRemovals(): void {
@@ -182,7 +170,7 @@ export class TombstoneCollector {
       if (this.#removing >= keysMax || removal.removeAtMs > nowMs) return;
       this.#pendingRemovals.delete(removal.tombstone.key);
       this.#removing++;
-      this.#remove(removal).catch((error: unknown) => this.#options.onError(error));
+      this.#remove(removal).catch(this.#options.onFatal);
     }
   }
 

@@ -1,23 +1,19 @@
 import { type NodeId, suspendedIn } from "@quorate/membership";
 import type { Ballot, Register, StoreId } from "@quorate/synod";
-import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { TombstoneCollector, type TombstoneCollectorOptions } from "./collector.ts";
 import { isTombstone } from "../encoding/envelope.ts";
 import { isReserved } from "../encoding/keys.ts";
-import type { AcceptorStore } from "../api/ports.ts";
 import { PromiseSweep } from "./promise-sweep.ts";
 import { rendezvous } from "./rendezvous.ts";
 import type { CollectionStatus, ReplicaLimits } from "../api/replica.ts";
 import { StoreScan } from "./store-scan.ts";
 import { Tombstones } from "./tombstones.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface GarbageCollectorOptions
-  extends Omit<TombstoneCollectorOptions, "tombstones" | "settleMs" | "onError"> {
-  readonly self: StoreId;
-  readonly host: AcceptorHost;
-  readonly store: AcceptorStore;
+  extends Omit<TombstoneCollectorOptions, "tombstones" | "settleMs">,
+    Pick<Dependencies, "self" | "host" | "store"> {
   readonly limits: Pick<ReplicaLimits, "settleMs" | "roundMs" | "pageEntriesMax" | "pageBytesMax">;
-  readonly onFatal: (error: Error) => void;
   /** Called for each register that a scan of the store finds, except reserved ones. */
   readonly onFound: (key: string, register: Register) => void;
 }
@@ -47,19 +43,10 @@ export class GarbageCollector {
   constructor(options: GarbageCollectorOptions) {
     const { clock, currentConfiguration, host, limits } = options;
     const { settleMs, roundMs } = limits;
-    const onFatal = (error: unknown) => options.onFatal(error instanceof Error ? error : new Error(String(error)));
     this.#options = options;
-    this.#tombstones = new Tombstones({
-      max: trackedMax,
-      settleMs,
-      turnMs: Math.max(settleMs, takeoverRounds * roundMs),
-    });
-    this.#collector = new TombstoneCollector({
-      ...options,
-      tombstones: this.#tombstones,
-      settleMs,
-      onError: onFatal,
-    });
+    const turnMs = Math.max(settleMs, takeoverRounds * roundMs);
+    this.#tombstones = new Tombstones({ max: trackedMax, settleMs, turnMs });
+    this.#collector = new TombstoneCollector({ ...options, tombstones: this.#tombstones, settleMs });
     this.#promises = new PromiseSweep({
       clock,
       settleMs: settleMs + promiseRounds * roundMs,
@@ -69,11 +56,9 @@ export class GarbageCollector {
     });
     this.#scan = new StoreScan({
       ...limits,
-      store: options.store,
-      clock,
+      ...options,
       hasCapacity: () => Math.max(this.#tombstones.size, this.#promises.size) < trackedMax / 2,
       onFound: (key, register) => this.#onScanned(key, register),
-      onFatal,
     });
     this.#unsubscribe = currentConfiguration.onAdopted(() => this.#updateRanks());
     this.#updateRanks();
@@ -81,11 +66,7 @@ export class GarbageCollector {
   }
 
   get status(): CollectionStatus {
-    return {
-      waiting: this.#tombstones.size,
-      blockedBy: this.#blockedBy(),
-      collected: this.#collected,
-    };
+    return { waiting: this.#tombstones.size, blockedBy: this.#blockedBy(), collected: this.#collected };
   }
 
   /**

@@ -1,10 +1,8 @@
 import type { Member } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
-import type { Ballots } from "../acceptor/ballots.ts";
 import { isTombstone } from "../encoding/envelope.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import type { QuorumContext, PhaseOptions } from "../peers/phase.ts";
-import type { Rounds } from "../peers/rounds.ts";
+import type { QuorumContext, PhaseOptions, FailedVerdict } from "../peers/phase.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /** A tombstone that every member of a stable configuration accepted at one ballot (R14). */
 export interface AcceptedTombstone {
@@ -29,11 +27,7 @@ export type TombstoneOutcome =
  * ballot. The accept asks for no next promise: a promise above the tombstone would keep it from being removed.
  */
 export async function acceptTombstoneOnAll(
-  {
-    currentConfiguration,
-    rounds,
-    ballots,
-  }: { readonly currentConfiguration: CurrentConfiguration; readonly rounds: Rounds; readonly ballots: Ballots },
+  { currentConfiguration, rounds, ballots }: Pick<Dependencies, "currentConfiguration" | "rounds" | "ballots">,
   key: string,
   arrival: Promise<void>,
 ): Promise<TombstoneOutcome> {
@@ -69,7 +63,7 @@ class PhaseTracker implements PhaseOptions {
 }
 
 function outcomeOfFailedPhase(
-  verdict: { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" },
+  verdict: FailedVerdict,
   { stores, isPreempted }: PhaseTracker,
   members: readonly Member[],
 ): TombstoneOutcome {

@@ -1,4 +1,5 @@
-import { OperationError } from "../api/error.ts";
+import { backoffMs } from "@quorate/primitives";
+import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Current } from "../api/change.ts";
 import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { currentOf } from "../encoding/envelope.ts";
@@ -61,7 +62,7 @@ export class Lister {
   async list(
     { entriesMax, bytesMax, keysOnly = false, reverse = false, ...range }: ListQuery,
     deadline: number,
-    onKey?: (resolveKeys: ListedKey) => void,
+    onKey?: (keyState: ListedKey) => void,
   ): Promise<Listing> {
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     const page = new PageBuilder({ entriesMax, bytesMax, keysOnly });
@@ -177,31 +178,23 @@ export class Lister {
    */
   async scanQuorum(range: KeyRange, request: PassRequest, deadline: number): Promise<PassResult> {
     const { self, currentConfiguration, clock, roundMs } = this.#options;
-    for (let backoffMs = backoffMinMs; clock.now() < deadline; backoffMs = Math.min(2 * backoffMs, roundMs)) {
+    for (let retries = 0; clock.now() < deadline; retries++) {
       if (currentConfiguration.role === "suspended") throw suspendedError();
       const quorumContext = currentConfiguration.dataQuorumContext();
       const { context, quorum, since, gate } = quorumContext;
       if (gate?.isOpen === false && !(await gate.waitUntilOpen(Math.min(deadline, clock.now() + roundMs)))) continue;
-      const pages = await requestQuorumPages(
-        this.#options,
-        quorumContext,
-        { end: range.end, ...request },
-        { deadline, backoffMs },
-      );
+      const timing = { deadline, backoffMs: backoffMs(backoffMinMs, retries, roundMs) };
+      const pages = await requestQuorumPages(this.#options, quorumContext, { end: range.end, ...request }, timing);
       if (pages !== undefined) return mergeQuorumPages(pages, range, { self, epoch: context.epoch, since, quorum });
     }
-    throw new OperationError(
-      "NO_QUORUM",
-      "not-applied",
-      "timed out waiting for a quorum to list the keys; it is safe to try again",
-    );
+    throw notAppliedError("NO_QUORUM", "timed out waiting for a quorum to list the keys; it is safe to try again");
   }
 }
 
 /** A suspended voter receives no writes, so its store can supply neither values nor deletions (R21). */
 function suspendedError(): OperationError {
   const detail = "this node was suspended while it listed the keys; retry on a voter";
-  return new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
+  return notAppliedError("NOT_READY", detail, { role: "suspended" });
 }
 
 /** Computes the revision once, for all listings. */

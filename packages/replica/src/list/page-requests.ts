@@ -1,10 +1,10 @@
 import type { ScanPage } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import type { Clock } from "../api/ports.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import type { Exchange } from "../peers/exchange.ts";
 import type { QuorumContext } from "../peers/phase.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /** The range that a pass requests: a limited number of registers above `after` and below `end`. */
 export interface PassRequest {
@@ -15,12 +15,8 @@ export interface PassRequest {
   readonly among?: ((store: StoreId) => boolean) | undefined;
 }
 
-export interface PageRequestOptions {
-  readonly self: StoreId;
+export interface PageRequestOptions extends Pick<Dependencies, "self" | "clock" | "roundMs"> {
   readonly exchange: Pick<Exchange, "request">;
-  readonly clock: Clock;
-  /** The timeout for the pages of a quorum. */
-  readonly roundMs: number;
 }
 
 /** The fraction of the timeout to wait for the local store before the peers are queried without its checksum. */

@@ -139,10 +139,8 @@ function chosenValueOf(holders: readonly Cursor[], context: Context): Uint8Array
   if (agreeing.length < holders.length && holders.some((each) => compareBallots(ballotOf(each), ballot) > 0)) {
     return undefined;
   }
-  const isChosen = isQuorum(
-    quorum,
-    agreeing.map(({ store }) => store),
-  );
+  const stores = agreeing.map(({ store }) => store);
+  const isChosen = isQuorum(quorum, stores);
   return isChosen ? local.page.values?.[local.at] : undefined;
 }
 

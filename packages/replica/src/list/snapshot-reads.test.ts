@@ -51,10 +51,10 @@ function createFixture(states: readonly (readonly Row[])[], locked?: readonly Ro
       get count() {
         return times.deletions;
       },
-      isAnyIn: (range: KeyRange, since: number) => times.deletions > since && isInRange("m", range),
+      mayHaveDeletedIn: (range: KeyRange, since: number) => times.deletions > since && isInRange("m", range),
     },
-    inForce: {
-      dataElectorate: () => ({ context: { epoch: times.epoch } }),
+    currentConfiguration: {
+      dataQuorumContext: () => ({ context: { epoch: times.epoch } }),
       get role() {
         return times.role;
       },

@@ -1,4 +1,4 @@
-import { OperationError } from "../api/error.ts";
+import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange, ListQuery, ListedEntry, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
@@ -71,23 +71,22 @@ export class SnapshotReads {
     for (let attempt = 1; ; attempt++) {
       const token = before === undefined ? this.#createToken() : this.#validateToken(parseSnapshotToken(before.mark));
       const isSecond = token.seen !== undefined;
-      const {
-        entries,
-        next,
-        sum: sent,
-      } = isSecond
+      const first = isSecond
         ? { entries: [], next: undefined, sum: token.sent }
         : await this.#listWithChecksum(
             before === undefined ? query : { ...query, ...remainingRange(query.reverse === true, before.next) },
             token.sent,
             deadline,
           );
+      const { entries, next, sum: sent } = first;
       if (next !== undefined) return { entries, next, mark: formatSnapshotToken({ ...token, sent }) };
       const from = isSecond && before !== undefined ? keyAfter(before.next) : range.from;
-      const second = await this.#runSecondPass({ from, end: range.end }, token.seen ?? emptySum, {
+      const second = await this.#runSecondPass(
+        { from, end: range.end },
+        token.seen ?? emptySum,
         deadline,
         partialResultAtMs,
-      });
+      );
       if (second.next !== undefined) {
         return { entries, next: second.next, mark: formatSnapshotToken({ ...token, sent, seen: second.sum }) };
       }
@@ -159,10 +158,10 @@ export class SnapshotReads {
     return { process, epoch, deletions: deletions.count, sent: emptySum, seen: undefined };
   }
 
-  #validateToken(mark: SnapshotToken): SnapshotToken {
-    if (mark.process !== this.#options.process)
+  #validateToken(token: SnapshotToken): SnapshotToken {
+    if (token.process !== this.#options.process)
       throw rangeChangedError("it was started on another node, or this node has restarted");
-    return mark;
+    return token;
   }
 
   /** Whether the epoch is unchanged, and no key in the ranges can have been garbage-collected unseen. */
@@ -175,7 +174,7 @@ export class SnapshotReads {
   }
 
   async #listWithChecksum(
-    query: Parameters<Lister["list"]>[0],
+    query: ListQuery,
     before: number,
     deadline: number,
   ): Promise<{ readonly entries: readonly ListedEntry[]; readonly next: string | undefined; readonly sum: number }> {
@@ -189,7 +188,8 @@ export class SnapshotReads {
   async #runSecondPass(
     { from, end }: KeyRange,
     before: number,
-    { deadline, partialResultAtMs }: { readonly deadline: number; readonly partialResultAtMs: number },
+    deadline: number,
+    partialResultAtMs: number,
   ): Promise<{ readonly sum: number; readonly next: string | undefined }> {
     let [cursor, sum] = [from, before];
     for (;;) {
@@ -269,10 +269,10 @@ function remainingRange(isReverse: boolean, next: string): Partial<KeyRange> {
 
 function rangeChangedError(why = "its keys kept changing"): OperationError {
   const detail = `cannot read a consistent snapshot of the range: ${why}; try again`;
-  return new OperationError("RANGE_CHANGED", "not-applied", detail);
+  return notAppliedError("RANGE_CHANGED", detail);
 }
 
 function tooLargeError(bytesMax: number): OperationError {
   const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
-  return new OperationError("VALUE_TOO_LARGE", "not-applied", detail, { limit: String(bytesMax) });
+  return notAppliedError("VALUE_TOO_LARGE", detail, { limit: String(bytesMax) });
 }

@@ -1,4 +1,4 @@
-import { OperationError } from "../api/error.ts";
+import { notAppliedError } from "../api/error.ts";
 
 /** The progress of a snapshot read that spans several pages. */
 export interface SnapshotToken {
@@ -24,9 +24,8 @@ export function parseSnapshotToken(text: string): SnapshotToken {
   const [, process = "", ...numbers] = tokenPattern.exec(text) ?? [];
   const [epoch = Number.NaN, deletions = Number.NaN, sent = Number.NaN, seen = 0] = numbers.map(Number);
   if (![epoch, deletions, sent, seen].every(Number.isSafeInteger)) {
-    throw new OperationError(
+    throw notAppliedError(
       "INVALID_ARGUMENT",
-      "not-applied",
       "`mark` is not a valid snapshot token; pass the `mark` field of the previous page unchanged",
     );
   }

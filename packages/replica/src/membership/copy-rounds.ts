@@ -1,11 +1,9 @@
-import type { Member } from "@quorate/membership";
+import { type Member, storesIn } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
-import type { Exchange } from "../peers/exchange.ts";
 import type { ResponseBody } from "../api/frame.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
-import type { Clock } from "../api/ports.ts";
 import type { TransactionStep } from "../operations/operation.ts";
+import { type Requester, requestMembers } from "./requests.ts";
 
 /** The timeout of one identity round, after which the coordinator requests it again. */
 const roundMs = 5_000;
@@ -15,11 +13,8 @@ export interface IdentityRounds {
   runStep<Output>(key: string, step: TransactionStep<Output>, deadline: number): Promise<Applied<Output>>;
 }
 
-export interface CopyRoundsOptions {
+export interface CopyRoundsOptions extends Requester {
   readonly proposer: IdentityRounds;
-  readonly exchange: Pick<Exchange, "request">;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "context">;
-  readonly clock: Clock;
   /** How long to wait until the holders confirm that they have a key's value. */
   readonly confirmTimeoutMs: number;
   readonly onCopied: (key: string) => void;
@@ -54,37 +49,17 @@ export class CopyRounds {
   }
 
   async #copy(key: string, holders: readonly Member[], epoch: number): Promise<boolean> {
-    const { proposer, clock } = this.#options;
+    const { proposer, clock, confirmTimeoutMs } = this.#options;
     const { output: isAbsent } = await proposer.runStep(key, checkIsEmpty, clock.now() + roundMs);
-    return (
-      holders.length === 0 || this.#confirmOnHolders(key, holders, (body) => hasCurrentValue(body, epoch, isAbsent))
-    );
-  }
-
-  /** Whether all holders confirm in time that they have the key's value. */
-  #confirmOnHolders(
-    key: string,
-    holders: readonly Member[],
-    isConfirmation: (body: ResponseBody) => boolean,
-  ): Promise<boolean> {
-    const { exchange, currentConfiguration, clock, confirmTimeoutMs } = this.#options;
-    return new Promise((resolve) => {
-      const missing = new Set<StoreId>(holders.map(({ store }) => store));
-      const cancelRequest = exchange.request(
-        holders,
-        currentConfiguration.context(),
-        { kind: "read", key },
-        (store, body) => {
-          if (!isConfirmation(body)) return resolve(false);
-          missing.delete(store);
-          if (missing.size === 0) resolve(true);
-        },
-      );
-      clock.after(confirmTimeoutMs, () => {
-        cancelRequest();
-        resolve(false);
-      });
-    });
+    // All holders must confirm in time that they have the value.
+    const missing = new Set(storesIn(holders));
+    const resultOf = (body: ResponseBody, store: StoreId): boolean | undefined => {
+      if (!hasCurrentValue(body, epoch, isAbsent)) return false;
+      missing.delete(store);
+      return missing.size === 0 ? true : undefined;
+    };
+    const confirm = () => requestMembers(this.#options, holders, { kind: "read", key }, confirmTimeoutMs, resultOf);
+    return holders.length === 0 || (await confirm()) === true;
   }
 }
 

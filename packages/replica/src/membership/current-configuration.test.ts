@@ -15,7 +15,7 @@ import {
 import { startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
-console.info(`inForce tests: SEED=${seed}`);
+console.info(`current configuration tests: SEED=${seed}`);
 
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.close());

@@ -41,10 +41,7 @@ export interface CurrentConfigurationOptions {
  * history entries from peers, and sends its own to lagging ones (R2, R3).
  */
 export class CurrentConfiguration {
-  readonly #host: AcceptorHost;
-  readonly #exchange: Exchange;
-  readonly #clock: Clock;
-  readonly #historyBytesMax: number;
+  readonly #options: CurrentConfigurationOptions;
   readonly #historySentAtMs = new Map<string, number>();
   readonly #listeners = new Set<(entry: ConfigurationEntry) => void>();
   #adopted: ConfigurationEntry | undefined;
@@ -58,10 +55,7 @@ export class CurrentConfiguration {
   readonly #ahead = new Map<StoreId, number>();
 
   constructor(options: CurrentConfigurationOptions) {
-    this.#host = options.host;
-    this.#exchange = options.exchange;
-    this.#clock = options.clock;
-    this.#historyBytesMax = options.frameBytesMax * historyShare;
+    this.#options = options;
     this.#adopted = options.host.state.history.at(-1);
     this.#adopting = this.#adopted?.configuration.epoch ?? 0;
     this.#role = this.#findRole();
@@ -74,7 +68,7 @@ export class CurrentConfiguration {
   }
 
   #findRole(): Role | undefined {
-    const { state } = this.#host;
+    const { state } = this.#options.host;
     if (this.#adopted === undefined || stageOf(state).kind === "retired") return undefined;
     return roleIn(this.#adopted.configuration, state.identity.store);
   }
@@ -97,7 +91,7 @@ export class CurrentConfiguration {
   entryAt(epoch: number): ConfigurationEntry | undefined {
     const { epoch: last } = this.#adopted?.configuration ?? { epoch: 0 };
     if (epoch > last) return undefined;
-    return this.#host.state.history.find(({ configuration }) => configuration.epoch === epoch);
+    return this.#options.host.state.history.find(({ configuration }) => configuration.epoch === epoch);
   }
 
   /** Called by the host when an adoption became durable. Rounds of older epochs end, also after a failover (W4). */
@@ -124,9 +118,9 @@ export class CurrentConfiguration {
   #resetSnapshotGate(): void {
     this.#gate?.end();
     const { configuration } = this;
-    const self = this.#host.state.identity.store;
+    const self = this.#options.host.state.identity.store;
     const isSnapshot = configuration !== undefined && snapshotStoresOf(configuration).length > 0;
-    this.#gate = isSnapshot ? new SnapshotGate(configuration, self, this.#clock) : undefined;
+    this.#gate = isSnapshot ? new SnapshotGate(configuration, self, this.#options.clock) : undefined;
     for (const [store, epoch] of this.#ahead)
       if (epoch >= (configuration?.epoch ?? 0)) this.#gate?.recordAdoption(store);
     this.#ahead.clear();
@@ -157,7 +151,7 @@ export class CurrentConfiguration {
       context: this.context(),
       members: votersOf(configuration),
       quorum: dataQuorum(configuration),
-      since: membersUnchangedSince(this.#host.state.history),
+      since: membersUnchangedSince(this.#options.host.state.history),
       ...(this.#gate === undefined ? {} : { gate: this.#gate }),
     };
     return this.#quorumContext;
@@ -172,7 +166,7 @@ export class CurrentConfiguration {
     if (configuration?.kind !== "stable") return undefined;
     if (suspendedIn(configuration) !== undefined) return undefined;
     const members = votersOf(configuration);
-    if (!members.some(({ store }) => store === this.#host.state.identity.store)) return undefined;
+    if (!members.some(({ store }) => store === this.#options.host.state.identity.store)) return undefined;
     return { ...this.dataQuorumContext(), quorum: unanimityOf(members.map(({ store }) => store)) };
   }
 
@@ -193,7 +187,7 @@ export class CurrentConfiguration {
 
   /** Returns the cluster and configuration to name in requests. The epoch is 0 before the first configuration. */
   context(): Context {
-    const { cluster } = this.#host.state.identity;
+    const { cluster } = this.#options.host.state.identity;
     const configuration = this.#adopted?.configuration;
     return { cluster: cluster ?? "", epoch: configuration?.epoch ?? 0, configuration: configuration?.id ?? "" };
   }
@@ -218,7 +212,7 @@ export class CurrentConfiguration {
     if (epoch <= this.#adopting) return;
     this.#adopting = epoch;
     const { cluster } = this.context();
-    await this.#host.adopt(cluster, entries).catch(() => undefined);
+    await this.#options.host.adopt(cluster, entries).catch(() => undefined);
     this.#adopting = this.#adopted?.configuration.epoch ?? 0;
   }
 
@@ -227,35 +221,36 @@ export class CurrentConfiguration {
    * history (R3).
    */
   missingEntriesFor(epoch: number): readonly ConfigurationEntry[] {
-    if (epoch > 0) return missingEntries(this.#host.state, epoch);
+    if (epoch > 0) return missingEntries(this.#options.host.state, epoch);
     return this.#adopted === undefined ? [] : this.historyUpTo(this.#adopted);
   }
 
   /**
-   * Returns an entry, preceded by as many predecessors as fit in one message. Below `truncationLevel` members cannot
+   * Returns an entry, preceded by as many predecessors as fit in one message. Without truncation, members cannot
    * skip epochs, so a new member needs this history to update a member that was down when it joined (R3).
    */
   historyUpTo(entry: ConfigurationEntry): readonly ConfigurationEntry[] {
     const { epoch } = entry.configuration;
-    const before = this.#host.state.history.filter(({ configuration }) => configuration.epoch < epoch);
+    const before = this.#options.host.state.history.filter(({ configuration }) => configuration.epoch < epoch);
+    const bytesMax = this.#options.frameBytesMax * historyShare;
     let bytes = 0;
     // The JSON length is an upper bound of an entry's size on the wire.
-    const lastOmitted = before.findLastIndex((each) => (bytes += JSON.stringify(each).length) > this.#historyBytesMax);
+    const lastOmitted = before.findLastIndex((each) => (bytes += JSON.stringify(each).length) > bytesMax);
     return [...before.slice(lastOmitted + 1), entry];
   }
 
   /** Sends a lagging member the configuration history from its epoch on, with a rate limit. */
   #sendHistory(member: Member, epoch: number): void {
-    const now = this.#clock.now();
+    const now = this.#options.clock.now();
     const key = `${member.store}@${epoch}`;
     if (now - (this.#historySentAtMs.get(key) ?? Number.NEGATIVE_INFINITY) < historyResendMs) return;
     this.#historySentAtMs.set(key, now);
-    this.#exchange.notify(member, this.context(), { kind: "adopt", links: this.missingEntriesFor(epoch) });
+    this.#options.exchange.notify(member, this.context(), { kind: "adopt", links: this.missingEntriesFor(epoch) });
   }
 
   /** The member with this store, from the last retained configuration that names it. */
   memberOf(store: StoreId): Member | undefined {
-    const named = this.#host.state.history.findLast(({ configuration }) => findMember(configuration, store));
+    const named = this.#options.host.state.history.findLast(({ configuration }) => findMember(configuration, store));
     return named && findMember(named.configuration, store);
   }
 

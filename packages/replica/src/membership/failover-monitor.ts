@@ -1,7 +1,6 @@
 import {
   type Condition,
   type Configuration,
-  type ConfigurationId,
   type FailoverAction,
   type FailoverLimits,
   type FailoverState,
@@ -17,31 +16,19 @@ import {
   stepFailover,
   unreachableMembersOf,
 } from "@quorate/membership";
+import { sleep } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
-import type { Clock, Random } from "../api/ports.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
-import type { Peers } from "../peers/peers.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import type { Reconfigurations } from "./reconfigurations.ts";
 import type { ConfigurationRegister } from "./register.ts";
+import type { Dependencies } from "./dependencies.ts";
 
-export interface FailoverMonitorOptions {
-  readonly self: StoreId;
-  readonly currentConfiguration: CurrentConfiguration;
+export interface FailoverMonitorOptions extends Omit<Dependencies, "limits"> {
   readonly register: Pick<ConfigurationRegister, "decide">;
   readonly reconfigurations: Reconfigurations;
-  readonly exchange: Pick<Exchange, "open">;
-  readonly peers: Pick<Peers, "isFull" | "isLeaving" | "lastFrameAtMs">;
-  /** Whether this node's own disk is full. */
-  readonly isFull: () => boolean;
   readonly limits: FailoverLimits;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly newId: () => ConfigurationId;
-  readonly narrate: (detail: string) => void;
-  readonly onFatal: (error: Error) => void;
 }
 
 /**
@@ -104,15 +91,13 @@ export class FailoverMonitor {
     const { self, clock, limits } = this.#options;
     if (this.#monitored === undefined) return;
     this.#shutdown = "announced";
-    for (const { send: request } of this.#heartbeats) request(heartbeat);
+    for (const { send } of this.#heartbeats) send(heartbeat);
     const untilMs = Math.min(deadline, clock.now() + limits.timeoutMs);
     while (clock.now() < untilMs) {
       const configuration = this.#monitored;
       if (configuration === undefined) return;
       if (!awaitsHandover({ self, configuration, conditionOf: this.#conditionOf }, this.unreachable ?? [])) return;
-      await new Promise<void>((resolve) => {
-        clock.after(heartbeatMs(limits) / 4, resolve);
-      });
+      await sleep(clock, heartbeatMs(limits) / 4);
     }
   }
 
@@ -131,7 +116,7 @@ export class FailoverMonitor {
   readonly #conditionOf = (store: StoreId): Condition => {
     const { self, peers, isFull } = this.#options;
     if (store === self ? this.#shutdown !== "none" : peers.isLeaving(store)) return "leaving";
-    return (store === self ? isFull() : peers.isFull(store)) ? "full" : "ready";
+    return isFull(store) ? "full" : "ready";
   };
 
   /** Opens the heartbeats of the current epoch. Timeouts that began in an earlier epoch keep running. */
@@ -170,7 +155,7 @@ export class FailoverMonitor {
     const { state, action } = stepFailover(this.#state, input, limits);
     this.#state = state;
     this.#answered = new Set();
-    for (const { send: request } of this.#heartbeats) request(heartbeat);
+    for (const { send } of this.#heartbeats) send(heartbeat);
     if (action !== undefined) this.#start(action);
   }
 
@@ -180,10 +165,7 @@ export class FailoverMonitor {
     // A repeated abort is not suppressed, because it may target a change that started after the previous abort.
     if (adopted === undefined || (action.kind !== "abort" && this.#running.has(action.kind))) return;
     this.#running.add(action.kind);
-    this.#perform(action, adopted).then(
-      () => this.#running.delete(action.kind),
-      (error: unknown) => onFatal(error instanceof Error ? error : new Error(String(error))),
-    );
+    this.#perform(action, adopted).then(() => this.#running.delete(action.kind), onFatal);
   }
 
   async #perform(action: FailoverAction, current: ConfigurationEntry): Promise<void> {
@@ -213,12 +195,8 @@ export class FailoverMonitor {
     const { currentConfiguration, reconfigurations, narrate } = this.#options;
     const { configuration } = current;
     narrate(`restoring the suspended voter ${peer.node}: it answers again`);
-    const request = {
-      target: membersOf(configuration),
-      replace: [],
-      expectedEpoch: configuration.epoch,
-      dryRun: false,
-    };
+    const target = membersOf(configuration);
+    const request = { target, replace: [], expectedEpoch: configuration.epoch, dryRun: false };
     const result = await reconfigurations.begin(request, current, currentConfiguration.context().cluster, () => {});
     narrate(
       result.kind === "done"

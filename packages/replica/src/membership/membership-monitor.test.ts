@@ -31,13 +31,13 @@ async function adoptionsAfterRead(
     onAdopted: () => {},
     adopt,
   };
-  const look = async () => {
+  const readChosen = async () => {
     currentConfiguration.configuration = current;
     return { kind: "chosen", link: { configuration: found, ballot: ballotOf(5) } };
   };
   const options = {
-    inForce: currentConfiguration,
-    register: { look },
+    currentConfiguration,
+    register: { readChosen },
     clock: createManualClock(),
     random: { uint32: () => 0 },
     watchMs: 100,

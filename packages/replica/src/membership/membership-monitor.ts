@@ -1,21 +1,14 @@
 import { type ConfigurationEntry, type Progress, membersOf } from "@quorate/membership";
-import type { StoreId } from "@quorate/synod";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import type { Reconfigurations } from "./reconfigurations.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
-import type { Clock, Random } from "../api/ports.ts";
 import type { ConfigurationRegister } from "./register.ts";
+import type { Dependencies } from "./dependencies.ts";
 
-export interface MembershipMonitorOptions {
-  readonly self: StoreId;
-  readonly currentConfiguration: CurrentConfiguration;
+export interface MembershipMonitorOptions
+  extends Pick<Dependencies, "self" | "currentConfiguration" | "clock" | "random" | "narrate" | "onFatal"> {
   readonly register: ConfigurationRegister;
   readonly reconfigurations: Reconfigurations;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly watchMs: number;
-  readonly narrate: (detail: string) => void;
-  readonly onFatal: (error: Error) => void;
 }
 
 /** A coordinator that sends no heartbeat for this many polling periods is presumed dead. */
@@ -74,14 +67,11 @@ export class MembershipMonitor {
 
   #schedulePoll(): void {
     if (this.#stopped) return;
-    const { clock, random, watchMs } = this.#options;
+    const { clock, random, watchMs, onFatal } = this.#options;
     // Jitter keeps the members from competing for the register.
     const delayMs = watchMs * (0.5 + random.uint32() / 2 ** 32);
     this.#cancel = clock.after(delayMs, () => {
-      this.#poll().then(
-        () => this.#schedulePoll(),
-        (error: unknown) => this.#options.onFatal(error instanceof Error ? error : new Error(String(error))),
-      );
+      this.#poll().then(() => this.#schedulePoll(), onFatal);
     });
   }
 

@@ -1,5 +1,5 @@
-import { type ChangeResult, type ConfigurationEntry, membersOf } from "@quorate/membership";
-import { OperationError } from "../api/error.ts";
+import { type ChangeResult, type ConfigurationEntry, membersOf, type Configuration } from "@quorate/membership";
+import { OperationError, notAppliedError } from "../api/error.ts";
 
 /** Returns the configuration that a successful change ended with, and throws for any other result. */
 export function unwrapChangeResult(result: ChangeResult): ConfigurationEntry {
@@ -11,9 +11,9 @@ export function unwrapChangeResult(result: ChangeResult): ConfigurationEntry {
 export function changeFailureError(result: Exclude<ChangeResult, { readonly kind: "done" }>): OperationError {
   switch (result.kind) {
     case "refused":
-      return new OperationError(result.refusal.reason, "not-applied", result.refusal.detail);
+      return notAppliedError(result.refusal.reason, result.refusal.detail);
     case "aborted":
-      return new OperationError("RECONFIG_ABORTED", "not-applied", result.detail);
+      return notAppliedError("RECONFIG_ABORTED", result.detail);
     case "unknown":
       return new OperationError(
         "OUTCOME_UNKNOWN",
@@ -27,7 +27,7 @@ export function changeFailureError(result: Exclude<ChangeResult, { readonly kind
 export function describeChangeResult(result: ChangeResult): string {
   switch (result.kind) {
     case "done":
-      return `the membership change is complete: the members are ${formatMemberNames(result.link)} as of epoch ${result.link.configuration.epoch}`;
+      return `the membership change is complete: the members are ${formatMemberNames(result.link.configuration)} as of epoch ${result.link.configuration.epoch}`;
     case "refused":
       return `the membership change was rejected with ${result.refusal.reason}: ${result.refusal.detail}`;
     case "aborted":
@@ -44,22 +44,22 @@ export function describeChangeResult(result: ChangeResult): string {
 export function nothingToAbortError(adopted: ConfigurationEntry | undefined, isKnown: boolean): OperationError {
   const epoch = adopted?.configuration.epoch ?? 0;
   if (isKnown || epoch === 0) {
-    return new OperationError("EPOCH_MISMATCH", "not-applied", `no membership change is in progress at epoch ${epoch}`);
+    return notAppliedError("EPOCH_MISMATCH", `no membership change is in progress at epoch ${epoch}`);
   }
   const detail = `cannot tell whether a membership change is in progress: no majority of the members of epoch ${epoch} answered; try again`;
-  return new OperationError("NO_QUORUM", "not-applied", detail);
+  return notAppliedError("NO_QUORUM", detail);
 }
 
 /** The error for an abort that lost the race against the commit (R9), and had no effect. */
 export function abortTooLateError(entry: ConfigurationEntry): OperationError {
   const { epoch } = entry.configuration;
-  const members = formatMemberNames(entry);
+  const members = formatMemberNames(entry.configuration);
   const detail = `too late to abort: the membership change was committed, and the members are ${members} as of epoch ${epoch}`;
   const metadata = { epoch: String(epoch), members: members.replaceAll(", ", ",") };
-  return new OperationError("EPOCH_MISMATCH", "not-applied", detail, metadata);
+  return notAppliedError("EPOCH_MISMATCH", detail, metadata);
 }
 
-function formatMemberNames({ configuration }: ConfigurationEntry): string {
+export function formatMemberNames(configuration: Configuration): string {
   return membersOf(configuration)
     .map(({ node }) => node)
     .join(", ");
@@ -75,5 +75,5 @@ export function changeContinuesError(): OperationError {
 /** The error for a dry run that timed out. */
 export function dryRunTimeoutError(): OperationError {
   const detail = "the dry run timed out waiting for the nodes to answer; nothing was changed";
-  return new OperationError("NO_QUORUM", "not-applied", detail);
+  return notAppliedError("NO_QUORUM", detail);
 }

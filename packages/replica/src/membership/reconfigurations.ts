@@ -1,7 +1,6 @@
 import {
   type ChangeResult,
   type ChangeStep,
-  type ConfigurationId,
   type ConfigurationEntry,
   type Progress,
   beginChange,
@@ -52,10 +51,9 @@ export class Reconfigurations {
     cluster: string,
     onProgress: (progress: Progress) => void,
   ): Promise<ChangeResult> {
-    const { self, limits, clock, currentConfiguration, refreshConfiguration } = this.#options;
-    const options = { self, limits, ids: this.#newConfigurationIds(), now: clock.now() };
+    const { currentConfiguration, refreshConfiguration } = this.#options;
     const { since } = currentConfiguration.dataQuorumContext();
-    const step = beginChange({ ...options, current, since, request, cluster, version: formatVersion });
+    const step = beginChange({ ...this.#changeOptions(), current, since, request, cluster, version: formatVersion });
     const result = await this.#run(step, onProgress);
     if (result.kind !== "refused" || result.refusal.reason !== "EPOCH_MISMATCH") return result;
     await refreshConfiguration();
@@ -75,9 +73,7 @@ export class Reconfigurations {
 
   /** Takes over a joint phase (R9). */
   resume(joint: ConfigurationEntry, abort: boolean): Promise<ChangeResult> {
-    const { self, limits, clock } = this.#options;
-    const options = { self, limits, ids: this.#newConfigurationIds(), now: clock.now() };
-    return this.#run(resumeChange({ ...options, joint, abort }), () => {});
+    return this.#run(resumeChange({ ...this.#changeOptions(), joint, abort }), () => {});
   }
 
   /** Aborts the change that this node coordinates, and resolves with its result. Undefined if there is none. */
@@ -101,9 +97,9 @@ export class Reconfigurations {
     this.#running?.stop();
   }
 
-  #newConfigurationIds(): { joint: ConfigurationId; stable: ConfigurationId; aborted: ConfigurationId } {
-    const { newId } = this.#options;
-    return { joint: newId(), stable: newId(), aborted: newId() };
+  #changeOptions(): Pick<Parameters<typeof beginChange>[0], "self" | "limits" | "ids" | "now"> {
+    const { self, limits, clock, newId } = this.#options;
+    return { self, limits, ids: { joint: newId(), stable: newId(), aborted: newId() }, now: clock.now() };
   }
 
   async #run(step: ChangeStep, onProgress: (progress: Progress) => void): Promise<ChangeResult> {

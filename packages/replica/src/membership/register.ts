@@ -6,6 +6,12 @@ import type { CurrentConfiguration } from "./current-configuration.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import type { Rounds } from "../peers/rounds.ts";
 
+export interface RegisterOptions {
+  readonly currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;
+  readonly rounds: Pick<Rounds, "prepare" | "accept" | "read">;
+  readonly ballots: Ballots;
+}
+
 /** The outcome of a round on the configuration register. */
 export type RegisterResult =
   | { readonly kind: "chosen"; readonly link: ConfigurationEntry }
@@ -16,19 +22,11 @@ export type RegisterResult =
  * quorum (R9, R10). The value changes only by compare-and-set on the configuration id.
  */
 export class ConfigurationRegister {
-  readonly #currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;
-  readonly #rounds: Pick<Rounds, "prepare" | "accept" | "read">;
-  readonly #ballots: Ballots;
+  readonly #options: RegisterOptions;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(options: {
-    readonly currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;
-    readonly rounds: Pick<Rounds, "prepare" | "accept" | "read">;
-    readonly ballots: Ballots;
-  }) {
-    this.#currentConfiguration = options.currentConfiguration;
-    this.#rounds = options.rounds;
-    this.#ballots = options.ballots;
+  constructor(options: RegisterOptions) {
+    this.#options = options;
   }
 
   /** Gets the value chosen at `epoch`, whatever it is, without changing it (R9). */
@@ -44,9 +42,9 @@ export class ConfigurationRegister {
   /** Reads the register with a quorum read (R8), and falls back to a full round if that is inconclusive. */
   readChosen(): Promise<RegisterResult> {
     return this.#enqueue(async () => {
-      const quorumContext = this.#currentConfiguration.registerQuorumContext();
+      const quorumContext = this.#options.currentConfiguration.registerQuorumContext();
       const readOptions = { deadline: Number.POSITIVE_INFINITY, cached: undefined };
-      const verdict = await this.#rounds.read(quorumContext, configurationKey, readOptions);
+      const verdict = await this.#options.rounds.read(quorumContext, configurationKey, readOptions);
       if (verdict.kind === "value") {
         const configuration = decodeConfiguration(verdict.value);
         return { kind: "chosen", link: { configuration, ballot: verdict.accepted } };
@@ -64,24 +62,22 @@ export class ConfigurationRegister {
   }
 
   async #runRound(epoch: number, choose: (found: Configuration) => Configuration): Promise<RegisterResult> {
-    const adopted = this.#currentConfiguration.entryAt(epoch + 1);
+    const { currentConfiguration, rounds, ballots } = this.#options;
+    const adopted = currentConfiguration.entryAt(epoch + 1);
     // This node has adopted the next epoch already: its configuration replaced the one of `epoch`, and is known to be
     // chosen (R3).
     if (adopted !== undefined) return { kind: "chosen", link: adopted };
-    const quorumContext = this.#currentConfiguration.registerQuorumContext();
+    const quorumContext = currentConfiguration.registerQuorumContext();
     // The successor is no longer in the retained history. The caller gets the current configuration, and must not
     // conclude from it that its own proposal lost (T4).
-    const later =
-      quorumContext.context.epoch > epoch ? this.#currentConfiguration.entryAt(quorumContext.context.epoch) : undefined;
+    const current = quorumContext.context.epoch;
+    const later = current > epoch ? currentConfiguration.entryAt(current) : undefined;
     if (later !== undefined) return { kind: "chosen", link: later };
-    if (quorumContext.context.epoch !== epoch) {
-      return {
-        kind: "undecided",
-        detail: `expected epoch ${epoch}, but the current epoch is ${quorumContext.context.epoch}`,
-      };
+    if (current !== epoch) {
+      return { kind: "undecided", detail: `expected epoch ${epoch}, but the current epoch is ${current}` };
     }
-    const ballot = this.#ballots.draw(epoch);
-    const prepared = await this.#rounds.prepare(quorumContext, configurationKey, ballot);
+    const ballot = ballots.draw(epoch);
+    const prepared = await rounds.prepare(quorumContext, configurationKey, ballot);
     if (prepared.kind !== "won") return { kind: "undecided", detail: `no quorum promised (${prepared.kind})` };
     if (prepared.found.value === undefined) throw emptyRegisterError();
     const found = decodeConfiguration(prepared.found.value);
@@ -92,7 +88,7 @@ export class ConfigurationRegister {
     );
     const configuration = choose(found);
     const value = encodeConfiguration(configuration);
-    const accepted = await this.#rounds.accept(quorumContext, configurationKey, { ballot, value, next: undefined });
+    const accepted = await rounds.accept(quorumContext, configurationKey, { ballot, value, next: undefined });
     if (accepted.kind !== "won") return { kind: "undecided", detail: `no quorum accepted (${accepted.kind})` };
     return { kind: "chosen", link: { configuration, ballot } };
   }

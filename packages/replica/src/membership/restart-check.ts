@@ -7,9 +7,9 @@ import {
   registerQuorum,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
-import type { Context, Exchange } from "../peers/exchange.ts";
+import type { Context } from "../peers/exchange.ts";
 import { configurationKey } from "../encoding/keys.ts";
-import type { Clock } from "../api/ports.ts";
+import type { Dependencies } from "./dependencies.ts";
 
 /** The retry interval for members that have not answered. */
 const retryIntervalMs = 100;
@@ -20,15 +20,9 @@ const attemptsMax = 64;
 /** The wait for a member, in round timeouts: enough to connect and get one reply. */
 const timeoutRounds = 2;
 
-export interface RestartCheckOptions {
-  readonly self: StoreId;
-  /** Whether this process formatted the store, so that no peer can have seen an earlier batch. */
-  readonly isNew: boolean;
+export interface RestartCheckOptions extends Pick<Dependencies, "self" | "isNew" | "exchange" | "clock" | "roundMs"> {
   /** Returns the acceptor's current configuration, which may not be durable yet. */
   readonly currentConfiguration: () => Configuration | undefined;
-  readonly exchange: Exchange;
-  readonly clock: Clock;
-  readonly roundMs: number;
   /** Called once all other members, if there are any, have answered. Not called on a timeout. */
   readonly onAllResponded: () => void;
 }

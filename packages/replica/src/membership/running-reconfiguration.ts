@@ -4,8 +4,6 @@ import {
   type ChangeResult,
   type ChangeState,
   type ChangeStep,
-  type Configuration,
-  type ConfigurationId,
   type Effect,
   type ConfigurationEntry,
   type Member,
@@ -15,7 +13,6 @@ import {
   progressOf,
   stepChange,
   stepName,
-  storesIn,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { PendingRequests } from "./pending-requests.ts";
@@ -26,11 +23,12 @@ import type { Exchange } from "../peers/exchange.ts";
 import { CopyThrottle } from "../peers/copy-throttle.ts";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
-import type { Clock, Failpoint } from "../api/ports.ts";
 import type { ConfigurationRegister, RegisterResult } from "./register.ts";
+import { isCommitted } from "../encoding/durable-state.ts";
+import type { Dependencies } from "./dependencies.ts";
 
-export interface ReconfigurationsOptions {
-  readonly self: StoreId;
+export interface ReconfigurationsOptions
+  extends Pick<Dependencies, "self" | "clock" | "newId" | "failpoint" | "narrate" | "onFatal"> {
   readonly currentConfiguration: Pick<
     CurrentConfiguration,
     "configuration" | "context" | "entryAt" | "historyUpTo" | "onAdopted"
@@ -40,12 +38,7 @@ export interface ReconfigurationsOptions {
   readonly proposer: IdentityRounds;
   /** Whether a store, which may be this one, last reported a full disk. */
   readonly isFull?: (store: StoreId) => boolean;
-  readonly clock: Clock;
   readonly limits: ChangeLimits;
-  readonly newId: () => ConfigurationId;
-  readonly failpoint: Failpoint;
-  readonly narrate: (detail: string) => void;
-  readonly onFatal: (error: Error) => void;
 }
 
 /**
@@ -53,13 +46,13 @@ export interface ReconfigurationsOptions {
  * coordinator's `finish`, or when it is stopped.
  */
 export class RunningReconfiguration {
-  readonly result: Promise<ChangeResult>;
+  readonly #outcome = Promise.withResolvers<ChangeResult>();
+  readonly result: Promise<ChangeResult> = this.#outcome.promise;
   readonly #options: ReconfigurationsOptions;
   readonly #onProgress: (progress: Progress) => void;
   readonly #events: ChangeEvent[] = [];
   readonly #requests = new PendingRequests();
   readonly #copies: CopyRounds;
-  readonly #resolveResult: (result: ChangeResult) => void;
   readonly #unsubscribe: () => void;
   #state: ChangeState;
   #step: string | undefined;
@@ -78,11 +71,6 @@ export class RunningReconfiguration {
     // Even after the longest pause, a store has time to respond before it counts as slow.
     this.#throttle = new CopyThrottle(options.limits.retryMs / 4);
     this.#sizer = new BatchSizer(options.limits.retryMs / 4);
-    let resolveResult: (result: ChangeResult) => void = () => {};
-    this.result = new Promise((resolve) => {
-      resolveResult = resolve;
-    });
-    this.#resolveResult = resolveResult;
     const onCopied = (key: string) => this.enqueueEvent({ kind: "copied", key });
     this.#copies = new CopyRounds({ ...options, confirmTimeoutMs: options.limits.retryMs, onCopied });
     this.#unsubscribe = options.currentConfiguration.onAdopted((link) => this.enqueueEvent({ kind: "decided", link }));
@@ -116,10 +104,7 @@ export class RunningReconfiguration {
         // These events arrived while the last step was ending.
         if (this.#events.length > 0 && !this.#finished) this.start(undefined);
       },
-      (error: unknown) => {
-        this.stop();
-        this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
-      },
+      (error: unknown) => this.#fail(error),
     );
   }
 
@@ -208,11 +193,7 @@ export class RunningReconfiguration {
   }
 
   #probe(address: string): void {
-    const { exchange } = this.#options;
-    // The probe omits the cluster ID, so that a store of another cluster reports its own instead of rejecting the
-    // probe.
-    const context = { cluster: "", epoch: 0, configuration: "" };
-    const cancel = exchange.requestAddress(address, context, { kind: "probe" }, (_, body) => {
+    const cancel = this.#options.exchange.requestAddress(address, { kind: "probe" }, (_, body) => {
       if (body.kind === "probed")
         this.enqueueEvent({ kind: "probed", address, answer: this.#withDiskState(body.answer) });
       if (body.kind === "refused" && "detail" in body) {
@@ -229,7 +210,7 @@ export class RunningReconfiguration {
   #adopt(link: ConfigurationEntry, member: Member): void {
     const { currentConfiguration } = this.#options;
     const before = currentConfiguration.entryAt(link.configuration.epoch - 1);
-    const isKnown = before !== undefined && isExistingMember(before.configuration, member.store);
+    const isKnown = before !== undefined && isCommitted(before.configuration, member.store);
     const links = isKnown ? [before, link] : currentConfiguration.historyUpTo(link);
     this.#sendRequest(member, { kind: "adopt", links }, (body) =>
       body.kind === "adopted" ? { kind: "adopted", store: member.store, epoch: body.epoch } : undefined,
@@ -287,10 +268,7 @@ export class RunningReconfiguration {
         if (result.kind === "chosen") this.enqueueEvent({ kind: "decided", link: result.link });
         else this.enqueueEvent({ kind: "undecided", detail: result.detail });
       },
-      (error: unknown) => {
-        this.stop();
-        this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
-      },
+      (error: unknown) => this.#fail(error),
     );
   }
 
@@ -319,23 +297,22 @@ export class RunningReconfiguration {
     });
   }
 
+  #fail(error: unknown): void {
+    this.stop();
+    this.#options.onFatal(error);
+  }
+
   #finish(result: ChangeResult): void {
     this.#finished = true;
     this.#cancelTick();
     this.#cancelWake();
     this.#unsubscribe();
     this.#requests.cancelAll();
-    this.#resolveResult(result);
+    this.#outcome.resolve(result);
   }
 }
 
 /** Describes an unsuccessful result, so that the log does not report an abort or a rejection as success. */
 function describeFailure({ stage }: ChangeState): string | undefined {
   return stage.kind !== "finished" || stage.result.kind === "done" ? undefined : describeChangeResult(stage.result);
-}
-
-/** Returns whether a store was a member before the change, and so has a history that the new entry can connect to. */
-function isExistingMember(configuration: Configuration, store: StoreId): boolean {
-  const members = configuration.kind === "stable" ? configuration.members : configuration.old;
-  return storesIn(members).includes(store);
 }

@@ -28,15 +28,14 @@ export function createMemoryStore(disk: MemoryDisk): AcceptorStore {
 /** The approximate size of a register's ballots in a page. */
 const ballotsBytes = 64;
 
+/** The header of a blank disk. Headers are replaced, never modified, so disks can share them. */
+const blankHeader = { sequence: 0, registersTotal: 0, counter: 0, level: 1, isUnfinished: false };
+
 class Disk implements MemoryDisk {
   readonly registers: Map<string, Register> = new Map();
   readonly keys: SortedKeys = new SortedKeys();
   readonly meta: Map<MetaName, Uint8Array> = new Map();
-  sequence = 0;
-  registersTotal = 0;
-  counter = 0;
-  level = 1;
-  isUnfinished = false;
+  header: typeof blankHeader = blankHeader;
   owner: MemoryStore | undefined;
 
   clone(): MemoryDisk {
@@ -44,22 +43,14 @@ class Disk implements MemoryDisk {
     // Stored registers and bytes are never modified in place, so disks can share them.
     for (const [key, register] of this.registers) copy.set(key, register);
     for (const [name, value] of this.meta) copy.meta.set(name, value);
-    copy.sequence = this.sequence;
-    copy.registersTotal = this.registersTotal;
-    copy.counter = this.counter;
-    copy.level = this.level;
-    copy.isUnfinished = this.isUnfinished;
+    copy.header = this.header;
     return copy;
   }
 
   erase(): void {
     for (const key of this.registers.keys()) this.set(key, undefined);
     this.meta.clear();
-    this.sequence = 0;
-    this.registersTotal = 0;
-    this.counter = 0;
-    this.level = 1;
-    this.isUnfinished = false;
+    this.header = blankHeader;
   }
 
   set(key: string, register: Register | undefined): void {
@@ -88,10 +79,10 @@ class MemoryStore implements AcceptorStore {
     this.#state = "open";
     const disk = this.#disk;
     disk.owner = this;
-    if (disk.isUnfinished) disk.erase();
+    if (disk.header.isUnfinished) disk.erase();
     const meta = new Map([...disk.meta].map(([name, value]) => [name, value.slice()]));
-    const head = { sequence: disk.sequence, registers: disk.registersTotal, counter: disk.counter, meta };
-    return { ...head, ...levelFields(disk.level) };
+    const { sequence, registersTotal, counter, level } = disk.header;
+    return { sequence, registers: registersTotal, counter, meta, ...levelFields(level) };
   }
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
@@ -131,8 +122,17 @@ class MemoryStore implements AcceptorStore {
     };
   }
 
-  async write({ registers, meta, counter, registersTotal, level, isUnfinished }: StoreBatch): Promise<number> {
+  async write(batch: StoreBatch): Promise<number> {
     const disk = this.#requireOpenDisk();
+    const { header } = disk;
+    const {
+      registers,
+      meta,
+      counter,
+      registersTotal,
+      level = header.level,
+      isUnfinished = header.isUnfinished,
+    } = batch;
     assertCount("counter", counter, 0);
     assertCount("registersTotal", registersTotal, 0);
     // Validate everything before changing anything, so that the batch is atomic.
@@ -143,11 +143,8 @@ class MemoryStore implements AcceptorStore {
       if (value === undefined) disk.meta.delete(name);
       else disk.meta.set(name, value.slice());
     }
-    disk.counter = counter;
-    disk.registersTotal = registersTotal;
-    disk.level = level ?? disk.level;
-    disk.isUnfinished = isUnfinished ?? disk.isUnfinished;
-    return ++disk.sequence;
+    disk.header = { sequence: header.sequence + 1, registersTotal, counter, level, isUnfinished };
+    return disk.header.sequence;
   }
 
   async erase(): Promise<void> {

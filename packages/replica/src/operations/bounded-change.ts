@@ -1,5 +1,6 @@
+import { messageOf } from "@quorate/primitives";
 import type { Applied, Change, Current, Decision } from "../api/change.ts";
-import { OperationError } from "../api/error.ts";
+import { type OperationError, notAppliedError } from "../api/error.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 
 /**
@@ -73,7 +74,7 @@ function checkDecision(decision: Decision<unknown>): void {
 /** Throws for a payload that is not bytes, such as a string, which would be stored as zeros. */
 export function checkPayload(payload: unknown): void {
   if (ArrayBuffer.isView(payload) && (payload as Uint8Array).BYTES_PER_ELEMENT === 1) return;
-  throw new OperationError("INVALID_ARGUMENT", "not-applied", `payload must be a Uint8Array, got ${typeof payload}`);
+  throw notAppliedError("INVALID_ARGUMENT", `payload must be a Uint8Array, got ${typeof payload}`);
 }
 
 /** The content that the caller sees. The payload is copied on first access, because many changes never read it. */
@@ -104,8 +105,16 @@ class CopyOnReadCurrent implements Current {
   }
 }
 
-export const outdatedDetail =
-  "the cluster's format level does not support transactions, alarms or machine versions; run quorate upgrade";
+export function outdatedError(): OperationError {
+  const detail =
+    "the cluster's format level does not support transactions, alarms or machine versions; run quorate upgrade";
+  return notAppliedError("MEMBER_OUTDATED", detail);
+}
+
+export function noSpaceError(): OperationError {
+  const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
+  return notAppliedError("NOSPACE", detail);
+}
 
 /** Unwraps the result for the caller. Throws an {@link OperationError} if the change failed or exceeded a limit. */
 export function unwrapResult<Output>(applied: Applied<Bounded<Output>>, payloadBytesMax: number): Applied<Output> {
@@ -115,18 +124,15 @@ export function unwrapResult<Output>(applied: Applied<Bounded<Output>>, payloadB
       return { ...applied, output: output.output };
     case "too-large": {
       const detail = `value must be at most ${payloadBytesMax} bytes, got ${output.bytes}`;
-      throw new OperationError("VALUE_TOO_LARGE", "not-applied", detail);
+      throw notAppliedError("VALUE_TOO_LARGE", detail);
     }
-    case "no-space": {
-      const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
-      throw new OperationError("NOSPACE", "not-applied", detail);
-    }
+    case "no-space":
+      throw noSpaceError();
     case "outdated":
-      throw new OperationError("MEMBER_OUTDATED", "not-applied", outdatedDetail);
+      throw outdatedError();
     case "threw": {
-      const { error } = output;
-      const detail = `the change function failed, so nothing was changed: ${error instanceof Error ? error.message : String(error)}`;
-      throw new OperationError("INTERNAL", "not-applied", detail);
+      const detail = `the change function failed, so nothing was changed: ${messageOf(output.error)}`;
+      throw notAppliedError("INTERNAL", detail);
     }
   }
 }

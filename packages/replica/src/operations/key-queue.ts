@@ -3,7 +3,7 @@ import type { ReceivedBatch } from "./received-batch.ts";
 import type { Bounded } from "./bounded-change.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
-import { OperationError } from "../api/error.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
 import type { InDoubtState, WaitingTransactionStep } from "./operation.ts";
 
@@ -113,7 +113,7 @@ export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {
 export function abandonedError(operation: Operation, why: string): OperationError {
   return outcomeOf(operation) === "unknown"
     ? new OperationError("OUTCOME_UNKNOWN", "unknown", `${why}; read the key to see whether it was applied`)
-    : new OperationError("NO_QUORUM", "not-applied", `${why}; it is safe to try again`);
+    : notAppliedError("NO_QUORUM", `${why}; it is safe to try again`);
 }
 
 /** Whether any operation or batch is waiting for a round. */

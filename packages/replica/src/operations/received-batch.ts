@@ -1,4 +1,5 @@
 import type { ConfigurationId } from "@quorate/membership";
+import { messageOf } from "@quorate/primitives";
 import { type Ballot, type ProposerId, compareBallots, maxBallot, zeroBallot } from "@quorate/synod";
 import type { Bounded } from "./bounded-change.ts";
 import type { Change } from "../api/change.ts";
@@ -183,7 +184,5 @@ function applyReceivedBatch(
 function toForwardedOutput(
   output: Exclude<Bounded<Uint8Array>, { readonly kind: "no-space" | "outdated" }>,
 ): ForwardedOutput {
-  if (output.kind !== "threw") return output;
-  const { error } = output;
-  return { kind: "threw", error: error instanceof Error ? error.message : String(error) };
+  return output.kind === "threw" ? { kind: "threw", error: messageOf(output.error) } : output;
 }

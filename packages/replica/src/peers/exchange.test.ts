@@ -138,9 +138,7 @@ describe("R12: matching responses to requests", () => {
 describe("a request to an address whose store id is unknown", () => {
   it("delivers the first response, from any store and cluster", () => {
     const responders: StoreId[] = [];
-    exchange.requestAddress("memory://x", { ...context, cluster: "" }, { kind: "probe" }, (store) =>
-      responders.push(store),
-    );
+    exchange.requestAddress("memory://x", { kind: "probe" }, (store) => responders.push(store));
     receive(b, 1, { cluster: "other", epoch: 9 });
     receive(c, 1);
     expect(responders).toEqual([b.store]);

@@ -1,4 +1,5 @@
 import type { Member } from "@quorate/membership";
+import { BoundedMap } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type {
   ResponseBody,
@@ -21,12 +22,6 @@ export type Context = Omit<FrameHeader, "to">;
 /** Receives each store's first reply. Replies from another cluster, store or configuration are ignored (R12). */
 export type OnResponse = (store: StoreId, body: ResponseBody) => void;
 
-/**
- * Called for every reply, including late ones. `sentAtMs` is the request's send time, if it is recent enough to be
- * known.
- */
-export type OnAnyResponse = (store: StoreId, attempt: number, sentAtMs: number | undefined) => void;
-
 interface PendingRequest {
   readonly context: Context;
   /** The stores that have not responded yet. */
@@ -48,27 +43,33 @@ const timedMax = 1024;
 /** Bounds the map of connections by store. A cluster has far fewer stores. */
 const storesMax = 64;
 
-/** Delivers a request to the local acceptor, without the network. */
-export type SendToSelf = (
-  header: FrameHeader,
-  body: FencedBody | ControlBody,
-  respond: (body: ResponseBody) => void,
-) => void;
+/** The context of a request that names no cluster, so that a blank store or a store of another cluster responds too. */
+const anyCluster: Context = { cluster: "", epoch: 0, configuration: "" };
+
+export interface ExchangeOptions {
+  readonly self: StoreId;
+  readonly process: ProposerId;
+  readonly transport: Transport;
+  readonly outbox: Outbox;
+  readonly clock: Clock;
+  /** Delivers a request to the local acceptor, without the network. */
+  readonly sendToSelf: (
+    header: FrameHeader,
+    body: FencedBody | ControlBody,
+    respond: (body: ResponseBody) => void,
+  ) => void;
+  /** Called for every reply, including late ones. `sentAtMs` is the request's send time, if it is still known. */
+  readonly onAnyResponse: (store: StoreId, attempt: number, sentAtMs: number | undefined) => void;
+}
 
 /**
  * Sends requests to stores and matches their replies. An attempt is one request to a set of stores. Attempt numbers are
  * never reused, so a late reply cannot match a later attempt.
  */
 export class Exchange {
-  readonly #self: StoreId;
-  readonly #process: ProposerId;
-  readonly #transport: Transport;
-  readonly #outbox: Outbox;
-  readonly #sendToSelf: SendToSelf;
-  readonly #clock: Clock;
-  readonly #onAnyResponse: OnAnyResponse;
+  readonly #options: ExchangeOptions;
   /** The connection on which each store's last frame arrived. */
-  readonly #inboundConnections = new Map<StoreId, PeerConnection>();
+  readonly #inboundConnections = new BoundedMap<StoreId, PeerConnection>(storesMax);
   readonly #pending = new ChurnMap<number, PendingRequest>();
   readonly #sentAtMs = new Float64Array(timedMax);
   #lastAttempt = 0;
@@ -76,22 +77,8 @@ export class Exchange {
   /** The cached headers for `#lastContext`. */
   readonly #headers = new Map<StoreId, FrameHeader>();
 
-  constructor(options: {
-    readonly self: StoreId;
-    readonly process: ProposerId;
-    readonly transport: Transport;
-    readonly outbox: Outbox;
-    readonly sendToSelf: SendToSelf;
-    readonly clock: Clock;
-    readonly onAnyResponse: OnAnyResponse;
-  }) {
-    this.#self = options.self;
-    this.#process = options.process;
-    this.#transport = options.transport;
-    this.#outbox = options.outbox;
-    this.#sendToSelf = options.sendToSelf;
-    this.#clock = options.clock;
-    this.#onAnyResponse = options.onAnyResponse;
+  constructor(options: ExchangeOptions) {
+    this.#options = options;
   }
 
   /** The number of the most recent attempt. */
@@ -102,13 +89,12 @@ export class Exchange {
   /** Records the connection on which a store's frame arrived. */
   recordConnection(store: StoreId, connection: PeerConnection): void {
     if (this.#inboundConnections.get(store) === connection) return;
-    if (this.#inboundConnections.size >= storesMax) this.#inboundConnections.clear();
     this.#inboundConnections.set(store, connection);
   }
 
   /** Returns the connection on which to send requests to a member. */
   connectionTo({ store, address }: Member): PeerConnection {
-    return this.#connectionTo(store, this.#transport.connect(address));
+    return this.#connectionTo(store, this.#options.transport.connect(address));
   }
 
   #connectionTo(store: StoreId, direct: PeerConnection): PeerConnection {
@@ -122,18 +108,16 @@ export class Exchange {
     body: FencedBody | ControlBody,
     onResponse: OnResponse,
   ): () => void {
+    const { self } = this.#options;
     const stores = members.map(({ store }) => store);
     const attempt = this.#register(context, stores, onResponse);
     const request = { kind: "question", attempt, body } as const;
     for (const member of members) {
-      if (member.store !== this.#self) this.#post(member, this.#headerTo(member.store, context), request);
+      if (member.store !== self) this.#post(member, this.#headerTo(member.store, context), request);
     }
     // The local store comes last, so that the remote stores work in parallel with it.
-    if (stores.includes(this.#self)) {
-      const header = this.#headerTo(this.#self, context);
-      this.#sendToSelf(header, body, (answer) => this.#deliverResponse(attempt, this.#self, answer));
-    }
-    return () => this.#cancel(attempt);
+    if (stores.includes(self)) this.#sendToSelf(attempt, this.#headerTo(self, context), body);
+    return () => void this.#pending.delete(attempt);
   }
 
   /** Sends a request to a member and ignores the reply. */
@@ -162,28 +146,27 @@ export class Exchange {
     return {
       send: (body) => {
         // Measure the latency from the latest send.
-        if (attempt > this.#lastAttempt - timedMax) this.#sentAtMs[attempt % timedMax] = this.#clock.now();
-        if (member.store !== this.#self) this.#post(member, header, { kind: "question", attempt, body });
-        else if (body.kind !== "forward" && body.kind !== "relay") {
-          this.#sendToSelf(header, body, (answer) => this.#deliverResponse(attempt, this.#self, answer));
-        }
+        if (attempt > this.#lastAttempt - timedMax) this.#sentAtMs[attempt % timedMax] = this.#options.clock.now();
+        if (member.store !== this.#options.self) this.#post(member, header, { kind: "question", attempt, body });
+        else if (body.kind !== "forward" && body.kind !== "relay") this.#sendToSelf(attempt, header, body);
       },
-      cancel: () => this.#cancel(attempt),
+      cancel: () => void this.#pending.delete(attempt),
     };
   }
 
   /** Sends a request to an address whose store id is unknown. Only probes and reservations may do this. */
-  requestAddress(address: string, context: Context, body: ControlBody, onResponse: OnResponse): () => void {
-    const attempt = this.#register(context, [""], onResponse);
-    this.#outbox.post(this.#transport.connect(address), { ...context, to: "" }, { kind: "question", attempt, body });
-    return () => this.#cancel(attempt);
+  requestAddress(address: string, body: ControlBody, onResponse: OnResponse): () => void {
+    const { outbox, transport } = this.#options;
+    const attempt = this.#register(anyCluster, [""], onResponse);
+    outbox.post(transport.connect(address), { ...anyCluster, to: "" }, { kind: "question", attempt, body });
+    return () => void this.#pending.delete(attempt);
   }
 
   /** Handles a reply that arrived in `frame`. */
   receive(frame: Frame, { attempt, process, body }: PeerResponse): void {
-    if (process !== this.#process) return;
+    if (process !== this.#options.process) return;
     const isRecent = attempt > this.#lastAttempt - timedMax;
-    this.#onAnyResponse(frame.from.store, attempt, isRecent ? this.#sentAtMs[attempt % timedMax] : undefined);
+    this.#options.onAnyResponse(frame.from.store, attempt, isRecent ? this.#sentAtMs[attempt % timedMax] : undefined);
     const pending = this.#pending.get(attempt);
     if (pending === undefined) return;
     const { context, waiting } = pending;
@@ -201,10 +184,14 @@ export class Exchange {
    * duplicate reply counts only once.
    */
   #post(member: Member, header: FrameHeader, message: Message): void {
-    const direct = this.#transport.connect(member.address);
+    const direct = this.#options.transport.connect(member.address);
     const connection = this.#connectionTo(member.store, direct);
-    this.#outbox.post(connection, header, message);
-    if (connection !== direct && direct.store === null) this.#outbox.post(direct, header, message);
+    this.#options.outbox.post(connection, header, message);
+    if (connection !== direct && direct.store === null) this.#options.outbox.post(direct, header, message);
+  }
+
+  #sendToSelf(attempt: number, header: FrameHeader, body: FencedBody | ControlBody): void {
+    this.#options.sendToSelf(header, body, (response) => this.#deliverResponse(attempt, this.#options.self, response));
   }
 
   /** Returns the header for a store. It is cached, because successive requests nearly always have the same context. */
@@ -222,7 +209,7 @@ export class Exchange {
 
   #register(context: Context, waiting: (StoreId | "")[], onResponse: OnResponse, isOpen = false): number {
     const attempt = ++this.#lastAttempt;
-    this.#sentAtMs[attempt % timedMax] = this.#clock.now();
+    this.#sentAtMs[attempt % timedMax] = this.#options.clock.now();
     this.#pending.set(attempt, { context, waiting, onResponse, isOpen });
     return attempt;
   }
@@ -236,12 +223,8 @@ export class Exchange {
       pending.waiting[index] = pending.waiting[pending.waiting.length - 1] as StoreId;
       pending.waiting.pop();
     }
-    if (pending.waiting.length === 0) this.#cancel(attempt);
+    if (pending.waiting.length === 0) this.#pending.delete(attempt);
     pending.onResponse(from ?? (slot as StoreId), body);
-  }
-
-  #cancel(attempt: number): void {
-    this.#pending.delete(attempt);
   }
 }
 

@@ -1,6 +1,13 @@
 import type { Frame, FrameHeader, Message } from "../api/frame.ts";
-import type { Clock, PeerConnection as Way, Observer } from "../api/ports.ts";
+import type { Clock, PeerConnection, Observer } from "../api/ports.ts";
 import { weightOf } from "./weight.ts";
+
+export interface OutboxOptions {
+  readonly clock: Clock;
+  readonly bytesMax: number;
+  readonly completeHeader: (header: FrameHeader) => Omit<Frame, "messages">;
+  readonly observe: Observer;
+}
 
 interface OpenFrame {
   readonly header: FrameHeader;
@@ -29,30 +36,19 @@ const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confir
  * then holds an attempt whose origin was not notified, which would leave the origin's clients with unknown outcomes.
  */
 export class Outbox {
-  readonly #clock: Clock;
-  readonly #bytesMax: number;
-  readonly #completeHeader: (header: FrameHeader) => Omit<Frame, "messages">;
-  readonly #observe: Observer;
-  #open = new Map<Way, OpenFrame[]>();
+  readonly #options: OutboxOptions;
+  #open = new Map<PeerConnection, OpenFrame[]>();
   /** The frames of `attempted` replies. */
-  #attempted = new Map<Way, OpenFrame[]>();
+  #attempted = new Map<PeerConnection, OpenFrame[]>();
   /** The frames to send in the next tick, after this tick's `attempted` replies. */
-  #delayed = new Map<Way, OpenFrame[]>();
+  #delayed = new Map<PeerConnection, OpenFrame[]>();
   #isDeferred = false;
 
-  constructor(options: {
-    readonly clock: Clock;
-    readonly bytesMax: number;
-    readonly completeHeader: (header: FrameHeader) => Omit<Frame, "messages">;
-    readonly observe: Observer;
-  }) {
-    this.#clock = options.clock;
-    this.#bytesMax = options.bytesMax;
-    this.#completeHeader = options.completeHeader;
-    this.#observe = options.observe;
+  constructor(options: OutboxOptions) {
+    this.#options = options;
   }
 
-  post(connection: Way, header: FrameHeader, message: Message): void {
+  post(connection: PeerConnection, header: FrameHeader, message: Message): void {
     this.#scheduleFlush();
     const open = message.body.kind === "attempted" ? this.#attempted : this.#open;
     const frames = open.get(connection) ?? [];
@@ -60,7 +56,7 @@ export class Outbox {
     const last = frames.at(-1);
     const bytes = weightOf(message);
     const isRead = readKinds.has(message.body.kind);
-    if (last === undefined || !sameHeader(last.header, header) || last.bytes + bytes > this.#bytesMax) {
+    if (last === undefined || !sameHeader(last.header, header) || last.bytes + bytes > this.#options.bytesMax) {
       frames.push({ header, messages: [message], bytes: headerWeight + bytes, reads: isRead ? 1 : 0 });
       return;
     }
@@ -74,7 +70,7 @@ export class Outbox {
   #scheduleFlush(): void {
     if (this.#isDeferred) return;
     this.#isDeferred = true;
-    this.#clock.defer(() => this.#flush());
+    this.#options.clock.defer(() => this.#flush());
   }
 
   #flush(): void {
@@ -92,10 +88,10 @@ export class Outbox {
     this.#scheduleFlush();
   }
 
-  #send(connection: Way, frames: readonly OpenFrame[]): void {
+  #send(connection: PeerConnection, frames: readonly OpenFrame[]): void {
     for (const { header, messages } of frames) {
-      this.#observe({ kind: "frame-sent", messages: messages.length });
-      connection.send({ ...this.#completeHeader(header), messages });
+      this.#options.observe({ kind: "frame-sent", messages: messages.length });
+      connection.send({ ...this.#options.completeHeader(header), messages });
     }
   }
 }

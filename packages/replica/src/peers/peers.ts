@@ -1,3 +1,4 @@
+import { BoundedMap } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Message } from "../api/frame.ts";
 import { leastPeerProtocol, peerProtocol, protocolOf } from "../api/protocol.ts";
@@ -45,9 +46,12 @@ const peersMax = 64;
 /** The weight of a new sample in the moving average. */
 const weight = 0.2;
 
-/** Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. */
+/**
+ * Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. Each component that
+ * needs to know whether a peer is alive reads this observation, and applies its own threshold.
+ */
 export class Peers {
-  readonly #peers = new Map<StoreId, Peer>();
+  readonly #peers = new BoundedMap<StoreId, Peer>(peersMax);
   readonly #full = new Set<StoreId>();
   readonly #leaving = new Set<StoreId>();
   readonly #self: StoreId | undefined;
@@ -66,7 +70,6 @@ export class Peers {
       peer.lastFrameAtMs = nowMs;
       return;
     }
-    if (this.#peers.size >= peersMax) this.#peers.clear();
     const [distance, forwarded] = [new WindowedMinimum(), new WindowedMinimum()];
     const unknown = { unresponsiveSince: undefined, typicalMs: undefined };
     this.#peers.set(store, { process, protocol, lastFrameAtMs: nowMs, distance, forwarded, ...unknown });
@@ -147,6 +150,11 @@ export class Peers {
 
   lastFrameAtMs(store: StoreId): number | undefined {
     return this.#peers.get(store)?.lastFrameAtMs;
+  }
+
+  /** Returns the time since which a store has sent nothing, but no earlier than `sinceMs`. */
+  silentSinceMs(store: StoreId, sinceMs: number): number {
+    return Math.max(sinceMs, this.lastFrameAtMs(store) ?? sinceMs);
   }
 
   /** Returns the minimum recent round-trip time to the store. */

@@ -1,5 +1,5 @@
 import type { Member } from "@quorate/membership";
-import type { Answer, Observed, Quorum, Refused, StoreId } from "@quorate/synod";
+import type { Answer, Observed, Quorum, Refused, StoreId, Ballot } from "@quorate/synod";
 import type { Context } from "./exchange.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
@@ -25,6 +25,9 @@ export interface QuorumContext {
 
 /** A verdict, or `late` if the phase timed out. */
 export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | { readonly kind: "late" };
+
+/** The verdict of a prepare or accept phase that did not win. */
+export type FailedVerdict = { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" };
 
 /** Overrides of the defaults that client operations use. */
 export interface PhaseOptions {

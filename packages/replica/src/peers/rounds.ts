@@ -23,6 +23,7 @@ import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import { type QuorumContext, type Gate, type InTime, type PhaseRule, Phase, type PhaseOptions } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
+import { Timer } from "./timer.ts";
 
 /** Whether every store has responded to a collect request. */
 export interface CollectVerdict {
@@ -42,8 +43,8 @@ export class Rounds {
   readonly #rules: PhaseRules;
   readonly #delays: Delays | undefined;
   readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "quorumContext" | "timeOut" | "end">, true>();
-  #wakesAtMs: number = Number.POSITIVE_INFINITY;
-  #cancelWake: () => void = () => {};
+  /** All phases share one timer, because nearly all end long before their timeout. */
+  readonly #timer: Timer;
   #stopped = false;
 
   constructor(options: {
@@ -58,6 +59,7 @@ export class Rounds {
     this.#clock = options.clock;
     this.#timeouts = new AdaptiveTimeout(options.roundMs);
     this.#rules = createPhaseRules(options.ballots);
+    this.#timer = new Timer(options.clock, () => this.#timeOutDuePhases());
   }
 
   /** The moving average of the phase latency. */
@@ -121,7 +123,7 @@ export class Rounds {
   /** Ends all running phases without a verdict. Later phases end immediately. */
   stop(): void {
     this.#stopped = true;
-    this.#cancelWake();
+    this.#timer.stop();
     for (const phase of this.#open.keys()) phase.end();
   }
 
@@ -154,10 +156,10 @@ export class Rounds {
       });
       if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
       this.#open.set(phase, true);
-      this.#scheduleTimer(phase.dueMs);
+      this.#timer.fireBy(phase.dueMs);
       void options.until?.then(() => phase.end());
       cancel = this.#exchange.request(quorumContext.members, quorumContext.context, body, (from, reply) => {
-        if (phase.recordResponse(from, reply)) this.#scheduleTimer(phase.dueMs);
+        if (phase.recordResponse(from, reply)) this.#timer.fireBy(phase.dueMs);
       });
       // The local store may have replied synchronously and ended the phase.
       if (phase.isOver) cancel();
@@ -183,25 +185,14 @@ export class Rounds {
     this.#delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
   }
 
-  /**
-   * Schedules the shared timer. One timer serves all phases, because nearly all of them end long before their timeout.
-   */
-  #scheduleTimer(dueMs: number): void {
-    if (this.#wakesAtMs <= dueMs) return;
-    this.#cancelWake();
-    this.#wakesAtMs = dueMs;
-    this.#cancelWake = this.#clock.after(Math.max(0, dueMs - this.#clock.now()), () => this.#timeOutDuePhases());
-  }
-
   #timeOutDuePhases(): void {
-    this.#wakesAtMs = Number.POSITIVE_INFINITY;
     const now = this.#clock.now();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const phase of this.#open.keys()) {
       if (phase.dueMs > now) nextMs = Math.min(nextMs, phase.dueMs);
       else phase.timeOut();
     }
-    if (nextMs < Number.POSITIVE_INFINITY) this.#scheduleTimer(nextMs);
+    this.#timer.fireBy(nextMs);
   }
 }
 

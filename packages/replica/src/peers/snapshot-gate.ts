@@ -1,4 +1,5 @@
 import { type Configuration, snapshotStoresOf, mayStartRounds } from "@quorate/membership";
+import { waitForCallback } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { Gate } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
@@ -46,14 +47,9 @@ export class SnapshotGate implements Gate {
 
   async waitUntilOpen(untilMs: number): Promise<boolean> {
     if (!this.#isOpen && !this.#isOver) {
-      await new Promise<void>((resolve) => {
-        const end = () => {
-          cancel();
-          this.#waiting.delete(end);
-          resolve();
-        };
-        const cancel = this.#clock.after(Math.max(0, untilMs - this.#clock.now()), end);
-        this.#waiting.add(end);
+      await waitForCallback<void>(this.#clock, untilMs - this.#clock.now(), (wake) => {
+        this.#waiting.add(wake);
+        return () => this.#waiting.delete(wake);
       });
     }
     return this.#isOpen && !this.#isOver;

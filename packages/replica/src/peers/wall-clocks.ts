@@ -1,4 +1,5 @@
 import { type Configuration, membersOf } from "@quorate/membership";
+import { BoundedMap } from "@quorate/primitives";
 import { type ProposerId, type StoreId, majority } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
@@ -26,11 +27,11 @@ export class WallClocks {
   readonly #clock: Clock;
   readonly #configuration: () => Configuration | undefined;
   /** The clock of each store. Network latency makes the readings slightly late. */
-  readonly #clocks = new Map<StoreId, number>();
+  readonly #clocks = new BoundedMap<StoreId, number>(storesMax);
   /** The time reported by a node that knows the clocks of all members. */
   #agreed: number | undefined;
-  readonly #reportedAtMs = new Map<StoreId, number>();
-  readonly #processes = new Map<StoreId, { readonly id: ProposerId; readonly sinceMs: number }>();
+  readonly #reportedAtMs = new BoundedMap<StoreId, number>(storesMax);
+  readonly #processes = new BoundedMap<StoreId, { readonly id: ProposerId; readonly sinceMs: number }>(storesMax);
 
   constructor(self: StoreId, clock: Clock, configuration: () => Configuration | undefined) {
     this.#self = self;
@@ -43,7 +44,6 @@ export class WallClocks {
     if (store === "" || this.#clock.wall === undefined) return noFields;
     const now = this.#clock.now();
     if (now - (this.#reportedAtMs.get(store) ?? Number.NEGATIVE_INFINITY) < reportIntervalMs) return noFields;
-    if (this.#reportedAtMs.size >= storesMax) this.#reportedAtMs.clear();
     this.#reportedAtMs.set(store, now);
     const wallMs = this.#clock.wall();
     const { times, members } = this.#knownClocks();
@@ -57,12 +57,10 @@ export class WallClocks {
     if (this.#processes.get(store)?.id !== process) {
       // The sender has no readings yet, so include the time in the response.
       this.#reportedAtMs.delete(store);
-      if (this.#processes.size >= storesMax) this.#processes.clear();
       this.#processes.set(store, { id: process, sinceMs: this.#clock.now() });
     }
     if (wallMs === undefined) return;
     const now = this.#clock.now();
-    if (this.#clocks.size >= storesMax) this.#clocks.clear();
     this.#clocks.set(store, wallMs - now);
     if (agreedMs !== undefined) this.#agreed = agreedMs - now;
   }

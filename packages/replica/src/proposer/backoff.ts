@@ -1,12 +1,11 @@
+import { backoffMs } from "@quorate/primitives";
 import type { Random } from "../api/ports.ts";
+import type { ReplicaLimits } from "../api/replica.ts";
 
 /** How a round ended: chosen, preempted by a higher ballot, or without enough valid replies. */
 export type RoundEnd = "chosen" | "conflict" | "refused";
 
-export interface BackoffLimits {
-  readonly backoffMinMs: number;
-  readonly backoffMaxMs: number;
-}
+export type BackoffLimits = Pick<ReplicaLimits, "backoffMinMs" | "backoffMaxMs">;
 
 /** The maximum number of counters to skip: enough to overtake a busy competitor, and far below the limit of R20. */
 const skipMax = 1024;
@@ -31,6 +30,6 @@ export function backoffDelayMs(
   const backoffMaxMs = Math.max(limits.backoffMaxMs, phasesMax * phaseMs);
   const unitMs = Math.max(backoffMinMs, phaseMs / 2);
   // An epoch mismatch clears as soon as the configuration arrives, but a competing proposer needs time to finish.
-  const bound = end === "refused" ? backoffMinMs * 4 : unitMs * 2 ** Math.min(failures, 16);
+  const bound = end === "refused" ? backoffMinMs * 4 : backoffMs(unitMs, Math.min(failures, 16));
   return (Math.min(backoffMaxMs, bound) * random.uint32()) / 2 ** 32;
 }

@@ -1,16 +1,13 @@
 import type { ConfigurationId } from "@quorate/membership";
 import { type AcceptVerdict, type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
-import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
-import type { Ballots } from "../acceptor/ballots.ts";
 import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/received-batch.ts";
 import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
-import { type Delays, reportSlowStep } from "../api/delays.ts";
+import { reportSlowStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { DominantOwner } from "./dominant-owner.ts";
 import { speculate } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import {
   type KeyQueue,
   type Operation,
@@ -20,12 +17,11 @@ import {
   withdrawAll,
 } from "../operations/key-queue.ts";
 import { PendingTransactionStep } from "../operations/operation.ts";
-import type { QuorumContext, InTime } from "../peers/phase.ts";
-import type { Clock, Observer } from "../api/ports.ts";
+import type { QuorumContext, InTime, FailedVerdict } from "../peers/phase.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
-import type { Rounds } from "../peers/rounds.ts";
 import type { Settlement } from "./settlement.ts";
 import type { PendingDecision } from "../api/pending-decision.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /** The counter for this process's operation numbers, shared by all keys (R17). */
 export interface OperationCounter {
@@ -33,21 +29,14 @@ export interface OperationCounter {
   last: number;
 }
 
-export interface KeyRoundsOptions {
-  readonly host: Pick<AcceptorHost, "promisedOf" | "registerOf">;
-  readonly currentConfiguration: CurrentConfiguration;
-  readonly rounds: Rounds;
-  readonly ballots: Ballots;
+export interface KeyRoundsOptions extends Dependencies {
   readonly promises: PromiseCache;
   readonly settlement: Settlement;
   readonly forwarder: Pick<Forwarder, "awaitReplies" | "recordLocalRound">;
   readonly dominantOwner: Pick<DominantOwner, "recordLocalRound">;
   readonly numbers: OperationCounter;
-  readonly clock: Clock;
-  readonly observe: Observer;
   /** The size limit for the results of one forwarded batch. */
   readonly resultsBytesMax: number;
-  readonly delays?: Delays | undefined;
 }
 
 /** Constraints on which operations a round may apply. Usually there are none. */
@@ -232,19 +221,10 @@ export class KeyRounds {
     const ballot = ballots.draw(epoch, countersToSkip(queue.losses));
     promises.drop(queue.key);
     const needsAllMembers = queue.operations.some((operation) => operation.needsAllMembers);
-    const verdict = await rounds.prepare(
-      quorumContext,
-      queue.key,
-      ballot,
-      needsAllMembers ? { needsAllMembers } : undefined,
-    );
-    if (verdict.kind === "won") {
-      const { value, floor } = verdict.found;
-      return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
-    }
-    if (verdict.kind === "lost" && verdict.highest.counter > 0)
-      return this.#recordConflict(queue, "prepare", verdict.highest);
-    return "refused";
+    const verdict = await rounds.prepare(quorumContext, queue.key, ballot, { needsAllMembers });
+    if (verdict.kind !== "won") return this.#recordFailure(queue, "prepare", verdict);
+    const { value, floor } = verdict.found;
+    return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
   }
 
   /** Runs the accept phase. Like `#continueRound`, it is not `async`. */
@@ -292,12 +272,12 @@ export class KeyRounds {
     // The ballot must not be reused (R15). The round's operations remain in doubt.
     promises.drop(key);
     moveInDoubtToFront(queue);
-    if (verdict.kind === "lost" && verdict.highest.counter > 0)
-      return this.#recordConflict(queue, "accept", verdict.highest);
-    return "refused";
+    return this.#recordFailure(queue, "accept", verdict);
   }
 
-  #recordConflict(queue: KeyQueue, phase: "prepare" | "accept", highest: Ballot): "conflict" {
+  #recordFailure(queue: KeyQueue, phase: "prepare" | "accept", verdict: FailedVerdict): "conflict" | "refused" {
+    if (verdict.kind === "late" || verdict.highest.counter === 0) return "refused";
+    const { highest } = verdict;
     queue.competingBallot = highest;
     this.#options.observe({ kind: "conflict", phase, highest });
     return "conflict";
@@ -341,11 +321,9 @@ export class KeyRounds {
   #failUnknown(queue: KeyQueue, { operations, own }: Batch): void {
     if (!own.steps.some(({ kind }) => kind === "unknown")) return;
     const unknown = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
-    for (const operation of withdraw(queue, (operation) => unknown.has(operation)))
-      this.#options.settlement.abandon(
-        operation,
-        "later writes removed the record of this operation, so its outcome is unknown",
-      );
+    const why = "later writes removed the record of this operation, so its outcome is unknown";
+    for (const each of withdraw(queue, (operation) => unknown.has(operation)))
+      this.#options.settlement.abandon(each, why);
   }
 
   /**

@@ -1,14 +1,13 @@
 import type { Member } from "@quorate/membership";
-import { type BackoffLimits, type RoundEnd, backoffDelayMs } from "./backoff.ts";
-import type { Ballots } from "../acceptor/ballots.ts";
+import { sleep, messageOf } from "@quorate/primitives";
+import { type RoundEnd, backoffDelayMs } from "./backoff.ts";
 import type { ReceivedBatch } from "../operations/received-batch.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
-import { type Delays, reportSlowStep } from "../api/delays.ts";
+import { reportSlowStep } from "../api/delays.ts";
 import { DominantOwner } from "./dominant-owner.ts";
-import { OperationError } from "../api/error.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import type { Forwarder, Owner, ForwardedBatch } from "../forwarding/forwarder.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import {
   type KeyQueue,
   type Operation,
@@ -22,34 +21,20 @@ import {
   readCodec,
   withdraw,
 } from "../operations/key-queue.ts";
-import { type KeyRoundsOptions, type OperationCounter, KeyRounds } from "./key-rounds.ts";
-import type { Clock, Observer, Random } from "../api/ports.ts";
+import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
 import type { PromiseCache } from "./promise-cache.ts";
 import type { LockedBy, WaitingTransactionStep } from "../operations/operation.ts";
-import type { Rounds } from "../peers/rounds.ts";
 import { Settlement } from "./settlement.ts";
+import { Timer } from "../peers/timer.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface ProposerLimits extends BackoffLimits {
-  readonly pendingOperationsMax: number;
-  readonly frameBytesMax: number;
-}
-
-export interface ProposerOptions {
-  readonly host: KeyRoundsOptions["host"];
-  readonly currentConfiguration: CurrentConfiguration;
-  readonly rounds: Rounds;
-  readonly ballots: Ballots;
+export interface ProposerOptions extends Dependencies {
   readonly promises: PromiseCache;
   readonly forwarder: Forwarder;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksSpace?: () => boolean;
   /** Called when a round has lost its ballot to another proposer. */
   readonly onLostBallot?: (key: string) => void;
-  readonly delays?: Delays | undefined;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly observe: Observer;
-  readonly limits: ProposerLimits;
 }
 
 /** The options of a submitted operation. */
@@ -91,10 +76,11 @@ export class Proposer {
   #starting: KeyQueue[] = [];
   #isClosed = false;
   #stopped = false;
-  #cancelSweep: (() => void) | undefined;
+  readonly #sweepTimer: Timer;
 
   constructor(options: ProposerOptions) {
     this.#options = options;
+    this.#sweepTimer = new Timer(options.clock, () => this.#expireOperations());
     this.#settlement = new Settlement(options);
     this.#dominantOwner = new DominantOwner(options.clock);
     const resultsBytesMax = options.limits.frameBytesMax / resultsShare;
@@ -131,7 +117,7 @@ export class Proposer {
     const pending = Math.max(this.pending, elsewhere);
     if (pending < pendingOperationsMax) return undefined;
     const detail = `too many pending operations (${pending}, limit ${pendingOperationsMax}); try again`;
-    return new OperationError("OVERLOADED", "not-applied", detail);
+    return notAppliedError("OVERLOADED", detail);
   }
 
   /**
@@ -231,7 +217,7 @@ export class Proposer {
   /** Rejects every pending operation with its outcome. No later round carries any of them. */
   stop(): void {
     this.#stopped = true;
-    this.#cancelSweep?.();
+    this.#sweepTimer.stop();
     for (const queue of this.#queues.values()) {
       this.#settlement.decline(queue, () => true);
       for (const operation of withdraw(queue, () => true)) this.#settlement.abandon(operation, "the node stopped");
@@ -245,7 +231,7 @@ export class Proposer {
     change: Change<Output>,
     { deadline, codec, needsAllMembers = false, transactionStep, onProposed }: Submission,
   ): Promise<Applied<Output | LockedBy>> {
-    if (this.#stopped) return Promise.reject(new OperationError("NOT_READY", "not-applied", "this node has stopped"));
+    if (this.#stopped) return Promise.reject(notAppliedError("NOT_READY", "this node has stopped"));
     return new Promise<Applied<unknown>>((resolve, reject) => {
       const startedAt = this.#options.clock.now();
       const settle: Operation["settle"] = (result) =>
@@ -269,7 +255,7 @@ export class Proposer {
 
   #enqueue(key: string, operation: Operation): void {
     this.#settlement.begin();
-    this.#scheduleDeadlineSweep();
+    this.#sweepTimer.start(sweepMs);
     const queue = this.#queues.get(key);
     if (queue !== undefined) {
       queue.operations.push(operation);
@@ -372,22 +358,16 @@ export class Proposer {
 
   #backoff(failures: number, end: RoundEnd): Promise<void> {
     const { clock, random, limits, rounds } = this.#options;
-    return new Promise((resolve) => {
-      clock.after(backoffDelayMs(limits, random, failures, end, rounds.latencyMs), resolve);
-    });
+    return sleep(clock, backoffDelayMs(limits, random, failures, end, rounds.latencyMs));
   }
 
-  #scheduleDeadlineSweep(): void {
-    if (this.#cancelSweep !== undefined || this.#stopped) return;
-    this.#cancelSweep = this.#options.clock.after(sweepMs, () => {
-      this.#cancelSweep = undefined;
-      const now = this.#options.clock.now();
-      for (const queue of this.#queues.values()) {
-        const expired = withdraw(queue, ({ deadline }) => deadline <= now);
-        for (const operation of expired) this.#settlement.settle(operation, this.#timeoutError(operation));
-      }
-      if (this.pending > 0) this.#scheduleDeadlineSweep();
-    });
+  #expireOperations(): void {
+    const now = this.#options.clock.now();
+    for (const queue of this.#queues.values()) {
+      const expired = withdraw(queue, ({ deadline }) => deadline <= now);
+      for (const operation of expired) this.#settlement.settle(operation, this.#timeoutError(operation));
+    }
+    if (this.pending > 0) this.#sweepTimer.start(sweepMs);
   }
 
   /**
@@ -408,8 +388,7 @@ export class Proposer {
     this.#options.promises.drop(queue.key);
     closeOpenForwards(queue);
     this.#settlement.decline(queue, () => true);
-    const why = error instanceof Error ? error.message : String(error);
-    const message = `cannot process the stored value of this key: ${why}`;
+    const message = `cannot process the stored value of this key: ${messageOf(error)}`;
     for (const operation of queue.operations)
       this.#settlement.settle(operation, new OperationError("INTERNAL", outcomeOf(operation), message));
   }

@@ -1,15 +1,15 @@
+import { messageOf } from "@quorate/primitives";
 import { type ReadVerdict, type StoreId, isQuorum } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
 import { type Delays, reportSlowOperation } from "../api/delays.ts";
-import { type Content, currentOf, decodeContent } from "../encoding/envelope.ts";
-import { OperationError } from "../api/error.ts";
+import { type Content, currentOf, decodeContent, copyCurrent } from "../encoding/envelope.ts";
+import { notAppliedError } from "../api/error.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
 import type { InTime } from "../peers/phase.ts";
 import type { ReadOptions, Rounds } from "../peers/rounds.ts";
-import { copyForCaller } from "../encoding/slab.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
 
@@ -58,7 +58,7 @@ export class Reader {
     const { pendingMax, clock } = this.#options;
     if (this.#pending >= pendingMax) {
       const detail = `too many pending reads (${this.#pending}, limit ${pendingMax}); try again`;
-      throw new OperationError("OVERLOADED", "not-applied", detail);
+      throw notAppliedError("OVERLOADED", detail);
     }
     const startedAt = clock.now();
     this.#pending++;
@@ -67,7 +67,7 @@ export class Reader {
         const found = await this.#read(key, deadline, startedAt);
         if (!(found instanceof LockedBy)) return found;
         const known = readBehindLock && (await readBehindLock(found.lock));
-        if (known !== undefined) return copyCurrent(known.current);
+        if (known !== undefined) return known.current && copyCurrent(known.current);
         await this.#options.waitForUnlock(key, found.lock, deadline);
       }
     } finally {
@@ -91,7 +91,7 @@ export class Reader {
     }
     // The stores differ, or the value is from an older epoch, so only a round can determine what is chosen (R8).
     const { output } = await proposer.read(key, deadline);
-    return output instanceof LockedBy ? output : copyCurrent(output);
+    return output instanceof LockedBy ? output : output && copyCurrent(output);
   }
 
   #quorumRead(key: string, deadline: number, onResponse?: ReadOptions["onResponse"]): Promise<InTime<ReadVerdict>> {
@@ -122,20 +122,10 @@ export class Reader {
 
 function currentOrLock(content: Content): Current | LockedBy | undefined {
   const lock = content.transactionState?.lock;
-  return lock === undefined ? copyCurrent(currentOf(content)) : new LockedBy(lock);
-}
-
-/** Copies the payload, because the acceptor or the proposer may still use the original bytes. */
-function copyCurrent(current: Current | undefined): Current | undefined {
-  // Copy each property, because a spread would lose the getters of a register's content.
-  return (
-    current && {
-      payload: copyForCaller(current.payload),
-      version: current.version,
-      revision: current.revision,
-      tag: current.tag,
-    }
-  );
+  if (lock !== undefined) return new LockedBy(lock);
+  const current = currentOf(content);
+  // The acceptor or the proposer may still use the original bytes.
+  return current && copyCurrent(current);
 }
 
 /** Decodes a register's content. Throws INTERNAL if the bytes are invalid. */
@@ -143,7 +133,6 @@ export function decodeOrThrow(value: Uint8Array): Content {
   try {
     return decodeContent(value);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new OperationError("INTERNAL", "not-applied", `cannot process the stored value of this key: ${why}`);
+    throw notAppliedError("INTERNAL", `cannot process the stored value of this key: ${messageOf(error)}`);
   }
 }

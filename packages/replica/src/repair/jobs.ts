@@ -1,18 +1,14 @@
 import type { Member } from "@quorate/membership";
-import { type StoreId, compareBallots } from "@quorate/synod";
-import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
+import { compareBallots } from "@quorate/synod";
 import type { Context } from "../peers/exchange.ts";
-import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { RepairRequests } from "./requests.ts";
 import type { MissingRegister } from "./difference.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface RepairJobsOptions {
-  readonly self: StoreId;
-  readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "storeRepairCopies" | "isFull">;
+export interface RepairJobsOptions extends Pick<Dependencies, "self" | "host" | "clock"> {
   readonly proposer: Pick<Proposer, "identity">;
   readonly requests: Pick<RepairRequests, "fetch">;
-  readonly clock: Clock;
 }
 
 /** The maximum number of concurrent jobs. Comparison continues while values are transferred and synced. */

@@ -1,12 +1,9 @@
-import { type Member, suspendedIn } from "@quorate/membership";
+import { type Member, suspendedIn, storesIn } from "@quorate/membership";
+import { sleep } from "@quorate/primitives";
 import { type ProposerId, type StoreId, isQuorum, quorumOf } from "@quorate/synod";
-import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import type { Exchange } from "../peers/exchange.ts";
 import type { Frame } from "../api/frame.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { reservedEnd } from "../encoding/keys.ts";
 import type { QuorumContext } from "../peers/phase.ts";
-import type { AcceptorStore, Clock, Failpoint } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { RepairRate } from "../api/replica.ts";
 import type { MemberReplicationLag, ReplicationLag } from "../api/replication-lag.ts";
@@ -24,25 +21,13 @@ import {
   rangeOf,
   createUrgentPass,
 } from "./anti-entropy-pass.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface RepairOptions {
-  readonly self: StoreId;
-  /** Whether this process formatted the store, so that it cannot have missed anything. */
-  readonly isNew: boolean;
-  readonly host: AcceptorHost;
-  readonly store: AcceptorStore;
-  readonly currentConfiguration: CurrentConfiguration;
-  readonly exchange: Exchange;
+export interface RepairOptions extends Dependencies {
   /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
   readonly supportsDigests: (member: Member) => boolean;
   readonly proposer: Proposer;
-  readonly clock: Clock;
   readonly rate: RepairRate;
-  readonly pageBytesMax: number;
-  /** How long to wait for a member's response once another member has responded. */
-  readonly roundMs: number;
-  readonly failpoint: Failpoint;
-  readonly onFatal: (error: Error) => void;
 }
 
 /** The failpoint that is reached before an immediate anti-entropy pass starts. */
@@ -94,16 +79,17 @@ export class Repair {
   #stopped = false;
 
   constructor(options: RepairOptions) {
-    const { clock, roundMs, currentConfiguration, isNew, rate } = options;
+    const { clock, peers, roundMs, currentConfiguration, isNew, rate } = options;
     this.#options = options;
-    this.#lagTracker = new LagTracker(clock);
+    this.#lagTracker = new LagTracker(clock, peers);
     this.#requests = new RepairRequests({
       ...options,
       timeoutMs: roundMs,
-      hasReceivedSince: (store, sinceMs) => this.#lagTracker.hasReceivedSince(store, sinceMs),
+      hasReceivedSince: (store, sinceMs) => peers.silentSinceMs(store, sinceMs) > sinceMs,
       onRetry: (store) => this.#recheck.add(store),
     });
     this.#jobs = new RepairJobs({ ...options, requests: this.#requests });
+    // A store that this process formatted cannot have missed anything.
     this.#isBehind = !isNew;
     this.#adoptedEpoch = currentConfiguration.context().epoch;
     this.#unsubscribe = currentConfiguration.onAdopted(({ configuration }) => this.#onAdopted(configuration.epoch));
@@ -137,7 +123,6 @@ export class Repair {
    * now on. Earlier ones may have been lost, so the ranges compared so far are compared with it again.
    */
   onFrame({ from, messages }: Frame): void {
-    this.#lagTracker.recordFrame(from);
     const [first] = messages;
     if (first?.kind !== "question") return;
     if (first.body.kind === "compare") this.#lagTracker.recordLag(from.store, first.body.standing);
@@ -187,7 +172,7 @@ export class Repair {
     // The new members may have a higher latency.
     this.#fastestMs = Number.POSITIVE_INFINITY;
     this.#markAllUrgent(quorumContext);
-    this.#lagTracker.retainOnly(storesOf(this.#otherVoters(quorumContext)));
+    this.#lagTracker.retainOnly(storesIn(this.#otherVoters(quorumContext)));
     if (quorumContext !== undefined) this.#markCaughtUpIfMajority(quorumContext);
     this.#isWoken = true;
     if (!this.#isStepping) this.#scheduleStep(this.#options.rate.hurryMs);
@@ -224,7 +209,7 @@ export class Repair {
 
   #fail(error: unknown): void {
     // Errors are expected while the store is being closed.
-    if (!this.#stopped) this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
+    if (!this.#stopped) this.#options.onFatal(error);
   }
 
   /** Starts to compare the next range. Resolves with the delay before the following one. */
@@ -239,7 +224,7 @@ export class Repair {
     // An urgent pass is pointless while the disk is full, because nothing could be copied.
     const isUrgent = this.#urgent === undefined && this.#urgentStores.size > 0 && !host.isFull;
     if (isUrgent && !(await this.#startUrgentPass(quorumContext))) return notReadyPollMs;
-    this.#background ??= createBackgroundPass(storesOf(this.#otherVoters(quorumContext)));
+    this.#background ??= createBackgroundPass(storesIn(this.#otherVoters(quorumContext)));
     const pass = this.#urgent ?? this.#background;
     const page = await store.list(pass.after ?? reservedEnd, rate.entriesMax, pageBytesMax);
     const range = rangeOf(pass.after, page);
@@ -259,11 +244,9 @@ export class Repair {
   async #startUrgentPass(quorumContext: QuorumContext): Promise<boolean> {
     const { host, self, failpoint } = this.#options;
     await failpoint(repairFailpoint);
-    const mended = await host.storeRepairCopies(
-      { ...quorumContext.context, to: self },
-      { keys: [], ballots: [], values: [] },
-    );
-    if (mended === undefined || this.#isObsolete(quorumContext)) return false;
+    const noCopies = { keys: [], ballots: [], values: [] };
+    const stored = await host.storeRepairCopies({ ...quorumContext.context, to: self }, noCopies);
+    if (stored === undefined || this.#isObsolete(quorumContext)) return false;
     this.#skipBeyondMajority(quorumContext);
     this.#urgent = createUrgentPass(this.#urgentStores);
     this.#urgentStores.clear();
@@ -297,11 +280,9 @@ export class Repair {
   }
 
   #trackComparison(comparing: Promise<void>): void {
-    const ended = comparing
+    const ended: Promise<void> = comparing
       .catch((error: unknown) => this.#fail(error))
-      .then(() => {
-        this.#ranges.delete(ended);
-      });
+      .then(() => void this.#ranges.delete(ended));
     this.#ranges.add(ended);
   }
 
@@ -325,9 +306,7 @@ export class Repair {
       if (pass.isUrgent && lacking.size > 0 && this.#jobs.missing > 0) this.#isBehind = true;
       range = rest;
       if (rest === undefined) return;
-      await new Promise<void>((resolve) => {
-        clock.after(rate.hurryMs, resolve);
-      });
+      await sleep(clock, rate.hurryMs);
     }
   }
 
@@ -404,10 +383,6 @@ export class Repair {
 
   /** Whether these stores and this one are a majority. */
   #isMajority({ members }: QuorumContext, stores: Iterable<StoreId>): boolean {
-    return isQuorum(quorumOf(storesOf(members)), [this.#options.self, ...stores]);
+    return isQuorum(quorumOf(storesIn(members)), [this.#options.self, ...stores]);
   }
-}
-
-function storesOf(members: readonly Member[]): readonly StoreId[] {
-  return members.map(({ store }) => store);
 }

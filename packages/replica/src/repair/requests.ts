@@ -44,6 +44,12 @@ export interface CompareResponse {
   readonly standing: ReplicationLag | undefined;
 }
 
+/** The values that a member returned, and the keys that remain to be fetched. */
+export interface Fetched {
+  readonly copies: Copies;
+  readonly rest: readonly string[];
+}
+
 /**
  * Sends the requests of anti-entropy. For members that do not support digests, it falls back to scans without values
  * and reads of single registers, which every release supports.
@@ -81,15 +87,8 @@ export class RepairRequests {
     return { finding: "silent", standing: undefined };
   }
 
-  /**
-   * Fetches a member's accepted values for these keys, in order. `rest` are the keys that remain to be fetched.
-   * Resolves with undefined if the member does not respond.
-   */
-  async fetch(
-    member: Member,
-    context: Context,
-    keys: readonly string[],
-  ): Promise<{ readonly copies: Copies; readonly rest: readonly string[] } | undefined> {
+  /** Fetches a member's accepted values for these keys, in order. Resolves with undefined if it does not respond. */
+  async fetch(member: Member, context: Context, keys: readonly string[]): Promise<Fetched | undefined> {
     if (!this.#options.supportsDigests(member)) return this.#fetchByReads(member, context, keys);
     const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys });
     if (response?.kind !== "fetched") return undefined;
@@ -102,11 +101,7 @@ export class RepairRequests {
     for (const end of this.#waiting) end();
   }
 
-  async #fetchByReads(
-    member: Member,
-    context: Context,
-    keys: readonly string[],
-  ): Promise<{ readonly copies: Copies; readonly rest: readonly string[] } | undefined> {
+  async #fetchByReads(member: Member, context: Context, keys: readonly string[]): Promise<Fetched | undefined> {
     const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
     const requested = keys.slice(0, readsMax);
     const responses = await Promise.all(

@@ -1,10 +1,10 @@
-import { type ConfigurationId, type ConfigurationEntry, type NodeId, initialConfiguration } from "@quorate/membership";
+import { type ConfigurationId, type NodeId, initialConfiguration } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { adopt } from "../acceptor/adoption.ts";
 import { Ballots } from "../acceptor/ballots.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
 import { PendingBatch } from "../acceptor/pending-batch.ts";
-import { OperationError } from "../api/error.ts";
+import { notAppliedError } from "../api/error.ts";
 import type { AcceptorStore, Random } from "../api/ports.ts";
 import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../encoding/durable-state.ts";
 import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
@@ -52,7 +52,7 @@ export async function restoreCluster(
     const head = await store.open();
     const state = readDurableState(head) ?? blankState(newId(options.random) as StoreId);
     if (stageOf(state).kind !== "blank" || state.identity.reservation !== undefined || head.registers > 0) {
-      throw new OperationError("STORE_MISMATCH", "not-applied", "the store must be empty to create a cluster in it");
+      throw notAppliedError("STORE_MISMATCH", "the store must be empty to create a cluster in it");
     }
     const ballots = new Ballots(newId(options.random) as Ballots["proposer"], head.counter, () => {});
     const registers = await writeRegisters(store, state, ballots, pages);
@@ -75,7 +75,7 @@ async function writeRegisters(
   let registersTotal = 0;
   for await (const page of pages) {
     if ((store.room?.() ?? "ample") !== "ample") {
-      throw new OperationError("NOSPACE", "not-applied", "not enough disk space to restore the data");
+      throw notAppliedError("NOSPACE", "not enough disk space to restore the data");
     }
     const ballot = ballots.draw(firstEpoch);
     registersTotal += page.length;
@@ -100,18 +100,15 @@ async function writeInitialConfiguration(
   const cluster = newId(random);
   const self = { node, store: state.identity.store, address };
   const configuration = initialConfiguration(self, newId(random) as ConfigurationId, firstLevel);
-  const link: ConfigurationEntry = { configuration, ballot: ballots.draw(0) };
-  const transaction = new PendingBatch(new RegisterCache(0), new Map([[configurationKey, undefined]]), zeroBallot);
-  const { answer, state: after } = adopt(transaction, { ballots, observe: () => {} }, state, {
-    cluster,
-    entries: [link],
-  });
+  const entries = [{ configuration, ballot: ballots.draw(0) }];
+  const pending = new PendingBatch(new RegisterCache(0), new Map([[configurationKey, undefined]]), zeroBallot);
+  const { answer, state: after } = adopt(pending, { ballots, observe: () => {} }, state, { cluster, entries });
   if (answer.kind !== "adopted")
     throw new Error(`internal error: the store rejected the configuration of the new cluster: ${answer.kind}`);
   await store.write({
-    ...transaction.toStoreBatch(),
+    ...pending.toStoreBatch(),
     counter: ballots.counter,
-    registersTotal: registers + transaction.growth,
+    registersTotal: registers + pending.growth,
     level: after.level,
     isUnfinished: false,
   });

@@ -2,6 +2,7 @@ import { type Configuration, type Member, dataQuorum, findMember, membersOf, rej
 import { isQuorum } from "@quorate/synod";
 import type { StoreHead, StorePage } from "../api/ports.ts";
 import { type DurableState, adoptedConfiguration, readDurableState, stageOf } from "../encoding/durable-state.ts";
+import { formatMemberNames } from "../membership/reconfiguration-failures.ts";
 
 /** A read-only view of the store of a stopped node. */
 export interface SurvivingStore {
@@ -89,12 +90,6 @@ export function surveyStores<Store extends SurvivingStore>(stores: readonly Stor
 function wasRemoved(state: DurableState, configuration: Configuration): boolean {
   const epoch = adoptedConfiguration(state)?.epoch ?? 0;
   return stageOf(state).kind === "retired" || rejoinedAfter(configuration, state.identity.store, epoch);
-}
-
-function formatMemberNames(configuration: Configuration): string {
-  return membersOf(configuration)
-    .map(({ node }) => node)
-    .join(", ");
 }
 
 function countLostBatches(

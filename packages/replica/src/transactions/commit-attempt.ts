@@ -1,5 +1,4 @@
-import { OperationError } from "../api/error.ts";
-import type { Clock, Failpoint } from "../api/ports.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
 import type { SecondaryUpdate, Lock, Write } from "../encoding/transaction-state.ts";
 import type { WaitingTransactionStep } from "../operations/operation.ts";
 import type { Proposer } from "../proposer/proposer.ts";
@@ -7,16 +6,12 @@ import { type LockResult, type Locked, commitStep, abortUnlessCommitted, unlockS
 import { LockGate } from "./lock-gate.ts";
 import { type OnKey, type LockResolver, cleanupTimeoutMs } from "./lock-resolver.ts";
 import type { Turns } from "./turns.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface CommitAttemptOptions {
+export interface CommitAttemptOptions extends Pick<Dependencies, "phaseMs" | "latencyMs" | "clock" | "failpoint"> {
   readonly proposer: Pick<Proposer, "runStep" | "cancel">;
   readonly lockResolver: Pick<LockResolver, "applySecondaryUpdates">;
   readonly turns: Turns;
-  readonly phaseMs: () => number;
-  /** Like `phaseMs`, but without the phases that timed out. */
-  readonly latencyMs: () => number;
-  readonly clock: Clock;
-  readonly failpoint: Failpoint;
 }
 
 const inDoubtMsMin = 1_000;
@@ -101,21 +96,20 @@ export class CommitAttempt {
     const write = writeOf(primaryKey);
     // A read-only transaction needs no commit record, because its locks are released in the same way after a commit or
     // an abort.
-    const isWriting = write !== undefined || secondaryUpdates.some((finish) => finish.write !== undefined);
+    const isWriting = write !== undefined || secondaryUpdates.some((update) => update.write !== undefined);
     this.#secondaryUpdates = isWriting ? secondaryUpdates : undefined;
-    return await this.#options.proposer
-      .runStep(primaryKey, commitStep(transaction, write, this.#secondaryUpdates), deadline)
-      .then(
-        ({ output, ...result }) => {
-          if (output === "decided") onKey(primaryKey, result);
-          return output === "decided";
-        },
-        async (error: unknown) => {
-          const isDecided = await this.#resolveInDoubtCommit(error, isWriting);
-          if (isDecided) onKey(primaryKey, undefined);
-          return isDecided;
-        },
-      );
+    const commit = commitStep(transaction, write, this.#secondaryUpdates);
+    return await this.#options.proposer.runStep(primaryKey, commit, deadline).then(
+      ({ output, ...result }) => {
+        if (output === "decided") onKey(primaryKey, result);
+        return output === "decided";
+      },
+      async (error: unknown) => {
+        const isDecided = await this.#resolveInDoubtCommit(isWriting, error);
+        if (isDecided) onKey(primaryKey, undefined);
+        return isDecided;
+      },
+    );
   }
 
   /**
@@ -125,12 +119,8 @@ export class CommitAttempt {
     const { transaction, primaryKey } = this.#ownLock;
     const secondaryUpdates = this.#secondaryUpdates;
     if (secondaryUpdates === undefined) return await this.#releaseLocks();
-    await this.#options.lockResolver.applySecondaryUpdates(
-      primaryKey,
-      { transaction, secondaryUpdates },
-      onKey,
-      onUnlocked,
-    );
+    const commitRecord = { transaction, secondaryUpdates };
+    await this.#options.lockResolver.applySecondaryUpdates(primaryKey, commitRecord, onKey, onUnlocked);
   }
 
   /**
@@ -141,11 +131,8 @@ export class CommitAttempt {
     const { proposer, clock } = this.#options;
     const { transaction, primaryKey } = this.#ownLock;
     if (!this.locked.has(primaryKey) && !this.#inDoubt.has(primaryKey)) return await this.#releaseLocks();
-    const { output: status } = await proposer.runStep(
-      primaryKey,
-      abortUnlessCommitted(transaction),
-      clock.now() + cleanupTimeoutMs,
-    );
+    const deadline = clock.now() + cleanupTimeoutMs;
+    const { output: status } = await proposer.runStep(primaryKey, abortUnlessCommitted(transaction), deadline);
     if (status.kind !== "decided") await this.#releaseLocks();
   }
 
@@ -207,15 +194,14 @@ export class CommitAttempt {
   }
 
   /** Resolves the outcome of a commit that timed out: true if it committed, false if it never will. */
-  async #resolveInDoubtCommit(error: unknown, isWriting: boolean): Promise<boolean> {
+  async #resolveInDoubtCommit(isWriting: boolean, error: unknown): Promise<boolean> {
     if (!isWriting) throw asNotApplied(error);
     if (!isOutcomeUnknown(error)) throw error;
     const { proposer, clock } = this.#options;
     const { transaction, primaryKey } = this.#ownLock;
     const deadline = clock.now() + inDoubtTimeoutMs(this.#options);
-    const status = await proposer
-      .runStep(primaryKey, abortUnlessCommitted(transaction), deadline)
-      .catch(() => undefined);
+    const abort = abortUnlessCommitted(transaction);
+    const status = await proposer.runStep(primaryKey, abort, deadline).catch(() => undefined);
     // The outcome cannot be determined, so the transaction must not be retried (R16).
     if (status === undefined || status.output.kind === "over") throw error;
     return status.output.kind === "decided";
@@ -236,5 +222,5 @@ export function asNotApplied(error: unknown): unknown {
 }
 
 export function noQuorum(): OperationError {
-  return new OperationError("NO_QUORUM", "not-applied", "no quorum answered in time; it is safe to try again");
+  return notAppliedError("NO_QUORUM", "no quorum answered in time; it is safe to try again");
 }

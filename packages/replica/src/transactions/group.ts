@@ -137,11 +137,8 @@ export class Group implements ReadableGroup {
     const aborts = Math.max(
       ...this.#transactions.map((each) => Math.max(each.aborts, lockTimeoutDoublings(each.keys))),
     );
-    const attempt = new CommitAttempt(this.#options, {
-      transaction: this.#transactionId,
-      primaryKey: this.#primaryKey,
-      attempt: aborts,
-    });
+    const ownLock = { transaction: this.#transactionId, primaryKey: this.#primaryKey, attempt: aborts };
+    const attempt = new CommitAttempt(this.#options, ownLock);
     this.#attempt = attempt;
     const abandon = () => attempt.abort();
     await this.#lock(attempt);
@@ -240,25 +237,16 @@ export class Group implements ReadableGroup {
     const { queue, clock, expire } = this.#options;
     const isAwaited = () => queue.isAwaited(this.#keys);
     while (this.#transactions.length > 0) {
-      const group = {
-        transactions: this.#transactions,
-        locked,
-        keysBytes: this.#keysBytes,
-        isChaining: this.#isChaining,
-        isAwaited,
-      };
-      const evaluation = new Evaluation(this.#options, group);
+      const [transactions, keysBytes, isChaining] = [this.#transactions, this.#keysBytes, this.#isChaining];
+      const evaluation = new Evaluation(this.#options, { transactions, locked, keysBytes, isChaining, isAwaited });
       await evaluation.run();
       const { results } = evaluation;
       const nowMs = clock.now();
       for (const { transaction } of results) if (transaction.deadline <= nowMs) expire(transaction);
       this.#transactions = results.map(({ transaction }) => transaction).filter((transaction) => !transaction.isDone());
       // A transaction that has timed out was reported as not applied, so evaluate the others again without its writes.
-      if (
-        this.#transactions.length === 0 ||
-        results.some(({ transaction, isWriting }) => isWriting && transaction.isDone())
-      )
-        continue;
+      const hasLostWriter = results.some(({ transaction, isWriting }) => isWriting && transaction.isDone());
+      if (this.#transactions.length === 0 || hasLostWriter) continue;
       // From here on a writer cannot be withdrawn.
       for (const { transaction, isWriting } of results) {
         if (!transaction.isDone()) transaction.stage = isWriting ? "committing" : "locking";

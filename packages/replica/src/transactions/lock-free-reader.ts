@@ -1,12 +1,12 @@
+import { waitForCallback } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Current } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Contents } from "../api/transaction.ts";
-import { decodeContent, revisionOf } from "../encoding/envelope.ts";
+import { decodeContent, revisionOf, copyCurrent } from "../encoding/envelope.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { Draft } from "./draft.ts";
 import { evaluationMs } from "./evaluation.ts";
-import { copyCurrent } from "./pending-transaction.ts";
 
 /** The content of a key. The wrapper distinguishes an absent key from an unknown one. */
 export interface KeyContent {
@@ -135,11 +135,7 @@ export class LockFreeReader {
   async #waitForDecisions(groups: readonly ReadableGroup[], deadline: number): Promise<void> {
     const { clock, phaseMs } = this.#options;
     const waitMs = Math.min(Math.max(evaluationMs, decisionPhases * phaseMs()), (deadline - clock.now()) / 2);
-    const { promise, resolve } = Promise.withResolvers<unknown>();
-    const cancel = clock.after(Math.max(0, waitMs), () => resolve(undefined));
-    void Promise.all(groups.map(({ decided }) => decided)).then(resolve);
-    await promise;
-    cancel();
+    await waitForCallback(clock, waitMs, (end) => void Promise.all(groups.map(({ decided }) => decided)).then(end));
   }
 
   /** Returns the probable contents of the keys without sending a message. They may be outdated or uncommitted. */

@@ -1,24 +1,20 @@
-import { withDeadline } from "@quorate/primitives";
+import { withDeadline, backoffMs, BoundedMap, MultiMap, waitForCallback } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
-import { OperationError } from "../api/error.ts";
-import type { Clock, Failpoint } from "../api/ports.ts";
+import { notAppliedError } from "../api/error.ts";
 import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
 import type { SecondaryUpdate, Lock, TransactionState, CommitRecord } from "../encoding/transaction-state.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { removeCommitRecord, abortUnlessCommitted, unlockStep } from "./steps.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;
 
-export interface LockResolverOptions {
+export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint"> {
   readonly proposer: Pick<Proposer, "runStep">;
   /** Returns a key's register from the local store, if it is cached. */
   readonly cachedRegisterOf: (key: string) => Register | undefined;
-  /** Returns the typical latency of a Paxos phase on this node. */
-  readonly phaseMs: () => number;
-  readonly clock: Clock;
-  readonly failpoint: Failpoint;
 }
 
 /** The failpoints of a transaction, in the order in which its coordinator reaches them. */
@@ -43,13 +39,6 @@ const knownMax = 4_096;
 /** A lagging local store is checked again after 1/`lagShare` of the time since the first conflict. */
 const lagShare = 4;
 
-/** When a wait for a transaction began, and its limits. */
-interface LockWait {
-  readonly firstBlockedAtMs: number;
-  readonly timeoutMs: number;
-  readonly deadline: number;
-}
-
 interface Waiter {
   readonly isFree: (state: TransactionState | undefined) => boolean;
   readonly wake: () => void;
@@ -61,9 +50,9 @@ interface Waiter {
  */
 export class LockResolver {
   readonly #options: LockResolverOptions;
-  readonly #waiting = new Map<string, Set<Waiter>>();
+  readonly #waiting = new MultiMap<string, Waiter>();
   /** When each transaction first blocked an operation. */
-  readonly #firstBlockedAtMs = new Map<string, number>();
+  readonly #firstBlockedAtMs = new BoundedMap<string, number>(knownMax);
   /** The running resolutions, by transaction and key. */
   readonly #resolutions = new Map<string, Promise<void>>();
   #isStopped = false;
@@ -74,8 +63,9 @@ export class LockResolver {
 
   /** Called when the local store has durably written a register, which may have been unlocked. */
   onWritten(key: string, register: Register | undefined): void {
-    const waiting = this.#waiting.size === 0 ? undefined : this.#waiting.get(key);
-    if (waiting === undefined) return;
+    if (this.#waiting.size === 0) return;
+    const waiting = this.#waiting.get(key);
+    if (waiting.size === 0) return;
     const state = storedTransactionState(register);
     for (const { isFree, wake } of waiting) if (isFree(state)) wake();
   }
@@ -83,7 +73,7 @@ export class LockResolver {
   /** Wakes all waiters. Their next attempt fails because the node has stopped. */
   stop(): void {
     this.#isStopped = true;
-    for (const waiting of this.#waiting.values()) for (const { wake } of waiting) wake();
+    for (const [, waiting] of this.#waiting) for (const { wake } of waiting) wake();
   }
 
   /**
@@ -92,42 +82,39 @@ export class LockResolver {
    */
   async waitForUnlock(key: string, lock: Lock, deadline: number): Promise<void> {
     const isFree = (state: TransactionState | undefined) => state?.lock?.transaction !== lock.transaction;
-    const wait = {
-      firstBlockedAtMs: this.#firstBlockedAt(lock.transaction),
-      timeoutMs: this.#timeoutFor(lock),
-      deadline,
-    };
-    await this.#waitOrResolve(key, isFree, wait, () => this.resolveLock(key, lock));
+    await this.#waitOrResolve(key, lock, isFree, deadline, () => this.resolveLock(key, lock));
   }
 
   /** Like `waitForUnlock`, for the commit record on a primary key. */
   async waitForCommitRecordRemoval(primaryKey: string, commitRecord: CommitRecord, deadline: number): Promise<void> {
     const isFree = (state: TransactionState | undefined) =>
       state?.commitRecord?.transaction !== commitRecord.transaction;
-    const timeoutMs = this.#timeoutFor({ attempt: 0 });
-    const wait = { firstBlockedAtMs: this.#firstBlockedAt(commitRecord.transaction), timeoutMs, deadline };
-    await this.#waitOrResolve(primaryKey, isFree, wait, () => this.resolveCommitRecord(primaryKey, commitRecord));
+    const blocker = { transaction: commitRecord.transaction, attempt: 0 };
+    await this.#waitOrResolve(primaryKey, blocker, isFree, deadline, () =>
+      this.resolveCommitRecord(primaryKey, commitRecord),
+    );
   }
 
   async #waitOrResolve(
     key: string,
+    { transaction, attempt }: Pick<Lock, "transaction" | "attempt">,
     isFree: Waiter["isFree"],
-    wait: LockWait,
+    deadline: number,
     resolve: () => Promise<void>,
   ): Promise<void> {
-    const { clock } = this.#options;
-    const { deadline } = wait;
-    if (await this.#waitForLocalUnlock(key, isFree, wait)) return;
+    const { clock, phaseMs } = this.#options;
+    const firstBlockedAtMs = this.#firstBlockedAtMs.get(transaction) ?? clock.now();
+    if (!this.#firstBlockedAtMs.has(transaction)) this.#firstBlockedAtMs.set(transaction, firstBlockedAtMs);
+    // The time for which the transaction may hold its locks before this node aborts it.
+    const waitMs = backoffMs(Math.max(timeoutMs, phases * phaseMs()), Math.min(attempt, doublingsMax), timeoutMsMax);
+    const untilMs = Math.min(firstBlockedAtMs + waitMs, deadline);
+    if (await this.#waitForLocalUnlock(key, isFree, firstBlockedAtMs, untilMs)) return;
     // Errors are ignored here, because the caller's next attempt reports them.
-    await withDeadline(
-      clock,
-      deadline,
-      resolve().catch(() => undefined),
-      () => {
-        const detail = `timed out waiting for the transaction that has locked ${JSON.stringify(key)}; it is safe to try again`;
-        return new OperationError("NO_QUORUM", "not-applied", detail);
-      },
-    );
+    const resolution = resolve().catch(() => undefined);
+    await withDeadline(clock, deadline, resolution, () => {
+      const detail = `timed out waiting for the transaction that has locked ${JSON.stringify(key)}; it is safe to try again`;
+      return notAppliedError("NO_QUORUM", detail);
+    });
   }
 
   /** Resolves a lock's transaction according to its primary key, and unlocks the key. */
@@ -194,52 +181,24 @@ export class LockResolver {
     await proposer.runStep(key, unlockStep(transaction, update?.write), deadline);
   }
 
-  /** Returns how long a transaction may hold its locks before others abort it. */
-  #timeoutFor({ attempt }: Pick<Lock, "attempt">): number {
-    const shortest = Math.max(timeoutMs, phases * this.#options.phaseMs());
-    return Math.min(timeoutMsMax, shortest * 2 ** Math.min(attempt, doublingsMax));
-  }
-
-  #firstBlockedAt(transaction: string): number {
-    const known = this.#firstBlockedAtMs.get(transaction);
-    if (known !== undefined) return known;
-    const [oldest] = this.#firstBlockedAtMs.keys();
-    if (oldest !== undefined && this.#firstBlockedAtMs.size >= knownMax) this.#firstBlockedAtMs.delete(oldest);
-    const nowMs = this.#options.clock.now();
-    this.#firstBlockedAtMs.set(transaction, nowMs);
-    return nowMs;
-  }
-
-  /** Resolves with whether the local store shows the key as unlocked before the wait times out. */
-  #waitForLocalUnlock(
-    key: string,
-    isFree: Waiter["isFree"],
-    { firstBlockedAtMs, timeoutMs, deadline }: LockWait,
-  ): Promise<boolean> {
-    if (this.#isStopped) return Promise.resolve(true);
+  /** Resolves with whether the local store shows the key as unlocked before `untilMs`. */
+  async #waitForLocalUnlock(key: string, isFree: Waiter["isFree"], sinceMs: number, untilMs: number): Promise<boolean> {
+    if (this.#isStopped) return true;
     const { clock, cachedRegisterOf } = this.#options;
     const nowMs = clock.now();
-    const untilMs = Math.min(firstBlockedAtMs + timeoutMs, deadline);
-    if (untilMs <= nowMs) return Promise.resolve(false);
+    if (untilMs <= nowMs) return false;
     const seen = cachedRegisterOf(key);
     // Either the lock has been released, or the local store lags and has not seen it yet. In the second case every
     // retry ends up here, so each waits longer than the last.
     const isShownFree = seen !== undefined && isFree(storedTransactionState(seen));
-    const checkAtMs = isShownFree ? nowMs + (nowMs - firstBlockedAtMs) / lagShare : untilMs;
-    if (checkAtMs <= nowMs) return Promise.resolve(true);
-    return new Promise((resolve) => {
-      const waiting = this.#waiting.get(key) ?? new Set();
-      const done = (isSeen: boolean): void => {
-        cancel();
-        waiting.delete(mine);
-        if (waiting.size === 0) this.#waiting.delete(key);
-        resolve(isSeen);
-      };
-      const mine: Waiter = { isFree, wake: () => done(true) };
-      const cancel = clock.after(Math.min(checkAtMs, untilMs) - nowMs, () => done(checkAtMs < untilMs));
-      waiting.add(mine);
-      this.#waiting.set(key, waiting);
+    const checkAtMs = isShownFree ? nowMs + (nowMs - sinceMs) / lagShare : untilMs;
+    if (checkAtMs <= nowMs) return true;
+    const isUnlocked = await waitForCallback<true>(clock, Math.min(checkAtMs, untilMs) - nowMs, (resolve) => {
+      const waiter: Waiter = { isFree, wake: () => resolve(true) };
+      this.#waiting.add(key, waiter);
+      return () => this.#waiting.delete(key, waiter);
     });
+    return isUnlocked ?? checkAtMs < untilMs;
   }
 }
 

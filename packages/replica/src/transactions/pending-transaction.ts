@@ -1,8 +1,8 @@
 import type { Current } from "../api/change.ts";
 import type { Contents, Resolution, Transform } from "../api/transaction.ts";
-import { copyForCaller } from "../encoding/slab.ts";
 import { isSameInput } from "./single-key.ts";
 import type { OnKey } from "./lock-resolver.ts";
+import { copyCurrent } from "../encoding/envelope.ts";
 
 /** How one run of a transform ended. */
 export type TransformOutcome =
@@ -122,9 +122,4 @@ export class PendingTransaction {
     this.#onDone(this, stage);
     return true;
   }
-}
-
-/** Returns a copy whose payload the caller may modify. */
-export function copyCurrent({ payload, revision, version, tag }: Current): Current {
-  return { payload: copyForCaller(payload), revision, version, tag };
 }

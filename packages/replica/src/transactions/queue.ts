@@ -19,43 +19,43 @@ const candidatesMax = 512;
  * an earlier one that waits for the same key, so none starves. Pure.
  */
 export class TransactionQueue<Transaction extends Waiter, Group> {
-  readonly #lines = new Map<string, KeyWaiters<Transaction, Group>>();
+  readonly #waiters = new Map<string, KeyWaiters<Transaction, Group>>();
 
   add(transaction: Transaction): void {
     for (const key of transaction.keys) {
-      const line = this.#lines.get(key);
-      if (line === undefined) {
-        this.#lines.set(key, { waiting: [transaction], group: undefined });
+      const waiters = this.#waiters.get(key);
+      if (waiters === undefined) {
+        this.#waiters.set(key, { waiting: [transaction], group: undefined });
         continue;
       }
-      const before = line.waiting.findLastIndex(({ arrival }) => arrival < transaction.arrival);
-      line.waiting.splice(before + 1, 0, transaction);
+      const before = waiters.waiting.findLastIndex(({ arrival }) => arrival < transaction.arrival);
+      waiters.waiting.splice(before + 1, 0, transaction);
     }
   }
 
   /** Removes a transaction, if it is waiting. */
   remove(transaction: Transaction): void {
     for (const key of transaction.keys) {
-      const line = this.#lines.get(key);
-      const index = line?.waiting.indexOf(transaction) ?? -1;
-      if (line === undefined || index < 0) return;
-      line.waiting.splice(index, 1);
-      if (line.waiting.length === 0 && line.group === undefined) this.#lines.delete(key);
+      const waiters = this.#waiters.get(key);
+      const index = waiters?.waiting.indexOf(transaction) ?? -1;
+      if (waiters === undefined || index < 0) return;
+      waiters.waiting.splice(index, 1);
+      if (waiters.waiting.length === 0 && waiters.group === undefined) this.#waiters.delete(key);
     }
   }
 
   /** Returns the first transaction that waits for a key, if all its keys are free and nothing is ahead of it. */
   nextReady(key: string): Transaction | undefined {
-    const first = this.#lines.get(key)?.waiting[0];
+    const first = this.#waiters.get(key)?.waiting[0];
     return first !== undefined && this.#isNext(first, undefined) ? first : undefined;
   }
 
   /** Moves a transaction out of the queue, and assigns its keys to a group. */
   assign(transaction: Transaction, group: Group): void {
     for (const key of transaction.keys) {
-      const line = this.#lines.get(key) as KeyWaiters<Transaction, Group>;
-      line.waiting.shift();
-      line.group = group;
+      const waiters = this.#waiters.get(key) as KeyWaiters<Transaction, Group>;
+      waiters.waiting.shift();
+      waiters.group = group;
     }
   }
 
@@ -72,37 +72,37 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
   /** Frees the keys of a group that has ended. */
   release(keys: Iterable<string>): void {
     for (const key of keys) {
-      const line = this.#lines.get(key) as KeyWaiters<Transaction, Group>;
-      line.group = undefined;
-      if (line.waiting.length === 0) this.#lines.delete(key);
+      const waiters = this.#waiters.get(key) as KeyWaiters<Transaction, Group>;
+      waiters.group = undefined;
+      if (waiters.waiting.length === 0) this.#waiters.delete(key);
     }
   }
 
   /** Whether a group is using a key, or a transaction waits for it. */
   isInUse(key: string): boolean {
-    return this.#lines.size > 0 && this.#lines.has(key);
+    return this.#waiters.size > 0 && this.#waiters.has(key);
   }
 
   /** Returns the group that is using a key. */
   groupOf(key: string): Group | undefined {
-    return this.#lines.get(key)?.group;
+    return this.#waiters.get(key)?.group;
   }
 
   /** Returns the transactions that wait for a key. */
   waitingFor(key: string): readonly Transaction[] {
-    return this.#lines.get(key)?.waiting ?? [];
+    return this.#waiters.get(key)?.waiting ?? [];
   }
 
   /** Whether any transaction waits for one of these keys. */
   isAwaited(keys: Iterable<string>): boolean {
-    for (const key of keys) if (this.#lines.get(key)?.waiting[0] !== undefined) return true;
+    for (const key of keys) if (this.#waiters.get(key)?.waiting[0] !== undefined) return true;
     return false;
   }
 
   #isNext(transaction: Transaction, group: Group | undefined): boolean {
     return transaction.keys.every((key) => {
-      const line = this.#lines.get(key);
-      return line?.waiting[0] === transaction && (line.group === undefined || line.group === group);
+      const waiters = this.#waiters.get(key);
+      return waiters?.waiting[0] === transaction && (waiters.group === undefined || waiters.group === group);
     });
   }
 
@@ -111,7 +111,7 @@ export class TransactionQueue<Transaction extends Waiter, Group> {
     // The iteration also visits the keys that are added during it.
     const reached = new Set(keys);
     for (const key of reached) {
-      for (const transaction of this.#lines.get(key)?.waiting ?? []) {
+      for (const transaction of this.#waiters.get(key)?.waiting ?? []) {
         if (found.has(transaction)) continue;
         if (found.size === candidatesMax) return [...found];
         found.add(transaction);

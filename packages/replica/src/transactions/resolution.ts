@@ -1,7 +1,7 @@
-import { OperationError } from "../api/error.ts";
+import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Resolution } from "../api/transaction.ts";
 import { textBytes } from "../encoding/text.ts";
-import { type Bounds, checkPayload, valueLimitOf } from "../operations/bounded-change.ts";
+import { type Bounds, checkPayload, valueLimitOf, noSpaceError } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {
   readonly bounds: Bounds;
@@ -57,8 +57,7 @@ export function validateResolution<Output>(
   }
   const isGrowing = resolution.freesSpace !== true && [...writes.values()].some((payload) => payload !== undefined);
   if (!isGrowing || bounds.hasSpace()) return resolution;
-  const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
-  throw new OperationError("NOSPACE", "not-applied", detail);
+  throw noSpaceError();
 }
 
 /** Throws if a transaction writes a key that it did not declare. */
@@ -66,13 +65,9 @@ export function checkKeys({ writes }: Resolution<unknown>, keys: readonly string
   if (keys.filter((key) => writes.has(key)).length === writes.size) return;
   const undeclared = [...writes.keys()].find((key) => !keys.includes(key));
   const detail = `the transaction writes ${JSON.stringify(undeclared)}, which is not one of its declared keys`;
-  throw new OperationError("INVALID_ARGUMENT", "not-applied", detail);
+  throw notAppliedError("INVALID_ARGUMENT", detail);
 }
 
 function tooLarge(what: string, bytes: number, bytesMax: number): OperationError {
-  return new OperationError(
-    "VALUE_TOO_LARGE",
-    "not-applied",
-    `${what} must be at most ${bytesMax} bytes, got ${bytes}`,
-  );
+  return notAppliedError("VALUE_TOO_LARGE", `${what} must be at most ${bytesMax} bytes, got ${bytes}`);
 }

@@ -73,11 +73,7 @@ export function abortUnlessCommitted(transaction: string): TransactionStep<Trans
   return (envelope) => {
     const commitRecord = envelope.transactionState?.commitRecord;
     if (isLockedBy(envelope, transaction)) {
-      return {
-        kind: "mark",
-        transactionState: transactionStateOf(undefined, commitRecord),
-        output: { kind: "aborted" },
-      };
+      return { kind: "mark", transactionState: withoutLock(envelope), output: { kind: "aborted" } };
     }
     const isDecided = commitRecord?.transaction === transaction;
     return { kind: "keep", output: isDecided ? { kind: "decided", commitRecord } : { kind: "over" } };
@@ -88,12 +84,7 @@ export function abortUnlessCommitted(transaction: string): TransactionStep<Trans
 export function unlockStep(transaction: string, write: Write | undefined): TransactionStep<boolean> {
   return (envelope) => {
     if (!isLockedBy(envelope, transaction)) return { kind: "keep", output: false };
-    return {
-      kind: "mark",
-      transactionState: transactionStateOf(undefined, envelope.transactionState?.commitRecord),
-      write,
-      output: true,
-    };
+    return { kind: "mark", transactionState: withoutLock(envelope), write, output: true };
   };
 }
 
@@ -103,6 +94,10 @@ export function removeCommitRecord(transaction: string): TransactionStep<undefin
     if (transactionState?.commitRecord?.transaction !== transaction) return { kind: "keep", output: undefined };
     return { kind: "mark", transactionState: transactionStateOf(transactionState.lock, undefined), output: undefined };
   };
+}
+
+function withoutLock({ transactionState }: Envelope): Envelope["transactionState"] {
+  return transactionStateOf(undefined, transactionState?.commitRecord);
 }
 
 function isLockedBy({ transactionState }: Envelope, transaction: string): boolean {

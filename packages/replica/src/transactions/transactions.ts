@@ -1,14 +1,14 @@
-import { levelOf, transactionsLevel } from "@quorate/membership";
+import { supports } from "@quorate/membership";
+import { BoundedMap } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
-import { OperationError } from "../api/error.ts";
-import type { Contents, Transform } from "../api/transaction.ts";
-import { type Lock, assignedLevel } from "../encoding/transaction-state.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
+import type { Transform } from "../api/transaction.ts";
+import type { Lock } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
-import { outdatedDetail } from "../operations/bounded-change.ts";
+import { outdatedError } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type CommitAttemptOptions, inDoubtTimeoutMs, noQuorum } from "./commit-attempt.ts";
-import { ContentionTable } from "./contention.ts";
 import { Group, type GroupOptions } from "./group.ts";
 import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
 import { PendingTransaction } from "./pending-transaction.ts";
@@ -30,15 +30,22 @@ export interface TransactionsOptions
   readonly delays?: Delays | undefined;
 }
 
+/** The maximum number of keys whose conflicts are remembered. */
+const contendedKeysMax = 4_096;
+
 /** Runs atomic multi-key transactions, and commits those that conflict in groups (R23). */
 export class Transactions {
+  readonly lockFreeReader: LockFreeReader;
   readonly #options: TransactionsOptions;
   readonly #lockResolver: LockResolver;
   readonly #recovery: TransactionRecovery;
   readonly #turns: Turns;
-  readonly #contention = new ContentionTable();
+  /**
+   * When this node's transactions last conflicted with another node on each key, by encountering its lock or by losing
+   * a ballot. On a slow network, competing nodes mostly preempt each other before any lock is stored.
+   */
+  readonly #conflictAtMs = new BoundedMap<string, number>(contendedKeysMax);
   readonly #queue = new TransactionQueue<PendingTransaction, Group>();
-  readonly #lockFree: LockFreeReader;
   /** The running groups, by transaction id. */
   readonly #groupsById = new Map<string, Group>();
   readonly #groupOptions: GroupOptions;
@@ -59,7 +66,7 @@ export class Transactions {
       onForeignTransaction: (key) => this.#recordConflict(key),
       isRouted: (key) => this.#queue.groupOf(key)?.isRouted === true,
     });
-    this.#lockFree = new LockFreeReader({
+    this.lockFreeReader = new LockFreeReader({
       ...options,
       groupOf: (key) => this.#queue.groupOf(key),
       groupById: (transaction) => this.#groupsById.get(transaction),
@@ -71,7 +78,7 @@ export class Transactions {
       queue: this.#queue,
       requeue: (transaction) => this.#enqueue(transaction),
       expire: (transaction) => transaction.reject(this.#timeoutError(transaction)),
-      onCommitted: (draft, keys) => this.#lockFree.committed(draft, keys),
+      onCommitted: (draft, keys) => this.lockFreeReader.committed(draft, keys),
       release: (keys) => {
         this.#queue.release(keys);
         this.#start(keys);
@@ -87,8 +94,8 @@ export class Transactions {
   /** See `PeerChannel.isContended`. */
   isContended(key: string, sinceMs: number): boolean {
     // A transaction that started here now would encounter this lock.
-    if (this.#turns.blockerOf(key, true) !== undefined) this.#contention.record(key, this.#options.clock.now());
-    return this.#contention.isContended(key, sinceMs);
+    if (this.#turns.blockerOf(key, true) !== undefined) this.#conflictAtMs.set(key, this.#options.clock.now());
+    return (this.#conflictAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
   /** Called when a round of this node has lost its ballot to another proposer. */
@@ -117,30 +124,14 @@ export class Transactions {
     const [primaryKey, ...others] = keys;
     if (primaryKey === undefined) return validateResolution(await transform(new Map()), keys, this.#options).output;
     this.#checkAdmissible();
+    const sorted = [primaryKey, ...others] as const;
     const output = new Promise((resolve, reject) => {
-      const request = {
-        keys: [primaryKey, ...others] as const,
-        transform,
-        deadline,
-        onKey,
-        shouldYield,
-        resolve,
-        reject,
-      };
+      const request = { keys: sorted, transform, deadline, onKey, shouldYield, resolve, reject };
       const transaction = new PendingTransaction(request, ++this.#arrivals, this.#onDone);
       this.#setTimer(transaction, deadline);
       this.#enqueue(transaction);
     });
     return (await output) as Output;
-  }
-
-  /** See `Replica.readWithoutLocks`. */
-  readWithoutLocks(
-    keys: readonly string[],
-    deadline: number,
-    isWanted?: (contents: Contents) => boolean,
-  ): Promise<Contents | undefined> {
-    return this.#lockFree.read(keys, deadline, isWanted);
   }
 
   /** Resolves when the lock on a key may have been released; the caller must check again. Rejects at the deadline. */
@@ -194,7 +185,7 @@ export class Transactions {
 
   /** Records a conflict with another node, and withdraws the transactions whose callers prefer to forward them. */
   #recordConflict(key: string): void {
-    this.#contention.record(key, this.#options.clock.now());
+    this.#conflictAtMs.set(key, this.#options.clock.now());
     for (const transaction of [...this.#queue.waitingFor(key), ...(this.#queue.groupOf(key)?.transactions ?? [])]) {
       const isWaiting = transaction.stage === "queued" || transaction.stage === "locking";
       if (isWaiting && transaction.shouldYield?.() === true) transaction.reject(contendedError(transaction.keys));
@@ -204,9 +195,7 @@ export class Transactions {
 
   #checkAdmissible(): void {
     const { configuration } = this.#options.currentConfiguration;
-    if (configuration !== undefined && levelOf(configuration) < transactionsLevel) {
-      throw new OperationError("MEMBER_OUTDATED", "not-applied", outdatedDetail);
-    }
+    if (configuration !== undefined && !supports(configuration, "transactions")) throw outdatedError();
     this.#checkLoad();
   }
 
@@ -234,9 +223,7 @@ export class Transactions {
     for (const key of keys) {
       const first = this.#queue.nextReady(key);
       if (first === undefined) continue;
-      const mayChain =
-        currentConfiguration.configuration !== undefined &&
-        levelOf(currentConfiguration.configuration) >= assignedLevel;
+      const mayChain = supports(currentConfiguration.configuration, "groupCommit");
       const id = `${process}.${++this.#groups}`;
       const group = new Group(this.#groupOptions, first, id, mayChain);
       this.#groupsById.set(id, group);
@@ -274,7 +261,7 @@ export class Transactions {
       return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
     }
     if (this.#options.bounds.hasSpace()) return noQuorum();
-    return new OperationError("NOSPACE", "not-applied", `the members' disks are full: ${noQuorum().message}`);
+    return notAppliedError("NOSPACE", `the members' disks are full: ${noQuorum().message}`);
   }
 }
 
@@ -282,14 +269,14 @@ function contendedError(keys: readonly string[]): OperationError {
   const shown = keys.slice(0, 3).map((key) => JSON.stringify(key));
   const names = keys.length > shown.length ? [...shown, "…"] : shown;
   const detail = `the transaction kept conflicting with other transactions on ${names.join(", ")}; it is safe to try again`;
-  return new OperationError("OVERLOADED", "not-applied", detail);
+  return notAppliedError("OVERLOADED", detail);
 }
 
 function transformTimeoutError(): OperationError {
   const detail = "the transaction function did not finish before the deadline; nothing was changed";
-  return new OperationError("NO_QUORUM", "not-applied", detail);
+  return notAppliedError("NO_QUORUM", detail);
 }
 
 function stoppedError(): OperationError {
-  return new OperationError("NOT_READY", "not-applied", "this node has stopped");
+  return notAppliedError("NOT_READY", "this node has stopped");
 }

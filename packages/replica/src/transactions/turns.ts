@@ -1,3 +1,4 @@
+import { BoundedMap, sleep } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { LockResult } from "./steps.ts";
 import { type LockResolver, type LockResolverOptions, storedTransactionState } from "./lock-resolver.ts";
@@ -55,7 +56,7 @@ const knownMax = 4_096;
  */
 export class Turns {
   readonly #options: TurnsOptions;
-  readonly #contended = new Map<string, Contention>();
+  readonly #contended = new BoundedMap<string, Contention>(knownMax);
 
   constructor(options: TurnsOptions) {
     this.#options = options;
@@ -107,10 +108,11 @@ export class Turns {
   }
 
   async #wait(key: string, isPrimary: boolean, firstDelayMs: number, deadline: number): Promise<void> {
+    const { clock } = this.#options;
     const seen = new Set<string>();
     for (let delayMs = firstDelayMs; ; delayMs = this.#delayMs([key])) {
-      if (delayMs > 0 && this.blockerOf(key, isPrimary) === undefined) await this.#sleep(delayMs);
-      if (this.#isBeingTaken(key) && this.blockerOf(key, isPrimary) === undefined) await this.#sleep(this.#slotMs());
+      if (delayMs > 0 && this.blockerOf(key, isPrimary) === undefined) await sleep(clock, delayMs);
+      if (this.#isBeingTaken(key) && this.blockerOf(key, isPrimary) === undefined) await sleep(clock, this.#slotMs());
       const blocker = this.blockerOf(key, isPrimary);
       if (blocker === undefined) return;
       // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale. A
@@ -156,7 +158,6 @@ export class Turns {
     const nowMs = this.#options.clock.now();
     let contention = this.#contended.get(key);
     if (contention === undefined) {
-      if (this.#contended.size >= knownMax) this.#contended.clear();
       contention = { rival: undefined, passes: 0, wantedAtMs: nowMs, lastWantedAtMs: nowMs };
       this.#contended.set(key, contention);
     }
@@ -174,10 +175,6 @@ export class Turns {
 
   #slotMs(): number {
     return Math.max(1, slotPhases * this.#options.phaseMs());
-  }
-
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#options.clock.after(ms, resolve));
   }
 }
 

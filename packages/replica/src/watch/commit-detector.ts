@@ -8,6 +8,7 @@ import type { Rounds } from "../peers/rounds.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
+import { Timer } from "../peers/timer.ts";
 
 export interface CommitDetectorOptions {
   readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
@@ -70,11 +71,12 @@ export class CommitDetector {
   /** The unresolved keys that wait for a read slot. */
   readonly #due = new Set<string>();
   #reading = 0;
-  #cancelPoll: (() => void) | undefined;
+  readonly #pollTimer: Timer;
   #isStopped = false;
 
   constructor(options: CommitDetectorOptions) {
     this.#options = options;
+    this.#pollTimer = new Timer(options.clock, () => this.#pollDueKeys());
   }
 
   /** The number of unresolved keys. */
@@ -139,8 +141,7 @@ export class CommitDetector {
     for (const { waiting } of this.#unresolved.values()) for (const { resolve } of waiting) resolve();
     this.#unresolved.clear();
     this.#due.clear();
-    this.#cancelPoll?.();
-    this.#cancelPoll = undefined;
+    this.#pollTimer.cancel();
   }
 
   stop(): void {
@@ -161,16 +162,15 @@ export class CommitDetector {
       waiting: [],
     };
     this.#unresolved.set(key, unresolved);
-    this.#cancelPoll ??= this.#options.clock.after(pollMs, () => this.#pollDueKeys());
+    this.#pollTimer.start(pollMs);
     return unresolved;
   }
 
   #pollDueKeys(): void {
-    this.#cancelPoll = undefined;
     if (this.#unresolved.size === 0) return;
     const now = this.#options.clock.now();
     for (const [key, { dueMs, isReading }] of this.#unresolved) if (dueMs <= now && !isReading) this.#due.add(key);
-    this.#cancelPoll = this.#options.clock.after(pollMs, () => this.#pollDueKeys());
+    this.#pollTimer.start(pollMs);
     this.#startDueReads();
   }
 
@@ -277,10 +277,8 @@ export class CommitDetector {
   /** Resolves with undefined if the members disagree. */
   async #readFromQuorum(key: string, deadline: number): Promise<Chosen | undefined> {
     const { host, currentConfiguration, rounds } = this.#options;
-    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, {
-      deadline,
-      cached: host.cachedRegisterOf(key),
-    });
+    const cached = host.cachedRegisterOf(key);
+    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, { deadline, cached });
     if (verdict.kind === "value") return { accepted: verdict.accepted, content: tryDecodeContent(verdict.value) };
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }

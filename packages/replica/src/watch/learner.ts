@@ -1,11 +1,8 @@
 import { Semaphore } from "@quorate/primitives";
-import type { ProposerId } from "@quorate/synod";
 import { type Ballot, compareBallots } from "@quorate/synod";
-import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import { OperationError } from "../api/error.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import { hasTransactionState, hasStamp } from "../encoding/envelope.ts";
 import { tryDecodeContent } from "./contents.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
@@ -16,14 +13,14 @@ import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts
 import { Streams, type StreamsOptions } from "./streams.ts";
 import { type Chosen, type KeyState, isSameContent } from "./view.ts";
 import { Watcher } from "./watcher.ts";
+import { Timer } from "../peers/timer.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface LearnerOptions
   extends Pick<CommitDetectorOptions, "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock">,
     Pick<StreamsOptions, "exchange" | "peers">,
-    Pick<RangeLearnerOptions, "lister"> {
-  readonly process: ProposerId;
-  readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "registerOf">;
-  readonly currentConfiguration: CurrentConfiguration;
+    Pick<RangeLearnerOptions, "lister">,
+    Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;
 }
@@ -73,11 +70,12 @@ export class Learner {
   #lastId = 0;
   #isWakeupDue = false;
   #hasStreamChanged = false;
-  #cancelProgressTimer: (() => void) | undefined;
+  readonly #progressTimer: Timer;
   #isStopped = false;
 
   constructor(options: LearnerOptions) {
     this.#options = options;
+    this.#progressTimer = new Timer(options.clock, () => this.#sendPeriodicProgress());
     const position = () => this.#position;
     this.#commitDetector = new CommitDetector({
       ...options,
@@ -96,11 +94,7 @@ export class Learner {
   /** See `Replica.watch`. */
   watch({ from, end, keysOnly = false, after, filter }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
-      throw new OperationError(
-        "INVALID_ARGUMENT",
-        "not-applied",
-        "the bounds of a key range must be well-formed Unicode",
-      );
+      throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
     const watched = this.#getOrStartRange({ from, end }, filter);
     watched.cancelEnd?.();
@@ -116,7 +110,7 @@ export class Learner {
       onClose: (closed) => this.#onWatcherClosed(watched, closed),
     });
     watched.watchers.add(watcher);
-    this.#cancelProgressTimer ??= this.#options.clock.after(progressIntervalMs, () => this.#sendPeriodicProgress());
+    this.#progressTimer.start(progressIntervalMs);
     return watcher;
   }
 
@@ -210,8 +204,7 @@ export class Learner {
       this.#streams.narrow(undefined);
       this.#commitDetector.clear();
       this.#proposals.clear();
-      this.#cancelProgressTimer?.();
-      this.#cancelProgressTimer = undefined;
+      this.#progressTimer.cancel();
     }
     if (this.#isNarrowingDue || this.#watched.size === 0) return;
     this.#isNarrowingDue = true;
@@ -246,7 +239,7 @@ export class Learner {
   #sendPeriodicProgress(): void {
     for (const { watchers } of this.#watched.values())
       for (const watcher of watchers) watcher.schedulePeriodicProgress();
-    this.#cancelProgressTimer = this.#options.clock.after(progressIntervalMs, () => this.#sendPeriodicProgress());
+    this.#progressTimer.start(progressIntervalMs);
   }
 
   #isUnseen(key: string, ballot: Ballot): boolean {

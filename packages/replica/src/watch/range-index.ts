@@ -1,3 +1,4 @@
+import { MultiMap } from "@quorate/primitives";
 import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { isInRange, keyAfter } from "../encoding/ranges.ts";
@@ -13,24 +14,20 @@ interface Entry<Value> {
 /** Finds the values of the ranges that contain a key, without scanning all ranges. */
 export class RangeIndex<Value> {
   /** The ranges that contain a single key, indexed by that key. */
-  readonly #single = new Map<string, readonly Value[]>();
+  readonly #single = new MultiMap<string, Value>();
   /** All other ranges, sorted by their first key. */
   readonly #wide: Entry<Value>[] = [];
 
   /** Adds a value. Several values may have the same range. */
   add(range: KeyRange, value: Value): void {
-    if (isSingleKeyRange(range))
-      return void this.#single.set(range.from, [...(this.#single.get(range.from) ?? []), value]);
+    if (isSingleKeyRange(range)) return this.#single.add(range.from, value);
     const index = this.#firstIndexAbove(range.from);
     this.#wide.splice(index, 0, { range, value, maxEnd: undefined });
     this.#updateMaxEnds(index);
   }
 
   remove(range: KeyRange, value: Value): void {
-    if (isSingleKeyRange(range)) {
-      const others = this.#single.get(range.from)?.filter((each) => each !== value) ?? [];
-      return void (others.length === 0 ? this.#single.delete(range.from) : this.#single.set(range.from, others));
-    }
+    if (isSingleKeyRange(range)) return void this.#single.delete(range.from, value);
     const index = this.#wide.findIndex((entry) => entry.value === value);
     if (index < 0) return;
     this.#wide.splice(index, 1);
@@ -38,9 +35,7 @@ export class RangeIndex<Value> {
   }
 
   valuesFor(key: string): readonly Value[] {
-    const found: Value[] = [];
-    const single = this.#single.get(key);
-    if (single !== undefined) found.push(...single);
+    const found = [...this.#single.get(key)];
     if (this.#wide.length === 0) return found;
     for (let index = this.#firstIndexAbove(key) - 1; index >= 0; index--) {
       const { range, value, maxEnd } = this.#wide[index] as Entry<Value>;

@@ -78,7 +78,7 @@ export class RangeLearner {
   #progressRequests: ProgressRequests = new Map();
   /** The progress requests whose barrier has ended, and that wait for the states staged up to that barrier. */
   #held: { readonly barrier: number; readonly progressRequests: ProgressRequests }[] = [];
-  #hasStopped = false;
+  #isStopped = false;
 
   constructor(options: RangeLearnerOptions) {
     this.#options = options;
@@ -90,7 +90,7 @@ export class RangeLearner {
   }
 
   get isStopped(): boolean {
-    return this.#hasStopped;
+    return this.#isStopped;
   }
 
   /** Follows the range until `stop` is called. */
@@ -99,7 +99,7 @@ export class RangeLearner {
   }
 
   stop(): void {
-    this.#hasStopped = true;
+    this.#isStopped = true;
     this.staging.stop();
     this.#wakeup.wake();
   }
@@ -129,7 +129,7 @@ export class RangeLearner {
    */
   async #run(): Promise<void> {
     const { clock, commitDetector } = this.#options;
-    while (!this.#hasStopped) {
+    while (!this.#isStopped) {
       const startedAtMs = clock.now();
       const progressRequests = this.#progressRequests;
       this.#progressRequests = new Map();
@@ -171,7 +171,7 @@ export class RangeLearner {
   async #waitForWork(tookMs: number): Promise<void> {
     const { clock } = this.#options;
     const [endedAtMs, leastMs] = [clock.now(), Math.min(pollMs, Math.max(pauseMs, tookMs))];
-    while (!this.#hasStopped) {
+    while (!this.#isStopped) {
       if (this.#isCovered && !this.#isAwaited) {
         await this.#wakeup.wait();
         continue;
@@ -204,7 +204,7 @@ export class RangeLearner {
   async #waitForCoverAcknowledgement(): Promise<boolean> {
     const { streams } = this.#options;
     const number = streams.requestAcknowledgement();
-    while (!this.#hasStopped && this.#isCovered) {
+    while (!this.#isStopped && this.#isCovered) {
       if (this.#hasCoverAcknowledged(number)) return true;
       await this.#wakeup.wait();
     }
@@ -215,7 +215,7 @@ export class RangeLearner {
   async #subscribeAndScan(): Promise<boolean> {
     const { streams, clock, number, scanSlots } = this.#options;
     const endMs = clock.now() + timeoutMs;
-    while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#hasStopped) {
+    while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isStopped) {
       await this.#wakeup.wait(endMs - clock.now());
     }
     return scanSlots.run(() => this.#scanRange());
@@ -231,20 +231,20 @@ export class RangeLearner {
     const present = this.staging.keys().toSorted(compareKeys);
     let [after, seen] = [textBefore(this.range.from), 0];
     const first = isSingleKeyRange(this.range) ? singleEntries : firstEntries;
-    for (let entriesMax = first; !this.#hasStopped; entriesMax = laterEntries) {
+    for (let entriesMax = first; !this.#isStopped; entriesMax = laterEntries) {
       const requestedAt = position();
       const passed = await lister
         .scanQuorum(this.range, { after, entriesMax, among }, clock.now() + pageTimeoutMs)
         .catch(() => undefined);
       if (passed === undefined) return false;
       for (const store of passed.stores) stores.add(store);
-      seen = this.#learnScannedPage(passed, { present, seen, requestedAt });
+      seen = this.#learnScannedPage(passed, present, seen, requestedAt);
       if (passed.upTo === undefined) {
         this.#cover = runs && new Map([...runs].filter(([store]) => stores.has(store)));
         return true;
       }
       after = passed.upTo;
-      while (commitDetector.size > unresolvedMax && !this.#hasStopped) await this.#wakeup.wait(pauseMs);
+      while (commitDetector.size > unresolvedMax && !this.#isStopped) await this.#wakeup.wait(pauseMs);
     }
     return false;
   }
@@ -252,11 +252,9 @@ export class RangeLearner {
   /** Learns one page of a scan. The keys in `present` before index `seen` belonged to earlier pages. */
   #learnScannedPage(
     { found, upTo }: PassResult,
-    {
-      present,
-      seen,
-      requestedAt,
-    }: { readonly present: readonly string[]; readonly seen: number; readonly requestedAt: number },
+    present: readonly string[],
+    seen: number,
+    requestedAt: number,
   ): number {
     const { commitDetector } = this.#options;
     const keys = new Set<string>();

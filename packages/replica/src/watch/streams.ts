@@ -1,4 +1,4 @@
-import type { Member } from "@quorate/membership";
+import { type Member, storesIn } from "@quorate/membership";
 import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
@@ -7,6 +7,7 @@ import type { CurrentConfiguration } from "../membership/current-configuration.t
 import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
 import { GapDetector } from "./gap-detector.ts";
+import { Timer } from "../peers/timer.ts";
 
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "open">;
@@ -21,7 +22,6 @@ export interface StreamsOptions {
 
 /** The notification stream from one member. */
 interface Stream {
-  readonly member: Member;
   readonly attempt: OpenAttempt;
   readonly gaps: GapDetector;
   requestedAtMs: number;
@@ -47,10 +47,11 @@ export class Streams {
   #number = 0;
   #runs = 0;
   #isDue = false;
-  #cancelPoll: (() => void) | undefined;
+  readonly #pollTimer: Timer;
 
   constructor(options: StreamsOptions) {
     this.#options = options;
+    this.#pollTimer = new Timer(options.clock, () => this.#pollMembers(false));
   }
 
   /** Subscribes to a range. Notifications start with each member's response to this request. */
@@ -107,19 +108,15 @@ export class Streams {
   get isSupported(): boolean {
     const { currentConfiguration, peers } = this.#options;
     const { members, quorum } = currentConfiguration.dataQuorumContext();
-    const supporting = members.filter(({ store }) => peers.supports(store, "follow"));
-    return isQuorum(
-      quorum,
-      supporting.map(({ store }) => store),
-    );
+    const supporting = storesIn(members).filter((store) => peers.supports(store, "follow"));
+    return isQuorum(quorum, supporting);
   }
 
   /** Resubscribes after a configuration change, which ends the previous subscriptions. */
   restart(): void {
     for (const { attempt } of this.#streams.values()) attempt.cancel();
     this.#streams.clear();
-    this.#cancelPoll?.();
-    this.#cancelPoll = undefined;
+    this.#pollTimer.cancel();
     if (this.#range !== undefined) this.requestAcknowledgement();
   }
 
@@ -144,8 +141,8 @@ export class Streams {
       stream.requestedAtMs = now;
       stream.attempt.send(request);
     }
-    this.#cancelPoll?.();
-    this.#cancelPoll = clock.after(pollMs, () => this.#pollMembers(false));
+    this.#pollTimer.cancel();
+    this.#pollTimer.start(pollMs);
     if (isMissing) onChange();
   }
 
@@ -153,13 +150,7 @@ export class Streams {
     const { exchange, currentConfiguration, clock } = this.#options;
     const { context } = currentConfiguration.dataQuorumContext();
     const attempt = exchange.open(member, context, (store, body) => this.#onNotification(store, body));
-    const stream = {
-      member,
-      attempt,
-      gaps: new GapDetector(() => ++this.#runs),
-      requestedAtMs: 0,
-      receivedAtMs: clock.now(),
-    };
+    const stream = { attempt, gaps: new GapDetector(() => ++this.#runs), requestedAtMs: 0, receivedAtMs: clock.now() };
     this.#streams.set(member.store, stream);
     return stream;
   }

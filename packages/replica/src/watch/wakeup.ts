@@ -1,3 +1,4 @@
+import { waitForCallback } from "@quorate/primitives";
 import type { Clock } from "../api/ports.ts";
 
 /** An auto-reset event for a single waiter, with an optional timeout. */
@@ -17,16 +18,8 @@ export class Wakeup {
   }
 
   /** Waits for `wake`, for at most `timeoutMs` if that is given. */
-  async wait(timeoutMs?: number): Promise<void> {
-    if (!this.#isPending) {
-      await new Promise<void>((resolve) => {
-        const cancel = timeoutMs === undefined ? undefined : this.#clock.after(timeoutMs, resolve);
-        this.#resolve = () => {
-          cancel?.();
-          resolve();
-        };
-      });
-    }
+  async wait(timeoutMs: number = Number.POSITIVE_INFINITY): Promise<void> {
+    if (!this.#isPending) await waitForCallback<void>(this.#clock, timeoutMs, (wake) => void (this.#resolve = wake));
     this.#resolve = undefined;
     this.#isPending = false;
   }

@@ -161,40 +161,41 @@ export class Watcher implements Watch {
     this.#isReset = false;
     const before = this.#at;
     if (before === 0) this.#prunedAt = view.last;
-    const { places, upTo } = view.after(before, eventsMax);
-    if (!places.every((entry) => this.#isPayloadAvailable(entry))) return this.#loadEvictedEvents(events, places, upTo);
+    const { places: entries, upTo } = view.after(before, eventsMax);
+    if (!entries.every((entry) => this.#isPayloadAvailable(entry)))
+      return this.#loadEvictedEvents(events, entries, upTo);
     let bytes = 0;
-    for (const entry of places) {
+    for (const entry of entries) {
       if (bytes >= bytesMax) break;
       bytes += this.#addEvent(events, entry, before, entry.known.content.payload);
       this.#at = entry.at;
     }
-    return this.#finishBatch(events, places, upTo);
+    return this.#finishBatch(events, entries, upTo);
   }
 
   /** Reads evicted payloads in batches. */
   async #loadEvictedEvents(
     events: WatchEvent[],
-    places: readonly LogEntry[],
+    entries: readonly LogEntry[],
     upTo: number,
   ): Promise<readonly WatchEvent[]> {
     const before = this.#at;
-    for (let [start, bytes] = [0, 0]; start < places.length && bytes < bytesMax; ) {
+    for (let [start, bytes] = [0, 0]; start < entries.length && bytes < bytesMax; ) {
       // A payload may exceed a mebibyte, so size the next batch by the average of the payloads loaded so far.
       const fitting = start === 0 ? 1 : Math.ceil(((bytesMax - bytes) * start) / Math.max(bytes, 1));
-      const batch = places.slice(start, start + Math.min(concurrentLoadsMax, fitting));
+      const batch = entries.slice(start, start + Math.min(concurrentLoadsMax, fitting));
       start += batch.length;
       const payloads = await Promise.all(batch.map((entry) => this.#payloadOf(entry)));
       for (const [index, entry] of batch.entries()) bytes += this.#addEvent(events, entry, before, payloads[index]);
       this.#at = (batch.at(-1) as LogEntry).at;
     }
-    return this.#finishBatch(events, places, upTo);
+    return this.#finishBatch(events, entries, upTo);
   }
 
   /** Appends the pending synced and progress markers if the batch has caught up with the view. */
-  #finishBatch(events: WatchEvent[], places: readonly LogEntry[], upTo: number): readonly WatchEvent[] {
+  #finishBatch(events: WatchEvent[], entries: readonly LogEntry[], upTo: number): readonly WatchEvent[] {
     const { view } = this.#options.rangeLearner;
-    if (places.length > 0 && this.#at < (places.at(-1) as LogEntry).at) return events;
+    if (entries.length > 0 && this.#at < (entries.at(-1) as LogEntry).at) return events;
     this.#at = upTo;
     if (upTo < view.last) return events;
     if (this.#withheld !== undefined) events.push(this.#withheld);
@@ -256,27 +257,11 @@ export class Watcher implements Watch {
       return 0;
     }
     if (keysOnly) {
-      const current = {
-        payload: emptyPayload,
-        revision: revisionOf(content),
-        version: content.version,
-        tag: content.tag,
-      };
-      this.#push(events, { kind: "put", key, current, position: formatPosition(at) });
+      this.#push(events, putEventOf(known, emptyPayload, formatPosition(at)));
       return 0;
     }
     if (payload === undefined) return 0;
-    const put = known.put ?? {
-      kind: "put",
-      key,
-      current: {
-        payload: copyForCaller(payload),
-        revision: revisionOf(content),
-        version: content.version,
-        tag: content.tag,
-      },
-      position: formatPosition(at),
-    };
+    const put = known.put ?? putEventOf(known, copyForCaller(payload), formatPosition(at));
     // All watchers of the range share the event, unless the payload was evicted.
     if (content.payload !== undefined) known.put = put;
     this.#push(events, put);
@@ -288,4 +273,9 @@ export class Watcher implements Watch {
     if (this.#withheld !== undefined) events.push({ ...this.#withheld, more: true });
     this.#withheld = change;
   }
+}
+
+function putEventOf({ key, content }: KeyState, payload: Uint8Array, position: string): NonNullable<KeyState["put"]> {
+  const current = { payload, revision: revisionOf(content), version: content.version, tag: content.tag };
+  return { kind: "put", key, current, position };
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { KeyRange } from "../../api/listing.ts";
 import { decodeContent, isTombstone, revisionOf } from "../../encoding/envelope.ts";
@@ -10,7 +11,7 @@ const rememberedMax = 4_096;
 export class Deletions {
   readonly #keys: string[] = [];
   /** The revisions of stored tombstones, so that accepting one again before it is collected is not a new deletion. */
-  readonly #revisions = new Map<string, string>();
+  readonly #revisions = new BoundedMap<string, string>(rememberedMax);
   #count = 0;
 
   /** The number of deletions since this process started. */
@@ -23,8 +24,6 @@ export class Deletions {
     if (register?.value === undefined || !isTombstone(register.value)) return void this.#revisions.delete(key);
     const revision = revisionOf(decodeContent(register.value));
     if (this.#revisions.get(key) === revision) return;
-    const [oldest] = this.#revisions.keys();
-    if (oldest !== undefined && this.#revisions.size >= rememberedMax) this.#revisions.delete(oldest);
     this.#revisions.set(key, revision);
     this.#keys[this.#count++ % rememberedMax] = key;
   }

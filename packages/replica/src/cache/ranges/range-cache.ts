@@ -114,19 +114,11 @@ export class RangeCache {
     return (after, end, entries) => {
       this.#pendingReads.delete(read);
       this.#applyQueuedWrites();
-      this.#insertRange({ from: keyAfter(after), end, entries, written: read.written });
+      this.#insertRange(keyAfter(after), end, entries, read);
     };
   }
 
-  #insertRange({
-    from,
-    end,
-    entries,
-    written,
-  }: Pick<CachedRange, "from" | "end"> & {
-    readonly entries: readonly Entry[];
-    readonly written: ReadonlyMap<string, Register | undefined>;
-  }): void {
+  #insertRange(from: string, end: string | undefined, entries: readonly Entry[], { written }: PendingRead): void {
     // An empty range would shadow the one that contains it.
     if (end !== undefined && compareKeys(from, end) >= 0) return;
     this.#clearInterval(from, end);
