@@ -35,7 +35,7 @@ async function start(names: readonly string[], seed = 1) {
   cluster = await startVirtualCluster(names, seed, { store });
   // Well before the stores would free an unread snapshot by themselves.
   const waitUntilAllClosed = () => cluster.until("all snapshots are closed", () => snapshots.open === 0);
-  return { snapshots, allFreed: waitUntilAllClosed };
+  return { snapshots, waitUntilAllClosed };
 }
 
 const takeSnapshotAt = ({ replica }: TestNode, isWanted?: () => boolean) =>
@@ -50,7 +50,7 @@ async function keysOf(cut: BackupSnapshot): Promise<readonly string[]> {
 
 describe("concurrent backup snapshots (R25)", () => {
   it.each([1, 2, 3, 4])("all succeed when five members each request four concurrently (seed %i)", async (seed) => {
-    const { allFreed: waitUntilAllClosed } = await start(["a", "b", "c", "d", "e"], seed);
+    const { waitUntilAllClosed } = await start(["a", "b", "c", "d", "e"], seed);
     await cluster.put(cluster.node("a"), "key", "1");
     const backupSnapshots = await Promise.all(
       cluster.nodes.flatMap((node) => [0, 1, 2, 3].map(() => takeSnapshotAt(node))),
@@ -84,7 +84,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a snapshot is not confirmed by the store snapshots of a later epoch", async () => {
-    const { allFreed: waitUntilAllClosed } = await start(["a"]);
+    const { waitUntilAllClosed } = await start(["a"]);
     const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const b = await cluster.add("b", async (name) => {
       if (name !== "cut-confirm") return;
@@ -102,7 +102,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a request waits while the stores hold their limit of snapshots, and evicts none", async () => {
-    const { allFreed: waitUntilAllClosed } = await start(["a"]);
+    const { waitUntilAllClosed } = await start(["a"]);
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
     const open: BackupSnapshot[] = [];
@@ -134,7 +134,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a snapshot is released if its request timed out while it was being taken", async () => {
-    const { allFreed: waitUntilAllClosed } = await start(["a", "b"]);
+    const { waitUntilAllClosed } = await start(["a", "b"]);
     const resume = Promise.withResolvers<void>();
     const c = await cluster.add("c", async (name) => (name === "cut-confirm" ? await resume.promise : undefined));
     await reconfigure(cluster.node("a"), cluster.nodes);
@@ -144,7 +144,7 @@ describe("concurrent backup snapshots (R25)", () => {
   });
 
   it("a snapshot is released only after pending page reads finish, because 0.2.0 members exit otherwise", async () => {
-    const { snapshots, allFreed: waitUntilAllClosed } = await start(["a", "b", "c"]);
+    const { snapshots, waitUntilAllClosed } = await start(["a", "b", "c"]);
     const a = cluster.node("a");
     await Promise.all(Array.from({ length: 600 }, (_, at) => cluster.put(a, `key ${at}`, "1")));
     for (let waitMs = 0; waitMs < 20; waitMs += 4) {

@@ -99,7 +99,7 @@ describe("the envelope codec", () => {
       { lock, commitRecord },
     ]) {
       const bytes = encodeEnvelope({ ...deleted, transactionState });
-      expect(decodeEnvelope(bytes)).toEqual({ ...deleted, marks: transactionState });
+      expect(decodeEnvelope(bytes)).toEqual({ ...deleted, transactionState });
       expect(decodeContent(bytes).transactionState).toEqual(transactionState);
       expect([hasTransactionState(bytes), isTombstone(bytes)]).toEqual([true, false]);
     }

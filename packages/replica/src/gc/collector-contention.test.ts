@@ -92,8 +92,8 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     node.respond(toB, { kind: "conflict", highest: rivalBallot(500) });
     void write(key).catch(() => undefined);
     expect(await node.take("prepare", "accept")).toMatchObject([
-      { question: { body: { kind: "prepare" } } },
-      { question: { body: { kind: "prepare" } } },
+      { request: { body: { kind: "prepare" } } },
+      { request: { body: { kind: "prepare" } } },
     ]);
   });
 

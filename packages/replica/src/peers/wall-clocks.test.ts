@@ -19,11 +19,11 @@ function clocksAt(start: number) {
       `${store}1` as ProposerId,
       agreedMs === undefined ? { wallMs } : { wallMs, agreedMs },
     );
-  return { state, clocks, hear: receiveTime };
+  return { state, clocks, receiveTime };
 }
 
 it("R24: the cluster time is the time that a majority of the members' clocks has reached", () => {
-  const { state, clocks, hear: receiveTime } = clocksAt(1_000_000);
+  const { state, clocks, receiveTime } = clocksAt(1_000_000);
   expect(clocks.time()).toBe(1_000_000);
   state.members = members("a", "b", "c");
   expect(clocks.time()).toBeUndefined();
@@ -43,12 +43,12 @@ it("R24: the cluster time is the time that a majority of the members' clocks has
 it("R24: a restarted node adopts the cluster time from a member that knows all clocks", () => {
   const knowing = clocksAt(1_000_000);
   knowing.state.members = members("a", "b", "c");
-  knowing.hear("b", 1_600_000);
+  knowing.receiveTime("b", 1_600_000);
   expect(knowing.clocks.timeFieldsFor("b" as StoreId)).toEqual({ wallMs: 1_000_000 });
-  knowing.hear("c", 1_000_000);
+  knowing.receiveTime("c", 1_000_000);
   expect(knowing.clocks.timeFieldsFor("c" as StoreId)).toEqual({ wallMs: 1_000_000, agreedMs: 1_000_000 });
   // The member with the wrong clock restarts while the third member is down.
-  const { state, clocks, hear: receiveTime } = clocksAt(1_600_000);
+  const { state, clocks, receiveTime } = clocksAt(1_600_000);
   state.members = members("a", "b", "c");
   receiveTime("b", 1_000_000, 1_000_000);
   state.steady += 700;

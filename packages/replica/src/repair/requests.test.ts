@@ -19,7 +19,7 @@ function createUnresponsiveFixture() {
   let nowMs = 0;
   let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
-  const member = { knowsDigests: true };
+  const member = { supportsDigests: true };
   const requests = new RepairRequests({
     exchange: {
       request: (_members, _context, body) => {
@@ -27,7 +27,7 @@ function createUnresponsiveFixture() {
         return () => undefined;
       },
     },
-    supportsDigests: () => member.knowsDigests,
+    supportsDigests: () => member.supportsDigests,
     clock: {
       now: () => nowMs,
       defer: (task) => task(),
@@ -63,7 +63,7 @@ describe("a repair request that times out", () => {
   it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
     const { requests, asked, member: state, wait } = createUnresponsiveFixture();
     const found = requests.compare([member], {} as Context, range);
-    state.knowsDigests = false;
+    state.supportsDigests = false;
     wait();
     expect(await found).toEqual([{ finding: "silent", standing: undefined }]);
     expect(asked).toEqual(["compare"]);

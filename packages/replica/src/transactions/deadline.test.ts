@@ -8,14 +8,14 @@ it("a transaction fails at its deadline even if the rounds that release its lock
   const clock = createManualClock();
   const foreignLock = { transaction: "other", primaryKey: "b", attempt: 0 };
   const requested: string[] = [];
-  const runStep = async <Output>(key: string, intervention: TransactionStep<Output>, deadline: number) => {
+  const runStep = async <Output>(key: string, step: TransactionStep<Output>, deadline: number) => {
     requested.push(key);
     // After the lock on the second key is rejected, no further step gets a response.
     if (requested.length > 2) {
       await new Promise<void>((resolve) => void clock.after(deadline - clock.now(), resolve));
       throw new Error("no quorum");
     }
-    const { output } = intervention(
+    const { output } = step(
       key === "a"
         ? emptyEnvelope
         : { ...emptyEnvelope, transactionState: { lock: foreignLock, commitRecord: undefined } },

@@ -32,7 +32,7 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
         await running;
       };
     });
-  return { cluster, n1, n3, deadline, write, contentsOf, read, during: runAtFailpoint };
+  return { cluster, n1, n3, deadline, write, contentsOf, read, runAtFailpoint };
 }
 
 function writing(text: string): (contents: Contents) => Resolution<undefined> {
@@ -76,7 +76,7 @@ describe("a read without locks", () => {
   });
 
   it("sees a write that overtook a group whose commit was already sent", async () => {
-    const { cluster, n1, write, contentsOf, during: runAtFailpoint } = await start();
+    const { cluster, n1, write, contentsOf, runAtFailpoint } = await start();
     let reading: ReturnType<typeof contentsOf> | undefined;
     const paused = runAtFailpoint("txn-decided", async () => {
       await cluster.put(n1, "b", "2");
@@ -98,7 +98,7 @@ describe("a read without locks", () => {
   });
 
   it("does not read the old values behind the locks of a group that has committed", async () => {
-    const { write, read, during: runAtFailpoint } = await start();
+    const { write, read, runAtFailpoint } = await start();
     const [found] = await Promise.all([runAtFailpoint("txn-decided", () => read("b")), write("ab", "1")]);
     expect(found).toBe("1");
   });

@@ -23,12 +23,12 @@ function resolverWith(held: Register | undefined) {
     clock,
     failpoint: () => Promise.resolve(),
   });
-  return { settler: lockResolver, clock, ended };
+  return { lockResolver, clock, ended };
 }
 
 describe("LockResolver.waitForUnlock", () => {
   it("resolves immediately if the local store already shows the key as unlocked", async () => {
-    const { settler: lockResolver, clock } = resolverWith({
+    const { lockResolver, clock } = resolverWith({
       promised: ballotOf(5),
       accepted: ballotOf(5),
       value: new Uint8Array(1),
@@ -40,11 +40,7 @@ describe("LockResolver.waitForUnlock", () => {
   });
 
   it("backs off while the local store has not seen the lock, and finally aborts its transaction", async () => {
-    const {
-      settler: lockResolver,
-      clock,
-      ended,
-    } = resolverWith({
+    const { lockResolver, clock, ended } = resolverWith({
       promised: ballotOf(5),
       accepted: ballotOf(5),
       value: new Uint8Array(1),
