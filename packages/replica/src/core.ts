@@ -164,7 +164,7 @@ function createAcceptor(
   onFatal: Dependencies["onFatal"],
   core: () => Core,
 ): Pick<VotingParts, "self" | "process" | "host" | "ballots" | "startHistory" | "onLocalWrite"> {
-  const { clock, limits, observe } = options;
+  const { node, role, neverJoins, store, clock, limits, observe } = options;
   const { state, head, startHistory } = opened;
   // Every start uses a new process id, so that no ballot of an earlier process can be generated again (R1).
   const ballots = new Ballots(startHistory.process, head.counter, observe);
@@ -172,8 +172,13 @@ function createAcceptor(
   const publisher = new AcceptPublisher({ clock, durable: () => host.durable });
   const host: AcceptorHost = new AcceptorHost({
     ...limits,
-    ...options,
     ...opened,
+    node,
+    role,
+    neverJoins,
+    store,
+    clock,
+    observe,
     ballots,
     onAdopted: (entry) => {
       const { currentConfiguration, restartCheck } = core();
@@ -210,11 +215,13 @@ function createVotingParts(
   onFatal: Dependencies["onFatal"],
   core: () => Core,
 ): VotingParts {
-  const { clock, random, limits, observe, node } = options;
+  const { node, transport, clock, random, limits, observe, failpoint, delays } = options;
   const acceptor = createAcceptor(options, opened, onFatal, core);
   const { self, process, host } = acceptor;
   const { roundMs, frameBytesMax, pageBytesMax } = limits;
-  const base = { ...options, ...acceptor, roundMs, frameBytesMax, pageBytesMax, isNew: opened.isNew, onFatal };
+  // Only declared options are passed on, so that an unknown one cannot override a limit of the same name.
+  const injected = { store: options.store, clock, random, limits, observe, failpoint, delays };
+  const base = { ...injected, ...acceptor, roundMs, frameBytesMax, pageBytesMax, isNew: opened.isNew, onFatal };
   const from = { node, store: self, process };
   const completeHeader = (header: FrameHeader): Omit<Frame, "messages"> => {
     const seen = header.to === "" ? [] : host.sightingsOf(header.to);
@@ -229,6 +236,7 @@ function createVotingParts(
   const peers = new Peers(self);
   const exchange = new Exchange({
     ...base,
+    transport,
     outbox,
     onAnyResponse: (store, attempt, sentAtMs) => peers.recordResponse(store, attempt, sentAtMs),
     sendToSelf: (header, body, respond) => host.submit(header, body, node, respond),

@@ -30,7 +30,7 @@ export type RegisterBody = Extract<
 >;
 
 /**
- * Applies the acceptor's rules to a register request and returns the reply. The request must have passed the {@entry
+ * Applies the acceptor's rules to a register request and returns the reply. The request must have passed the {@link
  * Fence} in the configuration `adopted`.
  */
 export function vote(

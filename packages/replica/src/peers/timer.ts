@@ -24,7 +24,8 @@ export class Timer {
 
   /** Fires at `dueMs`, unless the timer is due earlier. */
   fireBy(dueMs: number): void {
-    if (dueMs < this.#dueMs) this.#schedule(dueMs, Math.max(0, dueMs - this.#clock.now()));
+    if (this.#dueMs <= dueMs) return;
+    this.#schedule(dueMs, Math.max(0, dueMs - this.#clock.now()));
   }
 
   cancel(): void {

@@ -15,7 +15,7 @@ describe("the clock of a witness", () => {
       const trueMs = 10_000_000;
       const clocks = new WallClocks(
         a.store,
-        { ...createManualClock(), wall: () => trueMs + offMs },
+        Object.assign(createManualClock(), { wall: () => trueMs + offMs }),
         () => configuration,
       );
       for (const { store } of [b, w]) clocks.recordFrame(store, "p" as ProposerId, { wallMs: trueMs });

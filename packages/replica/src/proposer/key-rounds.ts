@@ -221,7 +221,8 @@ export class KeyRounds {
     const ballot = ballots.draw(epoch, countersToSkip(queue.losses));
     promises.drop(queue.key);
     const needsAllMembers = queue.operations.some((operation) => operation.needsAllMembers);
-    const verdict = await rounds.prepare(quorumContext, queue.key, ballot, { needsAllMembers });
+    const options = needsAllMembers ? { needsAllMembers } : undefined;
+    const verdict = await rounds.prepare(quorumContext, queue.key, ballot, options);
     if (verdict.kind !== "won") return this.#recordFailure(queue, "prepare", verdict);
     const { value, floor } = verdict.found;
     return { ballot, envelope: value === undefined ? undefined : decodeEnvelope(value), floor };
