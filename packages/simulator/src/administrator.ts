@@ -1,6 +1,6 @@
 import { type Stable, levelOf, membersOf } from "@quorate/membership";
 import { type Configuration, OperationError, type Replica } from "@quorate/replica";
-import type { ActorOptions } from "./cluster.ts";
+import { type ActorOptions, describeFailure, reconfigure } from "./cluster.ts";
 import type { Stream } from "./random.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -9,17 +9,23 @@ export interface AdministratorOptions extends ActorOptions {
 }
 
 /** The kinds of membership change that an administrator requests. */
-const changeKinds = [
-  "grow",
-  "grow-two",
-  "shrink",
-  "shrink-two",
-  "to-one",
-  "replace-one",
-  "replace-two",
-  "disjoint",
-] as const;
-type ChangeKind = (typeof changeKinds)[number];
+const changeKinds: readonly ChangeKind[] = [
+  { name: "grow", applies: (size) => size < membersMax, keep: (all) => all, added: 1 },
+  { name: "grow by two", applies: (size) => size + 2 <= membersMax, keep: (all) => all, added: 2 },
+  { name: "shrink", applies: (size) => size > 1, keep: (all) => all.slice(1), added: 0 },
+  { name: "shrink by two", applies: (size) => size > 2, keep: (all) => all.slice(2), added: 0 },
+  { name: "shrink to one", applies: (size) => size > 2, keep: (all) => all.slice(0, 1), added: 0 },
+  { name: "replace one", applies: () => true, keep: (all) => all.slice(1), added: 1 },
+  { name: "replace two", applies: (size) => size > 2, keep: (all) => all.slice(2), added: 2 },
+  { name: "replace all", applies: (size) => size <= 3, keep: () => [], added: "as many" },
+];
+
+interface ChangeKind {
+  readonly name: string;
+  readonly applies: (size: number) => boolean;
+  readonly keep: (members: readonly SimNode[]) => readonly SimNode[];
+  readonly added: number | "as many";
+}
 
 /** The changes that result in a layout with a witness: how many voters stay, and how many are added. */
 const witnessChangeKinds = [
@@ -74,18 +80,12 @@ export class Administrator {
   async #upgrade(coordinator: SimNode, configuration: Configuration): Promise<void> {
     const { cluster, trace, watch, name } = this.#options;
     const target = membersOf(configuration);
-    const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, upgrade: true };
     trace.note("ask-change", name, target.length, () => `${coordinator.name}: to the newest format level`);
-    const end = await cluster
-      .call(coordinator, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
-      .then(
-        (link) => {
-          watch.reconfigured(link.configuration);
-          if (levelOf(configuration) < levelOf(link.configuration)) watch.reach("the level of formats was raised");
-          return "done";
-        },
-        (error: unknown) => (error instanceof OperationError ? `${error.reason} ${error.message}` : "died"),
-      );
+    const end = await reconfigure(cluster, coordinator, { target, upgrade: true }).then((link) => {
+      watch.reconfigured(link.configuration);
+      if (levelOf(configuration) < levelOf(link.configuration)) watch.reach("the level of formats was raised");
+      return "done";
+    }, describeFailure);
     trace.note("change-ended", name, target.length, () => end);
   }
 
@@ -105,23 +105,20 @@ export class Administrator {
       target: target.map((node) => node.targetWith(witness)),
       replace: replace.map((node) => node.name),
       expectedEpoch: stream.chance(0.3) ? epoch : undefined,
-      dryRun: false,
       allowDegraded,
     };
-    const end = await cluster
-      .call(coordinator, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
-      .then(
-        ({ configuration }) => {
-          watch.reconfigured(configuration);
-          return "done";
-        },
-        (error: unknown) => {
-          if (!(error instanceof OperationError)) return "died";
-          if (error.reason === "RECONFIG_IN_PROGRESS") watch.reach("a change was refused while another ran");
-          if (error.outcome === "unknown") watch.reach("a change ended unknown");
-          return `${error.reason} ${error.message}`;
-        },
-      );
+    const end = await reconfigure(cluster, coordinator, request).then(
+      ({ configuration }) => {
+        watch.reconfigured(configuration);
+        return "done";
+      },
+      (error: unknown) => {
+        if (!(error instanceof OperationError)) return "died";
+        if (error.reason === "RECONFIG_IN_PROGRESS") watch.reach("a change was refused while another ran");
+        if (error.outcome === "unknown") watch.reach("a change ended unknown");
+        return describeFailure(error);
+      },
+    );
     if (end === "done" && replace.length > 0) watch.reach("a lost member was replaced");
     trace.note("change-ended", name, target.length, () => end);
   }
@@ -141,11 +138,7 @@ export class Administrator {
   /** Picks a target member set that excludes every member whose disk was lost. */
   async #pickTarget(configuration: Stable, roles: Stream): Promise<MembershipTarget | undefined> {
     const { cluster, stream, plan } = this.#options;
-    const present = membersOf(configuration).map(({ node, store, role }) => ({
-      node: cluster.node(node),
-      store,
-      role,
-    }));
+    const present = membersOf(configuration).map((member) => ({ ...member, node: cluster.node(member.node) }));
     const witness = present.find(({ role }) => role === "witness")?.node;
     const lost = present.filter(({ store }) => cluster.isLost(store));
     const healthy = present.filter((each) => !lost.includes(each)).map(({ node }) => node);
@@ -161,7 +154,7 @@ export class Administrator {
       return { target: [...shuffledVoters, ...(await this.#nodesToAdd(vacancies))], replace: [] };
     }
     const size = shuffledVoters.length;
-    const kind = stream.pick(changeKinds.filter((each) => isApplicable(each, size)));
+    const kind = stream.pick(changeKinds.filter(({ applies }) => applies(size)));
     const target = await this.#targetForKind(kind, shuffledVoters);
     return target.length === 0 ? undefined : { target, replace: [] };
   }
@@ -182,25 +175,9 @@ export class Administrator {
     return { target, replace: [], witness: target.at(-1) };
   }
 
-  async #targetForKind(kind: ChangeKind, members: readonly SimNode[]): Promise<readonly SimNode[]> {
-    switch (kind) {
-      case "grow":
-        return [...members, ...(await this.#nodesToAdd(1))];
-      case "grow-two":
-        return [...members, ...(await this.#nodesToAdd(2))];
-      case "shrink":
-        return members.slice(1);
-      case "shrink-two":
-        return members.slice(2);
-      case "to-one":
-        return members.slice(0, 1);
-      case "replace-one":
-        return [...members.slice(1), ...(await this.#nodesToAdd(1))];
-      case "replace-two":
-        return [...members.slice(2), ...(await this.#nodesToAdd(2))];
-      case "disjoint":
-        return this.#nodesToAdd(members.length);
-    }
+  async #targetForKind({ keep, added }: ChangeKind, members: readonly SimNode[]): Promise<readonly SimNode[]> {
+    if (added === "as many") return this.#nodesToAdd(members.length);
+    return added === 0 ? keep(members) : [...keep(members), ...(await this.#nodesToAdd(added))];
   }
 
   /** Nodes that may join: new ones, or removed ones with a reformatted store. */
@@ -233,23 +210,5 @@ export class Administrator {
     const { cluster, stream } = this.#options;
     const members = cluster.nodes.filter((node) => node.isUp && node.isVoter);
     return members.length === 0 ? undefined : stream.pick(members);
-  }
-}
-
-function isApplicable(kind: ChangeKind, size: number): boolean {
-  switch (kind) {
-    case "grow":
-    case "replace-one":
-      return size < membersMax || kind === "replace-one";
-    case "grow-two":
-      return size + 2 <= membersMax;
-    case "shrink":
-      return size > 1;
-    case "shrink-two":
-    case "to-one":
-    case "replace-two":
-      return size > 2;
-    case "disjoint":
-      return size <= 3;
   }
 }

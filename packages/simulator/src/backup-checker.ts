@@ -1,4 +1,4 @@
-import { type BackupSnapshot, type BackupSnapshotEntry, OperationError } from "@quorate/replica";
+import type { BackupSnapshot, BackupSnapshotEntry } from "@quorate/replica";
 import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
 import { bankModel } from "./watching/bank-model.ts";
@@ -10,7 +10,7 @@ import {
 } from "./watching/snapshot-check.ts";
 import { checkSnapshotHistory } from "./watching/history-check.ts";
 import { keyModel } from "./watching/model.ts";
-import type { ActorOptions } from "./cluster.ts";
+import { type ActorOptions, describeFailure } from "./cluster.ts";
 import { ProcessDied, type SimNode } from "./world/node.ts";
 import type { Workload } from "./workload.ts";
 
@@ -113,8 +113,7 @@ export class BackupChecker {
       const contents = resolveSnapshot(entries, (key) => watch.witness.isCollected(key, zeroBallot));
       return { contents, begun, taken };
     } catch (error) {
-      const why = error instanceof OperationError ? `${error.reason} ${error.message}` : "died";
-      trace.note("cut-failed", node.name, 0, () => why);
+      trace.note("cut-failed", node.name, 0, () => describeFailure(error));
       return undefined;
     }
   }

@@ -1,5 +1,8 @@
-import type { ActorOptions } from "./cluster.ts";
+import { type ActorOptions, reconfigure } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
+
+/** The virtual time allowed for bootstrapping a cluster. */
+export const bootstrapMsMax = 30_000;
 
 /** Bootstraps the initial cluster according to the plan, and resolves when all its nodes are members. */
 export async function bootstrapCluster(options: ActorOptions): Promise<void> {
@@ -12,8 +15,7 @@ export async function bootstrapCluster(options: ActorOptions): Promise<void> {
   await cluster.call(bootstrapper, (replica) => replica.form());
   if (nodes.length === 1) return;
   const target = nodes.map((node) => node.targetWith(plan.witness ? nodes.at(-1) : undefined));
-  const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
-  await cluster.call(bootstrapper, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY));
+  await reconfigure(cluster, bootstrapper, { target });
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Frame, Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
-import { leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
+import { OperationError, leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
+import type { ConfigurationEntry } from "@quorate/membership";
 import { decodeChange } from "./operations.ts";
 import { Disk, DiskStore, type Loss, copyImage } from "./world/disk.ts";
 import type { GuestOf } from "./world/guest.ts";
@@ -287,6 +288,23 @@ export class Cluster {
   }
 }
 
+type ChangeRequest = Parameters<Replica["reconfigure"]>[0];
+
+/** Runs a membership change on a node, without a deadline. */
+export function reconfigure(
+  cluster: Cluster,
+  node: SimNode,
+  change: Pick<ChangeRequest, "target"> & Partial<ChangeRequest>,
+): Promise<ConfigurationEntry> {
+  const request = { replace: [], expectedEpoch: undefined, dryRun: false, ...change };
+  return cluster.call(node, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY));
+}
+
+/** Describes the failure of {@link Cluster.call} for the trace. */
+export function describeFailure(error: unknown): string {
+  return error instanceof OperationError ? `${error.reason} ${error.message}` : "died";
+}
+
 /** A duration that is longer than any run. */
 const neverMs = 1e9;
 
@@ -298,18 +316,8 @@ function clockOffsetOf({ name }: Owner): number {
   return ((mixed ^ (mixed >>> 15)) >>> 0) % 1_000_000;
 }
 
-function limitsOf({
-  catchUp,
-  roundMs,
-  watchMs,
-  settleMs,
-  repairMs,
-  pageEntries,
-  cachedRegisters,
-  cachedPromises,
-  retainedLinks,
-  timeScale,
-}: CompletePlan): ReplicaLimits {
+function limitsOf(plan: CompletePlan): ReplicaLimits {
+  const { catchUp, roundMs, watchMs, settleMs, repairMs, pageEntries, retainedLinks, timeScale } = plan;
   return {
     change: {
       probeMs: 400 * timeScale,
@@ -326,9 +334,9 @@ function limitsOf({
     pageBytesMax: 65_536,
     pageEntriesMax: pageEntries,
     // A simulated register takes slightly less than 1 KiB.
-    cachedRegistersBytesMax: cachedRegisters * 1024,
-    cachedPromisesBytesMax: cachedPromises * 1024,
-    packedRegistersBytesMax: cachedRegisters === 2 ? 16_384 : 0,
+    cachedRegistersBytesMax: plan.cachedRegisters * 1024,
+    cachedPromisesBytesMax: plan.cachedPromises * 1024,
+    packedRegistersBytesMax: plan.cachedRegisters === 2 ? 16_384 : 0,
     pendingOperationsMax: 1000,
     roundMs,
     backoffMinMs: 2,

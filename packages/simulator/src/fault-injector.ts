@@ -3,7 +3,8 @@ import type { ActorOptions } from "./cluster.ts";
 import { listsOf, survivorOf, voterStores } from "./invariants/layout.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyImage } from "./world/disk.ts";
-import type { TimedFaults as Weights } from "./plan.ts";
+import type { TimedFaults } from "./plan.ts";
+import { pickWeighted } from "./random.ts";
 
 export interface FaultInjectorOptions extends ActorOptions {
   /** The member sets that administrators requested, whose outcomes may be unknown. */
@@ -58,7 +59,7 @@ export class FaultInjector {
 
   #injectRandomFault(): void {
     const { cluster, stream, plan, watch } = this.#options;
-    const kind = this.#pickFaultKind(plan.storm);
+    const kind = pickWeighted(stream.uint32() / 2 ** 32, Object.entries(plan.storm) as [keyof TimedFaults, number][]);
     const node = stream.pick(cluster.nodes);
     switch (kind) {
       case undefined:
@@ -98,16 +99,6 @@ export class FaultInjector {
     if (others.length === 0) return;
     watch.fault(kind, node.name);
     act(stream.pick(others));
-  }
-
-  #pickFaultKind(weights: Weights): keyof Weights | undefined {
-    const entries = Object.entries(weights) as [keyof Weights, number][];
-    let rest = (this.#options.stream.uint32() / 2 ** 32) * entries.reduce((sum, [, weight]) => sum + weight, 0);
-    for (const [kind, weight] of entries) {
-      if (rest < weight) return kind;
-      rest -= weight;
-    }
-    return undefined;
   }
 
   #crash(node: SimNode): void {

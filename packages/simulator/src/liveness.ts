@@ -1,4 +1,4 @@
-import { canFailOver, levelOf, membersOf, transactionsLevel } from "@quorate/membership";
+import { canFailOver, membersOf, supports } from "@quorate/membership";
 import { type Configuration, isReserved } from "@quorate/replica";
 import { hasTransactionState, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
@@ -12,6 +12,7 @@ import type { WatchChecker } from "./watch-checker.ts";
 import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
 import type { Bank } from "./bank.ts";
 import type { Workload } from "./workload.ts";
+import { firstProblem } from "./collections.ts";
 
 export interface ClusterUnderTest {
   readonly plan: Pick<CompletePlan, "timeScale">;
@@ -22,17 +23,13 @@ export interface ClusterUnderTest {
 
 export interface LivenessOptions extends ClusterUnderTest {
   readonly workload: Workload;
-  readonly spectators: readonly Pick<WatchChecker, "differenceTo">[];
+  readonly watchCheckers: readonly Pick<WatchChecker, "differenceTo">[];
   readonly bank: Bank;
   readonly large: LargeTransactions;
 }
 
-/** Time limit for deleted keys to be garbage collected after the faults stop. */
-const collectionMsMax = 15_000;
-/** Time limit for a running member to catch up after the faults stop. */
-const catchUpMsMax = 15_000;
-/** Time limit for a watcher to receive the latest state of a key once all members have it. */
-const watchDeliveryMsMax = 15_000;
+/** The time allowed for each kind of background work: repair, lock removal, watch delivery and garbage collection. */
+const backgroundMsMax = 15_000;
 /** The polling interval. */
 const pollMs = 50;
 
@@ -112,14 +109,23 @@ async function readAllKeys({ workload, time, watch }: LivenessOptions, node: Sim
 }
 
 /** Checks that anti-entropy alone brings every member up to date on every register (R29). */
-async function waitForRepair(options: ClusterUnderTest): Promise<void> {
-  const { time, watch } = options;
-  const untilMs = time.nowMs + catchUpMsMax * options.plan.timeScale;
+function waitForRepair(options: ClusterUnderTest): Promise<void> {
+  return waitUntilResolved(options, "every member holds every register", "R29, liveness", findMissingRegister);
+}
+
+/** Polls the stable cluster until `findProblem` finds none. Reports a violation if that takes too long. */
+async function waitUntilResolved(
+  options: ClusterUnderTest,
+  invariant: string,
+  rule: string,
+  findProblem: (members: readonly SimNode[]) => string | undefined,
+): Promise<void> {
+  const { time, watch, plan } = options;
+  const untilMs = time.nowMs + backgroundMsMax * plan.timeScale;
   for (;;) {
-    const missing = findMissingRegister(await waitForStableCluster(options));
-    if (missing === undefined) return;
-    if (time.nowMs > untilMs)
-      return watch.reportViolation("every member holds every register", "R29, liveness", missing);
+    const problem = findProblem(await waitForStableCluster(options));
+    if (problem === undefined) return;
+    if (time.nowMs > untilMs) return watch.reportViolation(invariant, rule, problem);
     await time.sleep(pollMs);
   }
 }
@@ -152,13 +158,13 @@ function findMissingRegister(members: readonly SimNode[]): string | undefined {
 
 /** Checks that every watcher receives the latest state of every key without further access to it (R22). */
 async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
-  const { spectators, cluster, time, watch } = options;
-  const untilMs = time.nowMs + watchDeliveryMsMax * options.plan.timeScale;
+  const { watchCheckers, cluster, time, watch } = options;
+  const untilMs = time.nowMs + backgroundMsMax * options.plan.timeScale;
   for (;;) {
     const members = await waitForStableCluster(options);
     const [member] = members;
     if (member === undefined || members.every(({ isEarlier }) => isEarlier)) return;
-    const difference = spectators.map((spectator) => spectator.differenceTo(member)).find((each) => each !== undefined);
+    const difference = firstProblem(watchCheckers, (checker) => checker.differenceTo(member));
     if (difference === undefined) return;
     if (time.nowMs <= untilMs) {
       await time.sleep(pollMs);
@@ -178,11 +184,8 @@ async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
 }
 
 /** Checks that transaction locks and commit records are removed without further access to their keys (R23). */
-async function waitForLockRemoval(options: ClusterUnderTest): Promise<void> {
-  const { time, watch } = options;
-  const untilMs = time.nowMs + catchUpMsMax * options.plan.timeScale;
-  for (;;) {
-    const members = await waitForStableCluster(options);
+function waitForLockRemoval(options: ClusterUnderTest): Promise<void> {
+  return waitUntilResolved(options, "every transaction ends", "R23, liveness", (members) => {
     const marked = members.flatMap(({ name, disk }) =>
       [...disk.image.registers].flatMap(([key, { value }]) =>
         !isReserved(key) && value !== undefined && hasTransactionState(value)
@@ -190,11 +193,8 @@ async function waitForLockRemoval(options: ClusterUnderTest): Promise<void> {
           : [],
       ),
     );
-    if (marked.length === 0) return;
-    if (time.nowMs > untilMs)
-      return watch.reportViolation("every transaction ends", "R23, liveness", marked.join(", "));
-    await time.sleep(pollMs);
-  }
+    return marked.length === 0 ? undefined : marked.join(", ");
+  });
 }
 
 /** Reads all bank accounts through every voter. Retries if the node becomes unavailable. */
@@ -204,32 +204,23 @@ async function checkAccountsReadable(options: LivenessOptions): Promise<void> {
   for (const node of await waitForStableCluster(options)) {
     const { configuration } = node.replica?.status() ?? {};
     // A cluster of an earlier release has no transactions.
-    if (configuration === undefined || levelOf(configuration) < transactionsLevel) return;
-    for (let starts = -1; ; ) {
+    if (!supports(configuration, "transactions")) return;
+    for (;;) {
       while (!isAvailable(node)) await time.sleep(pollMs);
-      starts = node.starts;
+      const { starts } = node;
       if ((await bank.readBalances(node)) !== undefined) break;
       if (!isAvailable(node) || node.starts !== starts) continue;
-      return watch.reportViolation(
-        "every transaction ends",
-        "R23, liveness",
-        `cannot read the accounts through ${node.name}`,
-      );
+      const detail = `cannot read the accounts through ${node.name}`;
+      return watch.reportViolation("every transaction ends", "R23, liveness", detail);
     }
   }
 }
 
 /** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
-async function waitForGarbageCollection(options: ClusterUnderTest): Promise<void> {
-  const { time, watch } = options;
-  const untilMs = time.nowMs + collectionMsMax * options.plan.timeScale;
-  for (;;) {
-    const members = await waitForStableCluster(options);
-    const leftover = canCollectGarbage(members) ? findUncollectedRecord(members) : undefined;
-    if (leftover === undefined) return;
-    if (time.nowMs > untilMs) return watch.reportViolation("deleted keys leave no trace", "R14, liveness", leftover);
-    await time.sleep(pollMs);
-  }
+function waitForGarbageCollection(options: ClusterUnderTest): Promise<void> {
+  return waitUntilResolved(options, "deleted keys leave no trace", "R14, liveness", (members) =>
+    canCollectGarbage(members) ? findUncollectedRecord(members) : undefined,
+  );
 }
 
 /** Whether all members other than the witness are voters with a disk, so that deleted keys can be collected (R14, W6). */

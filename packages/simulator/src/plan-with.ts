@@ -1,40 +1,35 @@
 import { newestLevel } from "@quorate/membership";
 import type { Plan, CompletePlan } from "./plan.ts";
 
-/** The range of a numeric plan field. Unlisted fields are amounts: finite and non-negative. */
-type FieldRange = "count" | "at least one" | "probability" | "patience" | "level" | "amount";
+interface Range {
+  readonly includes: (value: number) => boolean;
+  readonly text: string;
+}
 
-const fieldRanges: Readonly<Record<string, FieldRange>> = {
-  variant: "count",
-  nodes: "at least one",
-  keys: "at least one",
-  counters: "count",
-  clients: "at least one",
-  operations: "count",
-  affinity: "probability",
-  roundMs: "patience",
-  watchMs: "patience",
-  settleMs: "patience",
-  repairMs: "patience",
-  earlier: "probability",
-  lists: "probability",
-  watches: "count",
-  upgrades: "probability",
-  transfers: "count",
-  cuts: "count",
-  firstLevel: "level",
-  retainedLinks: "at least one",
-  witnessChanges: "probability",
-  drills: "count",
-  largeKeys: "count",
-  timeScale: "patience",
-  pageEntries: "at least one",
-  cachedRegisters: "count",
-  cachedPromises: "count",
-  changes: "count",
-  aborts: "probability",
-  administrators: "count",
+const probability: Range = { includes: (value) => value >= 0 && value <= 1, text: "a probability from 0 to 1" };
+const level: Range = {
+  includes: (value) => Number.isInteger(value) && value >= 1 && value <= newestLevel,
+  text: `an integer from 1 to ${newestLevel}`,
 };
+
+function integerFrom(min: number): Range {
+  return { includes: (value) => Number.isSafeInteger(value) && value >= min, text: `an integer of at least ${min}` };
+}
+
+function numberFrom(min: number): Range {
+  return { includes: (value) => Number.isFinite(value) && value >= min, text: `a finite number of at least ${min}` };
+}
+
+/** The ranges of the numeric plan fields. Unlisted fields must be finite and non-negative. */
+const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
+  { ...integerFrom(0), fields: ["variant", "counters", "operations", "watches", "transfers", "cuts", "drills"] },
+  { ...integerFrom(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
+  { ...integerFrom(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
+  { ...probability, fields: ["affinity", "earlier", "lists", "upgrades", "witnessChanges", "aborts"] },
+  // Retrying with no delay would loop forever without advancing virtual time.
+  { ...numberFrom(1), fields: ["roundMs", "watchMs", "settleMs", "repairMs", "timeScale"] },
+  { ...level, fields: ["firstLevel"] },
+];
 
 /** The allowed values of string fields. */
 const choices: Readonly<Record<string, readonly string[]>> = {
@@ -136,24 +131,9 @@ function applyOverrides(generated: object, difference: object, what: string): ob
 
 /** Returns the requirement that a number violates, or undefined if it is valid. */
 function checkRange(name: string, value: number, what: string): string | undefined {
-  const kind = what === "plan.faults" ? "probability" : (fieldRanges[name] ?? "amount");
-  switch (kind) {
-    case "count":
-      return Number.isSafeInteger(value) && value >= 0 ? undefined : "an integer of at least 0";
-    case "at least one":
-      return Number.isSafeInteger(value) && value >= 1 ? undefined : "an integer of at least 1";
-    case "probability":
-      return value >= 0 && value <= 1 ? undefined : "a probability from 0 to 1";
-    case "patience":
-      // Retrying with no delay would loop forever without advancing virtual time.
-      return Number.isFinite(value) && value >= 1 ? undefined : "a finite number of at least 1";
-    case "level":
-      return Number.isInteger(value) && value >= 1 && value <= newestLevel
-        ? undefined
-        : `an integer from 1 to ${newestLevel}`;
-    case "amount":
-      return Number.isFinite(value) && value >= 0 ? undefined : "a finite number of at least 0";
-  }
+  const range =
+    what === "plan.faults" ? probability : (ranges.find(({ fields }) => fields.includes(name)) ?? numberFrom(0));
+  return range.includes(value) ? undefined : range.text;
 }
 
 /** Returns the allowed values if a string is not one of them, otherwise undefined. */

@@ -93,3 +93,16 @@ function scramble(value: number): number {
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
   return (mixed ^ (mixed >>> 15)) >>> 0;
 }
+
+/** Picks an item with a probability proportional to its weight. `roll` is in [0, 1). Undefined if all weights are 0. */
+export function pickWeighted<Item>(
+  roll: number,
+  choices: readonly (readonly [item: Item, weight: number])[],
+): Item | undefined {
+  let rest = roll * choices.reduce((sum, [, weight]) => sum + weight, 0);
+  for (const [item, weight] of choices) {
+    if (rest < weight) return item;
+    rest -= weight;
+  }
+  return undefined;
+}

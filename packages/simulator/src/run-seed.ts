@@ -3,12 +3,12 @@ import type { Outcome } from "@quorate/replica";
 import { Administrator } from "./administrator.ts";
 import { BackupChecker } from "./backup-checker.ts";
 import { Bank } from "./bank.ts";
-import { bootstrapCluster } from "./bootstrap.ts";
+import { bootstrapCluster, bootstrapMsMax } from "./bootstrap.ts";
 import { type ActorOptions, Cluster } from "./cluster.ts";
 import { FailoverDrill } from "./failover-drill.ts";
 import { Isolation } from "./isolation.ts";
 import { LargeTransactions } from "./large-transactions.ts";
-import { checkKeyHistory, checkBankHistory } from "./watching/history-check.ts";
+import { checkKeyHistory, checkAgainstModel } from "./watching/history-check.ts";
 import { checkLiveness } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
@@ -21,6 +21,7 @@ import { Trace, type TraceEvent } from "./trace.ts";
 import { type Settle, VirtualTime, settlePromises } from "./world/virtual-time.ts";
 import { type Violation, InvariantMonitor } from "./watching/invariant-monitor.ts";
 import { Workload } from "./workload.ts";
+import { bankModel } from "./watching/bank-model.ts";
 
 /** The result of simulating one seed. Plain, serializable data. */
 export interface SeedResult {
@@ -52,7 +53,6 @@ export interface RunOptions {
 
 /** Time limits for pending work to finish after fault injection stops, and for the cluster to bootstrap. */
 const recoveryMsMax = 30_000;
-export const bootstrapMsMax = 30_000;
 
 /**
  * Generates the plan for a seed. Seeds that end in 4 or 9 use a witness. Throws a TypeError unless the seed is an integer
@@ -83,26 +83,20 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<S
 }
 
 class SeedRun {
-  readonly #plan: CompletePlan;
-  readonly #time: VirtualTime;
-  readonly #trace: Trace;
-  readonly #watch: InvariantMonitor;
-  readonly #cluster: Cluster;
+  readonly #options: ActorOptions;
   readonly #workload: Workload;
   readonly #bank: Bank;
   readonly #backupChecker: BackupChecker;
   readonly #administrators: readonly Administrator[];
-  readonly #spectators: readonly WatchChecker[];
+  readonly #watchCheckers: readonly WatchChecker[];
   readonly #faultInjector: FaultInjector;
   readonly #isolation: Isolation;
   readonly #large: LargeTransactions;
   readonly #drill: FailoverDrill;
-  readonly #bootstrapOptions: ActorOptions;
   readonly #keepsTrace: boolean;
   #timeline: string | undefined;
 
   constructor(plan: CompletePlan, { traceEvents = 0, settle = settlePromises }: RunOptions) {
-    this.#plan = plan;
     this.#keepsTrace = traceEvents > 0;
     const stream = streamOf(plan.seed).fork(`run ${plan.variant}`);
     const time = new VirtualTime(settle);
@@ -111,54 +105,51 @@ class SeedRun {
     const watch = new InvariantMonitor(trace, now, plan.retainedLinks);
     const shared = { plan, time, trace, watch };
     const cluster = new Cluster({ ...shared, stream: stream.fork("cluster"), carry: undefined });
-    this.#time = time;
-    this.#trace = trace;
-    this.#watch = watch;
-    this.#cluster = cluster;
-    this.#workload = new Workload({ ...shared, cluster, stream: stream.fork("clients") });
-    this.#bank = new Bank({ ...shared, cluster, stream: stream.fork("bank") });
-    const clients = { workload: this.#workload, bank: this.#bank };
-    this.#backupChecker = new BackupChecker({ ...shared, ...clients, cluster, stream: stream.fork("archivist") });
-    this.#administrators = Array.from({ length: plan.administrators }, (_, index) => {
-      const name = `administrator ${index}`;
-      return new Administrator({ ...shared, cluster, name, stream: stream.fork(name) });
-    });
-    this.#spectators = Array.from({ length: plan.watches }, (_, index) => {
-      const name = `spectator ${index}`;
-      return new WatchChecker({ ...shared, cluster, name, workload: this.#workload, stream: stream.fork(name) });
-    });
+    this.#options = { ...shared, cluster, stream };
+    const workload = new Workload(this.#actor("clients"));
+    this.#workload = workload;
+    this.#bank = new Bank(this.#actor("bank"));
+    this.#backupChecker = new BackupChecker({ ...this.#actor("archivist"), workload, bank: this.#bank });
+    this.#administrators = Array.from(
+      { length: plan.administrators },
+      (_, index) => new Administrator(this.#actor(`administrator ${index}`)),
+    );
+    this.#watchCheckers = Array.from(
+      { length: plan.watches },
+      (_, index) => new WatchChecker({ ...this.#actor(`spectator ${index}`), workload }),
+    );
     const asked = () => this.#administrators.flatMap((each) => each.requestedTargets);
-    this.#bootstrapOptions = { ...shared, cluster, stream: stream.fork("birth") };
-    this.#faultInjector = new FaultInjector({ ...shared, cluster, asked, stream: stream.fork("storm") });
-    this.#isolation = new Isolation({ ...shared, cluster, stream: stream.fork("isolation") });
-    this.#large = new LargeTransactions({ ...shared, cluster, stream: stream.fork("large transactions") });
-    this.#drill = new FailoverDrill({ ...shared, cluster, workload: this.#workload, stream: stream.fork("drill") });
+    this.#faultInjector = new FaultInjector({ ...this.#actor("storm"), asked });
+    this.#isolation = new Isolation(this.#actor("isolation"));
+    this.#large = new LargeTransactions(this.#actor("large transactions"));
+    this.#drill = new FailoverDrill({ ...this.#actor("drill"), workload });
   }
 
   async execute(): Promise<SeedResult> {
-    const phases = { time: this.#time, watch: this.#watch };
-    const { calmAtMs, drills, timeScale } = this.#plan;
-    const isBootstrapped = await runPhase(phases, "birth", bootstrapMsMax * timeScale, () =>
-      bootstrapCluster(this.#bootstrapOptions),
-    );
-    if (isBootstrapped) {
-      const limitMs = recoveryMsMax * timeScale;
-      const isDone =
-        (await runPhase(phases, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
-        (drills === 0 || (await runPhase(phases, "drill", (drills + 2) * limitMs, () => this.#runDrills())));
-      if (isDone) this.#checkHistories();
-    }
+    const options = this.#options;
+    const { calmAtMs, drills, timeScale } = options.plan;
+    const limitMs = recoveryMsMax * timeScale;
+    const isDone =
+      (await runPhase(options, "birth", bootstrapMsMax * timeScale, () => bootstrapCluster(this.#actor("birth")))) &&
+      (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
+      (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills())));
+    if (isDone) this.#checkHistories();
     return this.#buildResult();
+  }
+
+  /** Returns the options of an actor. Its name selects its random stream, so renaming it changes every trace. */
+  #actor(name: string): ActorOptions & { readonly name: string } {
+    return { ...this.#options, name, stream: this.#options.stream.fork(name) };
   }
 
   /**
    * Runs all actors under fault injection, then stops the faults. Pending work must then finish within a time limit.
    */
   async #runFaultPhase(): Promise<void> {
-    const { watch, time } = { watch: this.#watch, time: this.#time };
+    const { plan, time, trace, watch } = this.#options;
     this.#faultInjector.start();
     this.#isolation.start();
-    for (const checker of this.#spectators) void checker.run();
+    for (const checker of this.#watchCheckers) void checker.run();
     let isOver = false;
     const pending = [
       this.#workload.run(),
@@ -168,15 +159,12 @@ class SeedRun {
       ...this.#administrators.map((each) => each.run(() => isOver)),
     ];
     const done = Promise.all(pending);
-    const faultPhaseEnd = new Promise<void>((resolve) => {
-      time.after(this.#plan.calmAtMs, resolve);
-    });
-    await Promise.race([done, faultPhaseEnd]);
+    await Promise.race([done, time.sleep(plan.calmAtMs)]);
     isOver = true;
     this.#faultInjector.stop();
-    if (this.#plan.isolation) await this.#isolation.stop();
-    this.#trace.note("calm", "storm", 0, () => "fault injection stopped");
-    const limitMs = recoveryMsMax * this.#plan.timeScale;
+    if (plan.isolation) await this.#isolation.stop();
+    trace.note("calm", "storm", 0, () => "fault injection stopped");
+    const limitMs = recoveryMsMax * plan.timeScale;
     const cancelTimeout = time.after(limitMs, () => {
       const waiting = `${this.#workload.inFlight + this.#bank.inFlight} operations are pending, ${this.#workload.remaining} have not started`;
       watch.reportViolation("everything pending ends", "liveness", `${limitMs} ms after the last fault: ${waiting}`);
@@ -191,44 +179,51 @@ class SeedRun {
   }
 
   #checkLiveness(): Promise<void> {
-    const actors = { workload: this.#workload, bank: this.#bank, large: this.#large, spectators: this.#spectators };
-    return checkLiveness({ plan: this.#plan, cluster: this.#cluster, ...actors, time: this.#time, watch: this.#watch });
+    const actors = {
+      workload: this.#workload,
+      bank: this.#bank,
+      large: this.#large,
+      watchCheckers: this.#watchCheckers,
+    };
+    return checkLiveness({ ...this.#options, ...actors });
   }
 
   #checkHistories(): void {
+    const { watch } = this.#options;
     const ofKeys = checkKeyHistory(this.#workload.history);
-    const failure = ofKeys ?? checkBankHistory(this.#bank.size, this.#bank.history);
+    const failure = ofKeys ?? checkAgainstModel(bankModel(this.#bank.size), this.#bank.history);
     if (failure === undefined) {
       const backupProblem = this.#backupChecker.check();
       if (backupProblem !== undefined)
-        this.#watch.reportViolation("a cut has every cause of its effects", "R25", backupProblem);
+        watch.reportViolation("a cut has every cause of its effects", "R25", backupProblem);
       return;
     }
     if (this.#keepsTrace) this.#timeline = failure.timeline?.();
-    if (ofKeys !== undefined) {
-      this.#watch.reportViolation("every history is linearizable", "R8, R15, R16, R17", failure.detail);
-    } else this.#watch.reportViolation("transactions are strictly serializable", "R23", failure.detail);
+    if (ofKeys !== undefined)
+      watch.reportViolation("every history is linearizable", "R8, R15, R16, R17", failure.detail);
+    else watch.reportViolation("transactions are strictly serializable", "R23", failure.detail);
   }
 
   #buildResult(): SeedResult {
-    const { links } = this.#watch.witness;
+    const { plan, time, trace, watch } = this.#options;
+    const { links } = watch.witness;
     const abortFlags = [...links.values()].flatMap(({ configuration }) => {
       const before = links.get(configuration.epoch - 1)?.configuration;
       return configuration.kind === "stable" && before?.kind === "joint" ? [isAbort(before, configuration)] : [];
     });
     const aborted = abortFlags.filter((isAborted) => isAborted).length;
     return {
-      seed: this.#plan.seed,
-      plan: this.#plan,
-      violation: this.#watch.violation,
-      hash: this.#trace.hash,
-      virtualMs: this.#time.nowMs,
-      events: this.#time.events,
+      seed: plan.seed,
+      plan,
+      violation: watch.violation,
+      hash: trace.hash,
+      virtualMs: time.nowMs,
+      events: time.events,
       operations: this.#workload.counts,
-      faults: Object.fromEntries(this.#watch.faults),
+      faults: Object.fromEntries(watch.faults),
       reconfigurations: { completed: abortFlags.length - aborted, aborted },
-      situations: [...this.#watch.situations],
-      trace: this.#trace.events,
+      situations: [...watch.situations],
+      trace: trace.events,
       timeline: this.#timeline,
     };
   }

@@ -1,4 +1,4 @@
-import type { Faults, Plan, TimedFaults } from "./plan.ts";
+import { type Plan, type TimedFaults, noFaults } from "./plan.ts";
 import { type SeedResult, runSeed } from "./run-seed.ts";
 
 /** The result of {@link shrink}: a reduced plan that violates the same invariant, and the number of runs it took. */
@@ -59,20 +59,6 @@ export function differenceOf(drawn: Plan, plan: Plan): Partial<Record<keyof Plan
 
 type Reduction = (plan: Plan, result: SeedResult) => Plan | undefined;
 
-const faultKinds: readonly (keyof Faults)[] = [
-  "loss",
-  "duplicate",
-  "late",
-  "reorder",
-  "broadcastDeath",
-  "thrifty",
-  "writeDeath",
-  "stepDeath",
-  "slowSync",
-  "eio",
-  "fullDisk",
-];
-
 const timedFaultKinds: readonly (keyof TimedFaults)[] = [
   "crash",
   "pause",
@@ -87,14 +73,8 @@ const timedFaultKinds: readonly (keyof TimedFaults)[] = [
 ];
 
 const reductions: readonly Reduction[] = [
-  ...faultKinds.map(
-    (kind): Reduction =>
-      (plan) => ({ ...plan, faults: { ...plan.faults, [kind]: 0 } }),
-  ),
-  ...timedFaultKinds.map(
-    (kind): Reduction =>
-      (plan) => ({ ...plan, storm: { ...plan.storm, [kind]: 0 } }),
-  ),
+  ...Object.keys(noFaults).map((kind) => withoutFault("faults", kind)),
+  ...timedFaultKinds.map((kind) => withoutFault("storm", kind)),
   (plan) => ({ ...plan, forwarding: false }),
   (plan) => ({ ...plan, earlier: 0 }),
   (plan) => ({ ...plan, lists: 0 }),
@@ -117,3 +97,7 @@ const reductions: readonly Reduction[] = [
   (plan, { violation }) => ({ ...plan, calmAtMs: Math.min(plan.calmAtMs, violation?.atMs ?? plan.calmAtMs) }),
   (plan) => ({ ...plan, calmAtMs: Math.floor(plan.calmAtMs / 2) }),
 ];
+
+function withoutFault(group: "faults" | "storm", kind: string): Reduction {
+  return (plan) => ({ ...plan, [group]: { ...plan[group], [kind]: 0 } });
+}

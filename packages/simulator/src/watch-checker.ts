@@ -104,18 +104,10 @@ export class WatchChecker {
         const [epoch, counter] = revision.split(".").map(Number) as [number, number];
         const chosen = watch.witness.possiblyChosen(key);
         const isChosen = chosen !== undefined && (chosen.epoch - epoch || chosen.counter - counter) >= 0;
+        const received = `${this.name} received revision ${revision} of ${key}`;
         if (!isChosen)
-          watch.reportViolation(
-            "watchers hear only of what is chosen",
-            "R22",
-            `${this.name} received revision ${revision} of ${key}, which is not chosen`,
-          );
-        if (isOld)
-          watch.reportViolation(
-            "revisions grow for watchers",
-            "R22",
-            `${this.name} received revision ${revision} of ${key} after ${newest}`,
-          );
+          watch.reportViolation("watchers hear only of what is chosen", "R22", `${received}, which is not chosen`);
+        if (isOld) watch.reportViolation("revisions grow for watchers", "R22", `${received} after ${newest}`);
         this.#newest.set(key, revision);
         this.#state.set(key, { revision, content: textOf(current.payload) });
         return;

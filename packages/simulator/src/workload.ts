@@ -16,7 +16,7 @@ import { compareRevisions } from "./invariants/revisions-increase.ts";
 import type { ObservedRevision } from "./watching/snapshot-check.ts";
 import { Frontiers } from "./watching/frontiers.ts";
 import { type Input, type Output, describeOutput, describeInput } from "./watching/model.ts";
-import type { Stream } from "./random.ts";
+import { type Stream, pickWeighted } from "./random.ts";
 import { textOf } from "./text.ts";
 
 /** Clients that send operations on contended keys and record their history. */
@@ -103,20 +103,15 @@ export class Workload {
     const tag = `t${++this.#tags}`;
     const roll = stream.uint32() / 2 ** 32;
     if (key.startsWith("counter")) return roll < 0.3 ? { kind: "read" } : { kind: "increment" };
-    const choices: readonly (readonly [number, Input])[] = [
-      [read, { kind: "read" }],
-      [write, { kind: "write", tag }],
-      [append, { kind: "append", tag }],
-      [known === undefined ? 0 : compareAndSet, { kind: "compare-and-set", expected: known?.content, tag }],
-      [create, { kind: "create", tag }],
-      [remove, { kind: "delete" }],
-    ];
-    let rest = roll * choices.reduce((sum, [weight]) => sum + weight, 0);
-    for (const [weight, input] of choices) {
-      if (rest < weight) return input;
-      rest -= weight;
-    }
-    return { kind: "read" };
+    const input = pickWeighted<Input>(roll, [
+      [{ kind: "read" }, read],
+      [{ kind: "write", tag }, write],
+      [{ kind: "append", tag }, append],
+      [{ kind: "compare-and-set", expected: known?.content, tag }, known === undefined ? 0 : compareAndSet],
+      [{ kind: "create", tag }, create],
+      [{ kind: "delete" }, remove],
+    ]);
+    return input ?? { kind: "read" };
   }
 
   /** Picks a running node, usually one that considers itself a voter, with a bias towards the key's preferred node. */

@@ -10,11 +10,11 @@ import { type Store, pageOf, passesFence, stepFenced } from "./model/store.ts";
 export const flatBallots: Core = {
   ...shippedCore,
   ballotEpoch: () => 1,
-  stepStore: (store, question) => {
-    const { body, configuration } = question;
+  stepStore: (store, request) => {
+    const { body, configuration } = request;
     const isData = (body.kind === "prepare" || body.kind === "accept") && body.key === dataKey;
-    if (!isData) return shippedCore.stepStore(store, question);
-    if (!passesFence(store, question)) return { store, answer: undefined };
+    if (!isData) return shippedCore.stepStore(store, request);
+    if (!passesFence(store, request)) return { store, answer: undefined };
     return stepFenced(store, { body, configuration: { ...configuration, epoch: 1 } });
   },
 };
@@ -22,8 +22,8 @@ export const flatBallots: Core = {
 /** Without R5: a listing counts from a store that has not adopted the joint configuration. */
 export const unfencedListing: Core = {
   ...shippedCore,
-  stepStore: (store, question) =>
-    question.body.kind === "list" ? { store, answer: pageOf(store) } : shippedCore.stepStore(store, question),
+  stepStore: (store, request) =>
+    request.body.kind === "list" ? { store, answer: pageOf(store) } : shippedCore.stepStore(store, request),
 };
 
 /** Without R8's epoch rule: a read returns a value that a quorum agrees on, even if it was only copied there. */
@@ -39,11 +39,11 @@ export const readsCopies: Core = {
 /** Without the check of R14(b): a register is removed though a later promise is outstanding. */
 export const collectsPromises: Core = {
   ...shippedCore,
-  stepStore: (store, question) => {
-    const { body } = question;
+  stepStore: (store, request) => {
+    const { body } = request;
     const { data } = store;
     const isBare = body.kind === "collect" && data !== undefined && compareBallots(data.accepted, body.ballot) === 0;
-    return shippedCore.stepStore(isBare ? { ...store, data: { ...data, promised: data.accepted } } : store, question);
+    return shippedCore.stepStore(isBare ? { ...store, data: { ...data, promised: data.accepted } } : store, request);
   },
 };
 
@@ -53,11 +53,11 @@ export const jointDecidesItself: Core = { ...shippedCore, registerQuorum: dataQu
 /** Without R7: a copy in the joint epoch is stored regardless of higher promises. */
 export const copiesPastPromises: Core = {
   ...shippedCore,
-  stepStore: (store, question) => {
-    const { body } = question;
+  stepStore: (store, request) => {
+    const { body } = request;
     const [ballot, value] = body.kind === "fill" ? [body.copies.ballots[0], body.copies.values[0]] : [];
-    if (ballot === undefined || value === undefined) return shippedCore.stepStore(store, question);
-    return passesFence(store, question)
+    if (ballot === undefined || value === undefined) return shippedCore.stepStore(store, request);
+    return passesFence(store, request)
       ? { store: withCopy(store, ballot, value), answer: { kind: "filled", refused: [] } }
       : { store, answer: undefined };
   },

@@ -9,9 +9,12 @@ import {
   unlockStep,
   lockStep,
 } from "@quorate/replica/steps";
-import { type ProposerId, compareBallots } from "@quorate/synod";
+import type { ProposerId } from "@quorate/synod";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
+import { committedUpdateOf } from "../watching/snapshot-check.ts";
+import { compareRevisions } from "../invariants/revisions-increase.ts";
+import { findAtomicityViolation } from "./transactions.ts";
 
 /** An ideal linearizable register. Each operation that changes it is a round of its own. */
 interface Register {
@@ -220,11 +223,8 @@ class GroupTransitions {
       if (letter in this.#state.told || transactionState?.lock !== undefined) continue;
       const text = payloadText(payload) + letter;
       const write = { payload: bytesOf(text) };
-      const {
-        registers,
-        revision = "",
-        version,
-      } = this.#applyStep(key, () => ({ kind: "mark", transactionState, write, output: 0 }));
+      const step: TransactionStep<number> = () => ({ kind: "mark", transactionState, write, output: 0 });
+      const { registers, revision = "", version } = this.#applyStep(key, step);
       const reports = [...this.#state.reports, { key, text, revision, version }];
       this.#emitStep(`${letter} is written to ${key}`, {
         registers,
@@ -284,14 +284,8 @@ function appendToKeys(draft: Draft, keys: readonly string[], letter: string): re
 
 /** Returns the value that a read of the key would return. */
 export function visibleValue({ registers }: GroupState, key: string): string {
-  const { payload, transactionState } = registers[key]?.envelope ?? {};
-  const commitRecord =
-    transactionState?.lock && registers[transactionState.lock.primaryKey]?.envelope.transactionState?.commitRecord;
-  const update =
-    commitRecord?.transaction === transactionState?.lock?.transaction
-      ? commitRecord?.secondaryUpdates.find((one) => one.key === key)
-      : undefined;
-  return payloadText(update?.write?.payload ?? payload);
+  const update = committedUpdateOf(key, (each) => registers[each]?.envelope.transactionState);
+  return payloadText(update?.write?.payload ?? registers[key]?.envelope.payload);
 }
 
 /**
@@ -302,19 +296,12 @@ function findOutcomeViolation({ groups, writes }: GroupScope, state: GroupState)
   const members = Object.values(groups).flatMap((group) => Object.entries(group));
   for (const [letter, keys] of [...members, ...writes.map(([key, letter]) => [letter, key] as const)]) {
     const having = keys.split("").filter((key) => visibleValue(state, key).includes(letter));
-    const told = state.told[letter];
-    if (having.length > 0 && having.length < keys.length) return `${letter} was applied only to ${having.join(", ")}`;
-    if (told === "applied" && having.length === 0) return `${letter} was acknowledged but lost`;
-    if (told === "not-applied" && having.length > 0) return `${letter} was reported as not applied but took effect`;
+    const problem = findAtomicityViolation(keys.split(""), having, state.told[letter]);
+    if (problem !== undefined) return `${letter} ${problem}`;
   }
   const texts = Object.keys(state.registers).map((key) => visibleValue(state, key));
   const pairs = texts.flatMap((text) =>
-    text.split("").flatMap((a, at) =>
-      text
-        .slice(at + 1)
-        .split("")
-        .map((b) => a + b),
-    ),
+    text.split("").flatMap((a, at) => Array.from(text.slice(at + 1), (b) => a + b)),
   );
   const crossed = pairs.find((pair) => pairs.includes(`${pair[1]}${pair[0]}`));
   return crossed && `${crossed[0]} and ${crossed[1]} were applied in different orders on different keys`;
@@ -338,14 +325,4 @@ function findRevisionViolation(state: GroupState): string | undefined {
     if (other !== undefined) return `${key} is "${text}" at ${revision}, and "${other.text}" at ${other.revision}`;
   }
   return undefined;
-}
-
-function compareRevisions(a: string, b: string): number {
-  const [left, right] = [positionOf(a), positionOf(b)];
-  return compareBallots(left.ballot, right.ballot) || left.index - right.index;
-}
-
-function positionOf(revision: string): Locked["position"] {
-  const [epoch = 0, counter = 0, , index = 0] = revision.split(".").map(Number);
-  return { ballot: { epoch, counter, proposer }, index };
 }

@@ -45,9 +45,9 @@ describe("register protocol scopes with a witness", () => {
   /** Without W7: the catch-up acknowledges copies without storing them. */
   const dropsCopies: Core = {
     ...shippedCore,
-    stepStore: (store, question) => {
-      const step = shippedCore.stepStore(store, question);
-      return question.body.kind === "fill" ? { ...step, store } : step;
+    stepStore: (store, request) => {
+      const step = shippedCore.stepStore(store, request);
+      return request.body.kind === "fill" ? { ...step, store } : step;
     },
   };
 

@@ -8,6 +8,7 @@ import {
   snapshotStoresOf,
   mayStartRounds,
   withSnapshot,
+  featureLevels,
 } from "@quorate/membership";
 import { type StoreId, majority } from "@quorate/synod";
 import type { Emit, System } from "./system.ts";
@@ -55,14 +56,21 @@ export interface SnapshotScope {
 
 const names = ["a", "b", "c"] as const;
 const members = names.map((name): Member => ({ node: name as NodeId, store: name as StoreId, address: name }));
-const first: Stable = { kind: "stable", epoch: 1, id: "1" as ConfigurationId, parent: undefined, level: 3, members };
+const first: Stable = {
+  kind: "stable",
+  epoch: 1,
+  id: "1" as ConfigurationId,
+  parent: undefined,
+  level: featureLevels.snapshots,
+  members,
+};
 const needed = majority(names.length);
 
 /** Builds the model of a backup: three stores, two registers and one snapshot (R25). */
 export function snapshotSystem({ named, goesOn }: SnapshotScope): System<SnapshotModelState> {
   const snapshot = withSnapshot(
     first,
-    named.map((storeIndex) => names[storeIndex] as StoreId),
+    named.map((index) => names[index] as StoreId),
     "2" as ConfigurationId,
   );
   const store: Store = { epoch: 1, x: 0, y: false, kept: undefined };
@@ -80,9 +88,9 @@ export function snapshotSystem({ named, goesOn }: SnapshotScope): System<Snapsho
   return {
     initial: [initial],
     expand: (state, emit) => {
-      for (const storeIndex of names.keys()) {
-        emitEpochChanges(state, storeIndex, { snapshot, goesOn }, emit);
-        emitAccepts(state, storeIndex, emit);
+      for (const index of names.keys()) {
+        emitEpochChanges(state, index, { snapshot, goesOn }, emit);
+        emitAccepts(state, index, emit);
       }
       for (const epoch of [2, 3]) emitNewRounds(state, epoch, snapshot, emit);
       emitClientResponses(state, emit);
@@ -94,21 +102,20 @@ export function snapshotSystem({ named, goesOn }: SnapshotScope): System<Snapsho
 
 function emitEpochChanges(
   state: SnapshotModelState,
-  storeIndex: number,
+  index: number,
   { snapshot, goesOn }: { readonly snapshot: Configuration; readonly goesOn: boolean },
   emit: Emit<SnapshotModelState>,
 ): void {
-  const store = state.stores[storeIndex] as Store;
-  const name = names[storeIndex] as StoreId;
+  const store = state.stores[index] as Store;
+  const name = names[index] as StoreId;
   const { x, y } = store;
   if (store.epoch === 1) {
     const kept = snapshotStoresOf(snapshot).includes(name) ? { x, y } : undefined;
-    emit(withStore(state, storeIndex, { ...store, epoch: 2, kept }), `${name} adopts the cut`);
+    emit(withStore(state, index, { ...store, epoch: 2, kept }), `${name} adopts the cut`);
   }
-  if (store.epoch < 3 && goesOn)
-    emit(withStore(state, storeIndex, { ...store, epoch: 3 }), `${name} goes on to epoch 3`);
-  if (store.epoch === 2 && isAdoptedByAll(state, snapshot) && !state.remained.includes(storeIndex)) {
-    emit({ ...state, remained: withIndex(state.remained, storeIndex) }, `${name} is still in the epoch of the cut`);
+  if (store.epoch < 3 && goesOn) emit(withStore(state, index, { ...store, epoch: 3 }), `${name} goes on to epoch 3`);
+  if (store.epoch === 2 && isAdoptedByAll(state, snapshot) && !state.remained.includes(index)) {
+    emit({ ...state, remained: withIndex(state.remained, index) }, `${name} is still in the epoch of the cut`);
   }
 }
 
@@ -117,23 +124,21 @@ function isAdoptedByAll({ stores }: SnapshotModelState, snapshot: Configuration)
   return snapshotStoresOf(snapshot).every((name) => stores[names.indexOf(name as "a")]?.kept !== undefined);
 }
 
-function emitAccepts(state: SnapshotModelState, storeIndex: number, emit: Emit<SnapshotModelState>): void {
-  const store = state.stores[storeIndex] as Store;
+function emitAccepts(state: SnapshotModelState, index: number, emit: Emit<SnapshotModelState>): void {
+  const store = state.stores[index] as Store;
   const { epoch } = store;
   if (state.rounds[epoch] !== undefined && store.x < epoch) {
-    const acceptedX = state.acceptedX.map((storeIndexes, each) =>
-      each === epoch ? withIndex(storeIndexes, storeIndex) : storeIndexes,
-    );
+    const acceptedX = state.acceptedX.with(epoch, withIndex(state.acceptedX[epoch] ?? [], index));
     emit(
-      { ...withStore(state, storeIndex, { ...store, x: epoch }), acceptedX },
-      `${names[storeIndex]} accepts x in epoch ${epoch}`,
+      { ...withStore(state, index, { ...store, x: epoch }), acceptedX },
+      `${names[index]} accepts x in epoch ${epoch}`,
     );
   }
   if (epoch === 1 && state.isKnown && !store.y) {
-    const acceptedY = withIndex(state.acceptedY, storeIndex);
+    const acceptedY = withIndex(state.acceptedY, index);
     emit(
-      { ...withStore(state, storeIndex, { ...store, y: true }), acceptedY },
-      `${names[storeIndex]} accepts y, which follows x`,
+      { ...withStore(state, index, { ...store, y: true }), acceptedY },
+      `${names[index]} accepts y, which follows x`,
     );
   }
 }
@@ -146,7 +151,7 @@ function emitNewRounds(
   emit: Emit<SnapshotModelState>,
 ): void {
   const adopted = new Set(
-    names.filter((_, storeIndex) => (state.stores[storeIndex] as Store).epoch >= 2) as unknown as StoreId[],
+    names.filter((_, index) => (state.stores[index] as Store).epoch >= 2) as unknown as StoreId[],
   );
   if (state.rounds[epoch] !== undefined || (epoch === 2 && !mayStartRounds(snapshot, adopted))) return;
   const inEpoch = state.stores.filter((store) => store.epoch === epoch);
@@ -154,7 +159,7 @@ function emitNewRounds(
     for (const other of inEpoch.slice(at + 1)) {
       const found = state.rounds[Math.max(one.x, other.x)] ?? false;
       for (const isWritten of new Set([found, true])) {
-        const rounds = state.rounds.map((round, each) => (each === epoch ? isWritten : round));
+        const rounds = state.rounds.with(epoch, isWritten);
         emit({ ...state, rounds }, `a round of x in epoch ${epoch} ${isWritten ? "writes it" : "finds nothing"}`);
       }
     }
@@ -170,17 +175,17 @@ function emitClientResponses(state: SnapshotModelState, emit: Emit<SnapshotModel
 }
 
 /** Keeps the list sorted, so that arrival order does not create distinct states. */
-function withIndex(storeIndexes: readonly number[], storeIndex: number): readonly number[] {
-  return [...storeIndexes, storeIndex].toSorted((a, b) => a - b);
+function withIndex(indexes: readonly number[], index: number): readonly number[] {
+  return [...indexes, index].toSorted((a, b) => a - b);
 }
 
-function withStore(state: SnapshotModelState, storeIndex: number, store: Store): SnapshotModelState {
-  return { ...state, stores: state.stores.map((each, index) => (index === storeIndex ? store : each)) };
+function withStore(state: SnapshotModelState, index: number, store: Store): SnapshotModelState {
+  return { ...state, stores: state.stores.with(index, store) };
 }
 
 /** Describes the violation in a valid snapshot, if any. */
 function findViolation(state: SnapshotModelState, snapshot: Configuration): string | undefined {
-  const remained = new Set(state.remained.map((storeIndex) => names[storeIndex] as StoreId));
+  const remained = new Set(state.remained.map((index) => names[index] as StoreId));
   if (!isAdoptedByAll(state, snapshot) || !isValidSnapshot(snapshot, remained)) return undefined;
   const kept = state.stores.flatMap((store) => store.kept ?? []);
   const hasX = state.rounds[Math.max(...kept.map(({ x }) => x))] === true;

@@ -22,7 +22,7 @@ export class StateTable {
 
   /** Returns the number of the state with this key. If the key is new, adds it and returns -1. */
   findOrAdd(key: StateKey): number {
-    const [high, low] = typeof key === "string" ? hashOfText(key) : hashOfNumbers(key);
+    const [high, low] = hashOf(key);
     const slot = this.#find(high, low);
     const number = this.#numbers[slot] ?? 0;
     if (number > 0) return number - 1;
@@ -63,24 +63,14 @@ export class StateTable {
 // Uses two 32-bit lanes with different multipliers, each with a final avalanche step so that similar keys get unrelated
 // hashes.
 
-function hashOfText(text: string): readonly [high: number, low: number] {
+function hashOf(key: StateKey): readonly [high: number, low: number] {
   let [high, low] = [0x9e3779b9, 0x85ebca6b];
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
+  for (let index = 0; index < key.length; index++) {
+    const code = typeof key === "string" ? key.charCodeAt(index) : (key[index] ?? 0);
     high = mixHash(high, code, 0x2c1b3c6d);
     low = mixHash(low, code, 0x297a2d39);
   }
-  return [avalanche(high ^ text.length), avalanche(low + text.length)];
-}
-
-function hashOfNumbers(numbers: ArrayLike<number>): readonly [high: number, low: number] {
-  let [high, low] = [0x9e3779b9, 0x85ebca6b];
-  for (let index = 0; index < numbers.length; index++) {
-    const each = numbers[index] ?? 0;
-    high = mixHash(high, each, 0x2c1b3c6d);
-    low = mixHash(low, each, 0x297a2d39);
-  }
-  return [avalanche(high ^ numbers.length), avalanche(low + numbers.length)];
+  return [avalanche(high ^ key.length), avalanche(low + key.length)];
 }
 
 function mixHash(hash: number, each: number, multiplier: number): number {

@@ -9,6 +9,7 @@ import {
 } from "@quorate/replica/steps";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
+import { committedUpdateOf } from "../watching/snapshot-check.ts";
 
 /** An ideal linearizable register (R1 to R17). The model explores only how transactions combine registers. */
 interface Register {
@@ -145,36 +146,30 @@ class TransactionTransitions {
     const label = `${key} takes ${kind} of ${name}`;
     const [primaryKey = "", ...others] = this.#keysOf(name);
     const seenWithout = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
+    // A crashed coordinator does not receive the response.
+    const emitResult = (register: Register, change: Partial<Coordinator>): void =>
+      this.#emitStep(label, { register: [key, register], coordinator: isAlive ? { ...before, ...change } : before });
     switch (kind) {
       case "hold": {
         const lock: Lock = { transaction: name, primaryKey, attempt: 0 };
         const { register, output } = applyStep(this.#registerAt(key), lockStep(lock, key === primaryKey));
         const isLocked = output.kind === "held" && sent.isPreempted !== true;
         const text = isLocked && output.current !== undefined ? textOf(output.current.payload) : "";
-        const after = isLocked
-          ? { ...before, seen: { ...seen, [key]: text } }
-          : { ...before, told: "not-applied" as const };
-        return this.#emitStep(label, { register: [key, register], coordinator: isAlive ? after : before });
+        return emitResult(register, isLocked ? { seen: { ...seen, [key]: text } } : { told: "not-applied" });
       }
       case "decide": {
         const secondaryUpdates = others.map((other) => appendUpdateFor(other, seen, name));
         const write = appendUpdateFor(primaryKey, seen, name).write;
         const { register, output } = applyStep(this.#registerAt(key), commitStep(name, write, secondaryUpdates));
-        const told = output === "decided" ? "applied" : "not-applied";
-        return this.#emitStep(label, {
-          register: [key, register],
-          coordinator: isAlive ? { ...before, told } : before,
-        });
+        return emitResult(register, { told: output === "decided" ? "applied" : "not-applied" });
       }
       case "finish": {
         const { register } = applyStep(this.#registerAt(key), unlockStep(name, appendUpdateFor(key, seen, name).write));
-        const after = isAlive ? { ...before, seen: seenWithout(key) } : before;
-        return this.#emitStep(label, { register: [key, register], coordinator: after });
+        return emitResult(register, { seen: seenWithout(key) });
       }
       case "drop": {
         const { register } = applyStep(this.#registerAt(key), removeCommitRecord(name));
-        const after = isAlive ? { ...before, seen: seenWithout(primaryKey) } : before;
-        return this.#emitStep(label, { register: [key, register], coordinator: after });
+        return emitResult(register, { seen: seenWithout(primaryKey) });
       }
     }
   }
@@ -189,12 +184,12 @@ class TransactionTransitions {
       return this.#emitStep("whoever met a hold dies", { settler: undefined });
     }
     for (const [key, { marks }] of Object.entries(registers)) {
-      if (
-        marks?.commitRecord !== undefined &&
-        marks.commitRecord.secondaryUpdates.every((one) => !isLockedBy(registers[one.key], marks.commitRecord))
-      ) {
-        const { register } = applyStep(this.#registerAt(key), removeCommitRecord(marks.commitRecord.transaction));
-        this.#emitStep(`the note of ${marks.commitRecord.transaction} goes`, { register: [key, register] });
+      const record = marks?.commitRecord;
+      const isLocked = (update: SecondaryUpdate) =>
+        registers[update.key]?.marks?.lock?.transaction === record?.transaction;
+      if (record !== undefined && !record.secondaryUpdates.some(isLocked)) {
+        const { register } = applyStep(this.#registerAt(key), removeCommitRecord(record.transaction));
+        this.#emitStep(`the note of ${record.transaction} goes`, { register: [key, register] });
       }
       const lock = marks?.lock;
       if (lock === undefined) continue;
@@ -269,13 +264,6 @@ class TransactionTransitions {
   }
 }
 
-function isLockedBy(
-  register: Register | undefined,
-  commitRecord: { readonly transaction: string } | undefined,
-): boolean {
-  return register?.marks?.lock?.transaction === commitRecord?.transaction;
-}
-
 /** Returns a transaction's write to a key, which appends its letter to the value that it read. */
 function appendUpdateFor(key: string, seen: Readonly<Record<string, string>>, letter: string): SecondaryUpdate {
   return { key, write: { payload: bytesOf(`${seen[key] ?? ""}${letter}`) } };
@@ -299,14 +287,8 @@ function applyStep<Output>(
 
 /** The value that a read of the key would return. */
 function visibleValue({ registers }: TransactionModelState, key: string): string {
-  const { text = "", marks } = registers[key] ?? {};
-  const { lock } = marks ?? {};
-  const commitRecord = lock && registers[lock.primaryKey]?.marks?.commitRecord;
-  const write =
-    commitRecord?.transaction === lock?.transaction
-      ? commitRecord?.secondaryUpdates.find((one) => one.key === key)?.write
-      : undefined;
-  return write?.payload === undefined ? text : textOf(write.payload);
+  const payload = committedUpdateOf(key, (each) => registers[each]?.marks)?.write?.payload;
+  return payload === undefined ? (registers[key]?.text ?? "") : textOf(payload);
 }
 
 /** Checks that transactions are atomic and serializable, and that no acknowledged write is lost. */
@@ -315,11 +297,8 @@ function findViolation({ transactions }: TransactionScope, state: TransactionMod
   for (const { name, told } of state.coordinators) {
     const keys = (transactions[name] ?? "").split("");
     const having = keys.filter((key) => texts.get(key)?.includes(name));
-    if (having.length > 0 && having.length < keys.length)
-      return `transaction ${name} was applied only to ${having.join(", ")}`;
-    if (told === "applied" && having.length === 0) return `transaction ${name} was acknowledged but lost`;
-    if (told === "not-applied" && having.length > 0)
-      return `transaction ${name} was reported as not applied but took effect`;
+    const problem = findAtomicityViolation(keys, having, told);
+    if (problem !== undefined) return `transaction ${name} ${problem}`;
   }
   for (const name of state.written) {
     const [key = "", letter = ""] = name;
@@ -333,4 +312,15 @@ function findViolation({ transactions }: TransactionScope, state: TransactionMod
   return new Set(orders).size > 1
     ? `transactions ${one} and ${other} were applied in different orders on different keys`
     : undefined;
+}
+
+/** Checks that a transaction took effect on all of its `keys` or on none, in agreement with its reported outcome. */
+export function findAtomicityViolation(
+  keys: readonly string[],
+  having: readonly string[],
+  told: Coordinator["told"],
+): string | undefined {
+  if (having.length === 0) return told === "applied" ? "was acknowledged but lost" : undefined;
+  if (having.length < keys.length) return `was applied only to ${having.join(", ")}`;
+  return told === "not-applied" ? "was reported as not applied but took effect" : undefined;
 }

@@ -14,6 +14,7 @@ import {
 import type { Disk, DurableBatch, Image, Write } from "../world/disk.ts";
 import { textOf } from "../text.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, survivorOf } from "./layout.ts";
+import { getOrInsert } from "../collections.ts";
 
 /** The register that holds the configuration. */
 export const configurationKey = "\u0000configuration";
@@ -52,6 +53,12 @@ export interface Proposal {
 interface Acceptances {
   readonly byBallot: Map<string, Set<StoreId>>;
   last: { readonly ballot: Ballot; readonly stores: Set<StoreId> } | undefined;
+}
+
+interface StoredIdentity {
+  readonly store: StoreId;
+  readonly cluster?: string;
+  readonly reservation?: { readonly token: string };
 }
 
 /** The names of a store's metadata records (see durable-state.ts in `@quorate/replica`). */
@@ -139,14 +146,7 @@ export class ClusterObserver {
       if (message.kind !== "question") continue;
       const { body } = message;
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
-      const requests = this.#requests.get(from.process);
-      if (requests === undefined) {
-        const first: RequestBody[] = [];
-        first[message.attempt] = message.body;
-        this.#requests.set(from.process, first);
-      } else {
-        requests[message.attempt] = message.body;
-      }
+      getOrInsert(this.#requests, from.process, () => [])[message.attempt] = body;
     }
   }
 
@@ -237,26 +237,15 @@ export class ClusterObserver {
   }
 
   #storesThatAccepted(key: string, ballot: Ballot): Set<StoreId> {
-    let accepted = this.#accepted.get(key);
-    if (accepted === undefined) this.#accepted.set(key, (accepted = { byBallot: new Map(), last: undefined }));
+    const accepted = getOrInsert(this.#accepted, key, () => ({ byBallot: new Map(), last: undefined }));
     if (accepted.last !== undefined && sameBallot(accepted.last.ballot, ballot)) return accepted.last.stores;
-    const name = formatBallot(ballot);
-    let stores = accepted.byBallot.get(name);
-    if (stores === undefined) accepted.byBallot.set(name, (stores = new Set()));
+    const stores = getOrInsert(accepted.byBallot, formatBallot(ballot), () => new Set());
     accepted.last = { ballot, stores };
     return stores;
   }
 
   #recordIdentity(disk: Disk, text: string): StoreView {
-    const {
-      store: id,
-      cluster,
-      reservation,
-    } = JSON.parse(text) as {
-      readonly store: StoreId;
-      readonly cluster?: string;
-      readonly reservation?: { readonly token: string };
-    };
+    const { store: id, cluster, reservation } = JSON.parse(text) as StoredIdentity;
     const present = this.#byDisk.get(disk);
     const store: StoreView =
       present?.id === id && present.image === disk.image

@@ -4,6 +4,7 @@ import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/syno
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum } from "./layout.ts";
 import type { ClusterObserver } from "./cluster-observer.ts";
+import { firstProblem } from "../collections.ts";
 
 /** A value of a key that a store has proposed or accepted. */
 interface Vote {
@@ -52,26 +53,17 @@ export function commitRecordsAreChosen(): Invariant {
   return {
     name: "only chosen commit records are applied",
     rule: "R23",
-    onDurable: ({ store, writes }, observer) => {
-      for (const [key, , after] of writes) {
-        const problem =
-          after && checkVote({ key, ballot: after.accepted, value: after.value, store: store.id }, observer);
-        if (problem !== undefined) return problem;
-      }
-      return undefined;
-    },
-    onSent: ({ from, messages }, observer) => {
-      for (const message of messages) {
+    onDurable: ({ store, writes }, observer) =>
+      firstProblem(
+        writes,
+        ([key, , after]) =>
+          after && checkVote({ key, ballot: after.accepted, value: after.value, store: store.id }, observer),
+      ),
+    onSent: ({ from, messages }, observer) =>
+      firstProblem(messages, (message) => {
         const isAccepted = message.kind === "answer" && message.body.kind === "accepted";
         const body = isAccepted ? observer.questionOf(message.process, message.attempt) : message.body;
-        if (body?.kind !== "accept") continue;
-        const problem = checkVote(
-          { key: body.key, ballot: body.ballot, value: body.value, store: from.store },
-          observer,
-        );
-        if (problem !== undefined) return problem;
-      }
-      return undefined;
-    },
+        return body?.kind === "accept" ? checkVote({ ...body, store: from.store }, observer) : undefined;
+      }),
   };
 }

@@ -4,6 +4,7 @@ import { type DurableStep, type ClusterObserver, configurationKey } from "./clus
 import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, voterStores } from "./layout.ts";
+import { firstProblem } from "../collections.ts";
 
 /**
  * R3, R10, R11, W2: a configuration is adopted only after a majority of the deciding members accepted it or a later one.
@@ -14,15 +15,12 @@ export function configurationsAreChosen(): Invariant {
   return {
     name: "only chosen configurations are adopted",
     rule: "R3, R10, R11",
-    onDurable: ({ store, links }: DurableStep, observer: ClusterObserver) => {
-      for (const link of links) {
-        const { configuration } = link;
+    onDurable: ({ store, links }: DurableStep, observer: ClusterObserver) =>
+      firstProblem(links, (link) => {
+        const { id, epoch } = link.configuration;
         const problem = findAdoptionProblem(link, observer);
-        if (problem === undefined) continue;
-        return `${store.node} adopts configuration ${configuration.id} of epoch ${configuration.epoch}, ${problem}`;
-      }
-      return undefined;
-    },
+        return problem && `${store.node} adopts configuration ${id} of epoch ${epoch}, ${problem}`;
+      }),
     onReconfigured: (configuration, observer) => {
       if (configuration.kind !== "stable")
         return `epoch ${configuration.epoch} was reported as the result of a change, but it is joint`;

@@ -1,7 +1,6 @@
-import type { Frame } from "@quorate/replica";
 import { type Ballot, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
-import type { DurableStep } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
+import { firstProblem } from "../collections.ts";
 
 /** R15, R1: each ballot of a key has exactly one value, both in messages and on disks. */
 export function oneValuePerBallot(): Invariant {
@@ -22,25 +21,15 @@ export function oneValuePerBallot(): Invariant {
   return {
     name: "one value per ballot",
     rule: "R15, R1",
-    onDurable: ({ writes }: DurableStep) => {
-      for (const [key, , after] of writes) {
-        const problem = after && check(key, after.accepted, after.value);
-        if (problem !== undefined) return problem;
-      }
-      return undefined;
-    },
-    onSent: ({ messages }: Frame) => {
-      for (const { body } of messages) {
-        const problem = body.kind === "accept" ? check(body.key, body.ballot, body.value) : undefined;
-        if (problem !== undefined) return problem;
-        if (body.kind !== "fill") continue;
-        for (const [index, key] of body.copies.keys.entries()) {
-          const wrong = check(key, body.copies.ballots[index] ?? zeroBallot, body.copies.values[index]);
-          if (wrong !== undefined) return wrong;
-        }
-      }
-      return undefined;
-    },
+    onDurable: ({ writes }) =>
+      firstProblem(writes, ([key, , after]) => after && check(key, after.accepted, after.value)),
+    onSent: ({ messages }) =>
+      firstProblem(messages, ({ body }) => {
+        if (body.kind === "accept") return check(body.key, body.ballot, body.value);
+        if (body.kind !== "fill") return undefined;
+        const { keys, ballots, values: copies } = body.copies;
+        return firstProblem(keys.entries(), ([index, key]) => check(key, ballots[index] ?? zeroBallot, copies[index]));
+      }),
   };
 }
 

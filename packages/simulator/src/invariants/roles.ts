@@ -5,6 +5,7 @@ import type { Invariant } from "./invariant.ts";
 import { listsOf, survivorOf, voterStores } from "./layout.ts";
 import { isRegisterResponse } from "./register-response.ts";
 import { configurationKey } from "./cluster-observer.ts";
+import { firstProblem } from "../collections.ts";
 
 /** The requests without a key that carry user data or ask for it. */
 const bulkKinds: ReadonlySet<RequestBody["kind"]> = new Set<RequestBody["kind"]>([
@@ -66,14 +67,12 @@ export function rolesChangeLegally(): Invariant {
   return {
     name: "roles change only by a failover or a return",
     rule: "W3, R12",
-    onDurable: ({ links }, observer) => {
-      for (const { configuration } of links) {
+    onDurable: ({ links }, observer) =>
+      firstProblem(links, ({ configuration }) => {
         const parent = observer.links.get(configuration.epoch - 1)?.configuration;
         const problem = parent && findIllegalRoleChange(parent, configuration);
-        if (problem !== undefined) return `epoch ${configuration.epoch} ${problem}`;
-      }
-      return undefined;
-    },
+        return problem && `epoch ${configuration.epoch} ${problem}`;
+      }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { type Configuration, joinEpochOf, levelOf, membersOf, truncationLevel } from "@quorate/membership";
+import { type Configuration, joinEpochOf, levelOf, membersOf, supports } from "@quorate/membership";
 import { textOf } from "../text.ts";
 import { type StoreView, type ClusterObserver, includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
@@ -10,21 +10,17 @@ export function lineageMatchesHistory(): Invariant {
     rule: "T1, T5",
     onDurable: ({ links }, observer) => {
       for (const { configuration } of links) {
-        if (!allowsTruncation(configuration)) continue;
+        if (!supports(configuration, "truncation")) continue;
         const { epoch } = configuration;
         const history = historyUntil(epoch, observer);
-        const since = Math.min(
-          epoch,
-          epochAfterLast(history, ({ kind }) => kind === "joint"),
-        );
+        const afterJoint = epochAfterLast(history, ({ kind }) => kind === "joint");
+        const since = Math.min(epoch, afterJoint);
         if (configuration.since !== since) return `epoch ${epoch} has since ${configuration.since}, expected ${since}`;
         // Members recorded the new level in the last epoch below it.
-        const noted = history.findLast((each) => !allowsTruncation(each))?.epoch ?? 1;
+        const noted = history.findLast((each) => !supports(each, "truncation"))?.epoch ?? 1;
         for (const { node, store } of membersOf(configuration)) {
-          const expected = Math.max(
-            noted,
-            epochAfterLast(history, (each) => !includesStore(each, store)),
-          );
+          const afterAbsence = epochAfterLast(history, (each) => !includesStore(each, store));
+          const expected = Math.max(noted, afterAbsence);
           const joined = joinEpochOf(configuration, store);
           if (joined !== expected) return `epoch ${epoch} says that ${node} joined at ${joined}, expected ${expected}`;
         }
@@ -78,7 +74,7 @@ export function historiesAreBounded(retainedLinks: number): Invariant {
       if (epochs.length === 0 || epochs.some((epoch, index) => epoch !== first + index)) {
         return `${node} stores the links [${epochs.join(", ")}] at epoch ${configuration.epoch}`;
       }
-      const isBounded = !allowsTruncation(configuration) || epochs.length <= retainedLinks;
+      const isBounded = !supports(configuration, "truncation") || epochs.length <= retainedLinks;
       return isBounded ? undefined : `${node} stores ${epochs.length} links, more than ${retainedLinks}`;
     },
   };
@@ -94,15 +90,11 @@ export function entriesAreKeptBelowLevel(): Invariant {
     rule: "T5",
     onDurable: ({ store, links }) => {
       const { configuration, chain, node } = store;
-      if (links.length === 0 || configuration === undefined || allowsTruncation(configuration)) return undefined;
+      if (links.length === 0 || configuration === undefined || supports(configuration, "truncation")) return undefined;
       const deleted = chain.size - storedEpochs(store).length;
       return deleted === 0 ? undefined : `${node} deleted ${deleted} links at level ${levelOf(configuration)}`;
     },
   };
-}
-
-function allowsTruncation(configuration: Configuration): boolean {
-  return levelOf(configuration) >= truncationLevel;
 }
 
 /** Every chosen configuration up to an epoch, oldest first. */

@@ -1,10 +1,10 @@
 import { Administrator } from "../administrator.ts";
-import { bootstrapCluster } from "../bootstrap.ts";
+import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { runPhase } from "../phase.ts";
 import { planWith } from "../plan-with.ts";
 import type { CompletePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
-import { bootstrapMsMax, votersOnlyPlanOf } from "../run-seed.ts";
+import { votersOnlyPlanOf } from "../run-seed.ts";
 import { FaultInjector } from "../fault-injector.ts";
 import { Trace } from "../trace.ts";
 import { checkCleanup, waitForStableCluster } from "../liveness.ts";

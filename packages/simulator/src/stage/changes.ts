@@ -1,9 +1,7 @@
 import { type NodeId, OperationError } from "@quorate/replica";
-import type { Cluster } from "../cluster.ts";
+import { messageOf } from "@quorate/primitives";
+import { type ActorOptions, reconfigure } from "../cluster.ts";
 import type { SimNode } from "../world/node.ts";
-import type { Trace } from "../trace.ts";
-import type { VirtualTime } from "../world/virtual-time.ts";
-import type { InvariantMonitor } from "../watching/invariant-monitor.ts";
 
 /** A requested membership change and its state. */
 export interface ChangeView {
@@ -17,17 +15,11 @@ export interface ChangeView {
 
 /** Requests and tracks the membership changes of a stage. */
 export class MembershipChanges {
-  readonly #cluster: Cluster;
-  readonly #time: VirtualTime;
-  readonly #trace: Trace;
-  readonly #watch: InvariantMonitor;
+  readonly #options: Omit<ActorOptions, "stream">;
   readonly #changes: ChangeView[] = [];
 
-  constructor(cluster: Cluster, time: VirtualTime, trace: Trace, watch: InvariantMonitor) {
-    this.#cluster = cluster;
-    this.#time = time;
-    this.#trace = trace;
-    this.#watch = watch;
+  constructor(options: Omit<ActorOptions, "stream">) {
+    this.#options = options;
   }
 
   get changes(): readonly ChangeView[] {
@@ -42,7 +34,7 @@ export class MembershipChanges {
   change(by: SimNode, target: readonly string[], replace: readonly string[]): void {
     const id = this.#changes.length + 1;
     this.#changes.push({ id, node: by.name, target, state: "waiting", detail: "" });
-    this.#trace.note("ask-change", by.name, target.length, () => `to ${target.join(", ")}`);
+    this.#options.trace.note("ask-change", by.name, target.length, () => `to ${target.join(", ")}`);
     this.#runChange(by, target, replace).then(
       () => this.#recordOutcome(id, "done", ""),
       (error: unknown) =>
@@ -52,39 +44,30 @@ export class MembershipChanges {
 
   /** Asks a node to abort the change in progress. */
   abort(by: SimNode): void {
-    this.#trace.note("ask-abort", by.name, 0, () => "");
-    const traceFailure = (error: unknown) => {
-      this.#trace.note("abort-failed", by.name, 0, () => (error instanceof Error ? error.message : String(error)));
-    };
-    this.#cluster.call(by, (replica) => replica.abort(Number.POSITIVE_INFINITY)).catch(traceFailure);
+    const { cluster, trace } = this.#options;
+    trace.note("ask-abort", by.name, 0, () => "");
+    const traceFailure = (error: unknown) => trace.note("abort-failed", by.name, 0, () => messageOf(error));
+    cluster.call(by, (replica) => replica.abort(Number.POSITIVE_INFINITY)).catch(traceFailure);
   }
 
   async #runChange(by: SimNode, target: readonly string[], replace: readonly string[]): Promise<void> {
-    const known = new Set(this.#cluster.nodes.map(({ name }) => name as string));
-    for (const name of target) if (!known.has(name)) this.#cluster.add();
-    const nodes = target.map((name) => this.#cluster.node(name));
+    const { cluster, time, watch } = this.#options;
+    const known = new Set(cluster.nodes.map(({ name }) => name as string));
+    for (const name of target) if (!known.has(name)) cluster.add();
+    const nodes = target.map((name) => cluster.node(name));
     for (const node of nodes) {
-      if (node.replica?.status().stage.kind === "retired")
-        await this.#cluster.call(node, (replica) => replica.reformat());
+      if (node.replica?.status().stage.kind === "retired") await cluster.call(node, (replica) => replica.reformat());
     }
     // A node that is still opening its store would miss the first request.
     const isOpening = ({ owner, replica }: SimNode) => owner.alive && !owner.paused && replica === undefined;
-    while (nodes.some(isOpening)) await this.#time.sleep(1);
-    const request = {
-      target: nodes.map((node) => node.target),
-      replace: replace.map((name) => name as NodeId),
-      expectedEpoch: undefined,
-      dryRun: false,
-    };
-    const { configuration } = await this.#cluster.call(by, (replica) =>
-      replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY),
-    );
-    this.#watch.reconfigured(configuration);
+    while (nodes.some(isOpening)) await time.sleep(1);
+    const change = { target: nodes.map((node) => node.target), replace: replace as readonly NodeId[] };
+    watch.reconfigured((await reconfigure(cluster, by, change)).configuration);
   }
 
   #recordOutcome(id: number, state: "done" | "failed", detail: string): void {
     const change = this.#changes[id - 1] as ChangeView;
     this.#changes[id - 1] = { ...change, state, detail };
-    this.#trace.note("change-ended", change.node, id, () => (state === "done" ? state : detail));
+    this.#options.trace.note("change-ended", change.node, id, () => (state === "done" ? state : detail));
   }
 }

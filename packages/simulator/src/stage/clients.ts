@@ -1,13 +1,11 @@
 import type { Operation } from "@quorate/linearizability";
 import { OperationError } from "@quorate/replica";
 import { runOperation } from "../operations.ts";
-import type { Cluster } from "../cluster.ts";
+import type { ActorOptions } from "../cluster.ts";
 import { compareRevisions } from "../invariants/revisions-increase.ts";
 import { checkKeyHistory } from "../watching/history-check.ts";
 import { type Input, type Output, describeInput } from "../watching/model.ts";
 import type { SimNode } from "../world/node.ts";
-import type { Trace } from "../trace.ts";
-import type { InvariantMonitor } from "../watching/invariant-monitor.ts";
 import type { Command } from "./command.ts";
 
 type Operate = Extract<Command, { readonly kind: "operate" }>;
@@ -29,18 +27,14 @@ const timeoutMs = 5_000;
 
 /** The clients of a stage. Records their history and checks linearizability after each operation. */
 export class Clients {
-  readonly #cluster: Cluster;
-  readonly #trace: Trace;
-  readonly #watch: InvariantMonitor;
+  readonly #options: Omit<ActorOptions, "stream">;
   readonly #operations: OperationView[] = [];
   readonly #history: Operation<Input, Output>[] = [];
   readonly #newest = new Map<string, string>();
   #timestamp = 0;
 
-  constructor(cluster: Cluster, trace: Trace, watch: InvariantMonitor) {
-    this.#cluster = cluster;
-    this.#trace = trace;
-    this.#watch = watch;
+  constructor(options: Omit<ActorOptions, "stream">) {
+    this.#options = options;
   }
 
   get operations(): readonly OperationView[] {
@@ -53,19 +47,20 @@ export class Clients {
 
   /** Starts an operation without waiting for it. The outcome is recorded when it arrives. */
   startOperation(node: SimNode, { key, operation, value }: Operate): void {
+    const { cluster, trace, watch } = this.#options;
     const input = inputOf(operation, value);
     const id = this.#operations.length + 1;
     const call = this.#timestamp++;
     const since = this.#newest.get(key);
     const client = `client ${id}`;
     this.#operations.push({ id, node: node.name, key, asked: describeInput(input), state: "waiting", answer: "" });
-    this.#trace.note("call", client, call, () => `${describeInput(input)} of ${key} through ${node.name}`);
-    this.#cluster
+    trace.note("call", client, call, () => `${describeInput(input)} of ${key} through ${node.name}`);
+    cluster
       .call(node, (replica, nowMs) => runOperation(replica, key, input, undefined, nowMs + timeoutMs))
       .then(
         ({ output, revision, content, isNew }) => {
           this.#history.push({ client, key, input, output, call, return: this.#timestamp++, outcome: "applied" });
-          this.#watch.told({ key, revision, content, since, isNew });
+          watch.told({ key, revision, content, since, isNew });
           const newest = this.#newest.get(key);
           if (revision !== undefined && (newest === undefined || compareRevisions(revision, newest) > 0)) {
             this.#newest.set(key, revision);
@@ -76,23 +71,20 @@ export class Clients {
           const outcome =
             error instanceof OperationError && error.outcome === "not-applied" ? "not-applied" : "unknown";
           this.#history.push({ client, key, input, call, outcome });
-          this.#recordOutcome(
-            id,
-            client,
-            outcome,
-            error instanceof OperationError ? error.message : "the node crashed",
-          );
+          const detail = error instanceof OperationError ? error.message : "the node crashed";
+          this.#recordOutcome(id, client, outcome, detail);
         },
       );
   }
 
   #recordOutcome(id: number, client: string, state: OperationView["state"], answer: string): void {
+    const { trace, watch } = this.#options;
     const operation = this.#operations[id - 1] as OperationView;
     this.#operations[id - 1] = { ...operation, state, answer };
-    this.#trace.note("return", client, id, () => `${operation.asked} of ${operation.key}: ${state}, ${answer}`);
+    trace.note("return", client, id, () => `${operation.asked} of ${operation.key}: ${state}, ${answer}`);
     const failure = checkKeyHistory(this.#history);
     if (failure === undefined) return;
-    this.#watch.reportViolation("every history is linearizable", "R8, R15, R16, R17", failure.detail);
+    watch.reportViolation("every history is linearizable", "R8, R15, R16, R17", failure.detail);
   }
 }
 

@@ -188,8 +188,8 @@ export class StageNetwork {
   }
 
   #schedule(entry: Entry): void {
-    const { time, flight, view } = { time: this.#time, flight: entry.flight, view: entry.view };
-    entry.cancel = time.after(view.dueAtMs - time.nowMs, () => this.#completeDelivery(entry), flight.to.owner);
+    const delayMs = entry.view.dueAtMs - this.#time.nowMs;
+    entry.cancel = this.#time.after(delayMs, () => this.#completeDelivery(entry), entry.flight.to.owner);
   }
 
   #completeDelivery(entry: Entry): void {

@@ -1,3 +1,4 @@
+import { BoundedMap, Semaphore } from "@quorate/primitives";
 import { type Command, type Run, checkCommand, stageLimits } from "./command.ts";
 import { type Chronicle, Stage } from "./stage.ts";
 import type { StageView } from "./view.ts";
@@ -42,8 +43,8 @@ export class Playback {
   #chronicle: { readonly step: number; readonly value: Chronicle };
   #last: number;
   #branches: readonly Branch[] = [];
-  readonly #views = new Map<number, StageView>();
-  #tail: Promise<unknown> = Promise.resolve();
+  readonly #views = new BoundedMap<number, StageView>(viewsMax);
+  readonly #mutex = new Semaphore(1);
 
   private constructor(run: Run, stage: Stage) {
     this.#run = run;
@@ -97,13 +98,13 @@ export class Playback {
 
   /** Moves the cursor to a step of this run, at most {@link last}. */
   goTo(step: number): Promise<void> {
-    return this.#runExclusively(() => this.#seek(Math.max(0, Math.min(step, this.#last))));
+    return this.#mutex.run(() => this.#seek(Math.max(0, Math.min(step, this.#last))));
   }
 
   /** Advances from the cursor, keeping the later commands of the run. Resolves to false if no step was possible. */
   advance(how: Advance): Promise<boolean> {
-    return this.#runExclusively(async () => {
-      await this.#syncStageToCursor();
+    return this.#mutex.run(async () => {
+      await this.#moveStageTo(this.at);
       const isEnough = this.#stopConditionFor(how);
       let isMoved = false;
       while (!isEnough() && (await this.#step())) isMoved = true;
@@ -118,8 +119,8 @@ export class Playback {
    */
   do(command: Command): Promise<string | undefined> {
     checkCommand(command, "command");
-    return this.#runExclusively(async () => {
-      await this.#syncStageToCursor();
+    return this.#mutex.run(async () => {
+      await this.#moveStageTo(this.at);
       const at = this.#stage.step;
       const isLater = this.#run.commands.some((placed) => placed.at >= at);
       if (this.#run.commands.length >= stageLimits.commands)
@@ -139,7 +140,7 @@ export class Playback {
 
   /** Switches to a branch, at the step where it diverged. The current run is saved as a branch. */
   take(branch: Branch): Promise<void> {
-    return this.#runExclusively(async () => {
+    return this.#mutex.run(async () => {
       this.#saveBranch(this.at);
       this.#branches = this.#branches.filter((each) => each !== branch);
       this.#run = branch.run;
@@ -151,13 +152,6 @@ export class Playback {
     });
   }
 
-  /** Serializes calls. */
-  #runExclusively<Result>(act: () => Promise<Result>): Promise<Result> {
-    const result = this.#tail.then(act);
-    this.#tail = result.catch(() => undefined);
-    return result;
-  }
-
   #saveBranch(leftAt: number): void {
     const branch = { run: this.#run, last: this.#last, leftAt };
     this.#branches = [...this.#branches, branch].slice(-branchesMax);
@@ -165,32 +159,22 @@ export class Playback {
 
   async #seek(step: number): Promise<void> {
     const known = this.#views.get(step);
-    if (known !== undefined) {
-      this.#view = known;
-      return;
+    if (known === undefined) await this.#replayUntil(step);
+    else this.#view = known;
+  }
+
+  /** Moves the stage to `step`. A running stage cannot be copied, so an earlier step is replayed from the start. */
+  async #moveStageTo(step: number): Promise<void> {
+    if (step < this.#stage.step) {
+      // Caches the chronicle so that later events stay available.
+      void this.chronicle;
+      this.#stage = await Stage.open(this.#run.options);
     }
-    if (step < this.#stage.step) await this.#rewind();
     while (this.#stage.step < step && (await this.#step()));
-    this.#updateView();
-  }
-
-  /** Moves the stage to the cursor. The two differ if the cursor moved through cached views. */
-  async #syncStageToCursor(): Promise<void> {
-    const { at } = this;
-    if (this.#stage.step === at) return;
-    if (this.#stage.step > at) await this.#rewind();
-    while (this.#stage.step < at && (await this.#step()));
-  }
-
-  /** Restarts the run. A running stage cannot be copied, and replaying it is fast. */
-  async #rewind(): Promise<void> {
-    // Caches the chronicle so that later events stay available.
-    void this.chronicle;
-    this.#stage = await Stage.open(this.#run.options);
   }
 
   async #replayUntil(last: number): Promise<void> {
-    while (this.#stage.step < last && (await this.#step()));
+    await this.#moveStageTo(last);
     this.#updateView();
   }
 
@@ -231,10 +215,7 @@ export class Playback {
 
   /** Updates and caches the view of the current step. */
   #updateView(): void {
-    const { step } = this.#stage;
     this.#view = this.#stage.view();
-    this.#views.set(step, this.#view);
-    const oldest = this.#views.size > viewsMax ? this.#views.keys().next().value : undefined;
-    if (oldest !== undefined) this.#views.delete(oldest);
+    this.#views.set(this.#stage.step, this.#view);
   }
 }

@@ -1,5 +1,5 @@
 import type { Frame, Progress } from "@quorate/replica";
-import { bootstrapCluster } from "../bootstrap.ts";
+import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { Cluster } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
 import { type CompletePlan, generatePlan } from "../plan.ts";
@@ -22,6 +22,7 @@ import {
   messageView,
   nodeView,
 } from "./view.ts";
+import { getOrInsert } from "../collections.ts";
 
 /** A frame's messages and outcome, and the steps in which it was sent and ended. */
 export interface FramePath extends Omit<FrameOutcome, "frame"> {
@@ -38,7 +39,6 @@ export interface Chronicle {
 const feedMax = 40;
 /** Trace event kinds that views and chronicles omit, because frame paths show them. */
 const hiddenEventKinds = new Set(["send", "arrive"]);
-const bootstrapMsMax = 30_000;
 
 /**
  * An interactive cluster: the production replica on a simulated network and disks. Faults occur only through commands.
@@ -70,8 +70,9 @@ export class Stage {
       this.#flights.carry(flight);
     };
     this.#cluster = new Cluster({ plan, time, trace, watch, stream: stream.fork("cluster"), carry });
-    this.#clients = new Clients(this.#cluster, trace, watch);
-    this.#changes = new MembershipChanges(this.#cluster, time, trace, watch);
+    const options = { plan, time, trace, watch, cluster: this.#cluster };
+    this.#clients = new Clients(options);
+    this.#changes = new MembershipChanges(options);
     this.#viewContext = { observer: watch.witness, nodeOf: (process) => this.#processes.get(process) ?? "" };
   }
 
@@ -258,12 +259,7 @@ export class Stage {
 
   /** Returns the message views of a frame. Cached, because every chronicle needs them again. */
   #messagesOf(frame: Frame): readonly MessageView[] {
-    let messages = this.#messages.get(frame);
-    if (messages === undefined) {
-      messages = frame.messages.map((message) => messageView(message, this.#viewContext));
-      this.#messages.set(frame, messages);
-    }
-    return messages;
+    return getOrInsert(this.#messages, frame, () => frame.messages.map((each) => messageView(each, this.#viewContext)));
   }
 
   #progress(): Progress | undefined {

@@ -149,7 +149,7 @@ export function nodeView(node: SimNode, context: ViewContext): NodeView {
   const store = observer.storeOn(disk);
   // A disk that was wiped and not formatted yet has no store.
   const present = store?.image === disk.image ? store : undefined;
-  const latest = latestConfiguration(observer);
+  const { latest } = observer;
   const isNamed = latest !== undefined && [...configurationView(latest).members].includes(node.name);
   return {
     name: node.name,
@@ -216,13 +216,4 @@ function configurationText(value: Uint8Array): string {
 
 function ballotView({ epoch, counter, proposer }: Ballot, nodeOf: (process: string) => string): BallotView {
   return { epoch, counter, by: nodeOf(proposer) };
-}
-
-/** The latest configuration that any store adopted. */
-function latestConfiguration({ links }: ClusterObserver): Configuration | undefined {
-  let latest: Configuration | undefined;
-  for (const { configuration } of links.values()) {
-    if (latest === undefined || configuration.epoch > latest.epoch) latest = configuration;
-  }
-  return latest;
 }

@@ -1,15 +1,8 @@
-import {
-  type Configuration,
-  type Joint,
-  type Member,
-  isAbort,
-  isFailover,
-  storesIn,
-  suspendedIn,
-} from "@quorate/membership";
+import { type Joint, type Member, isAbort, isFailover, storesIn, suspendedIn } from "@quorate/membership";
 import type { Frame, RequestBody, PeerResponse } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
+import { MultiMap } from "@quorate/primitives";
 import type { Situation } from "./situations.ts";
 import {
   type DurableStep,
@@ -23,7 +16,7 @@ export class CoverageTracker {
   readonly reached: Set<Situation> = new Set();
   readonly #observer: ClusterObserver;
   /** The stores that acknowledged an accept, by requesting process and attempt. */
-  readonly #accepts = new Map<string, Map<number, StoreId[]>>();
+  readonly #accepts = new MultiMap<string, StoreId>();
   /** The ballot that each quorum read last observed. */
   readonly #observed = new Map<string, string>();
   readonly #addressed = new WeakMap<Frame, string>();
@@ -51,23 +44,10 @@ export class CoverageTracker {
       if (previous === undefined && current?.value !== undefined && this.#collected.has(key)) {
         this.reach("a register was re-created after collection");
       }
-      const isJoint = store.configuration?.kind === "joint";
-      if (
-        isJoint &&
-        current?.value !== undefined &&
-        current.accepted.epoch < before.epoch &&
-        key !== configurationKey
-      ) {
-        this.#onCopiedValue(store, previous, current);
-      }
-      if (
-        isJoint &&
-        key !== configurationKey &&
-        current?.value !== undefined &&
-        isOldTombstone(current.value, current.accepted.epoch)
-      ) {
-        this.reach("a tombstone was copied into a new configuration");
-      }
+      if (store.configuration?.kind !== "joint" || key === configurationKey || current?.value === undefined) continue;
+      const { value, accepted } = current;
+      if (accepted.epoch < before.epoch) this.#onCopiedValue(store, previous, current);
+      if (isOldTombstone(value, accepted.epoch)) this.reach("a tombstone was copied into a new configuration");
     }
     if (links.length > 1 && before.epoch > 0) this.reach("a node was brought forward over several epochs");
     const first = links[0]?.configuration;
@@ -126,7 +106,7 @@ export class CoverageTracker {
     else if (joint.new.length === 3) this.reach("a witness was replaced by a voter");
   }
 
-  #recordSizeChange(added: number, { old, new: members }: Extract<Configuration, { readonly kind: "joint" }>): void {
+  #recordSizeChange(added: number, { old, new: members }: Joint): void {
     const removed = old.length - (members.length - added);
     const counts = ["none", "one", "two"] as const;
     const [plus, minus] = [counts[added], counts[removed]];
@@ -172,20 +152,12 @@ export class CoverageTracker {
     else if (!this.#prepared.has(name)) this.reach("an operation took one round trip");
   }
 
-  #storesThatResponded(process: string, attempt: number): StoreId[] {
-    let attempts = this.#accepts.get(process);
-    if (attempts === undefined) this.#accepts.set(process, (attempts = new Map()));
-    let stores = attempts.get(attempt);
-    if (stores === undefined) attempts.set(attempt, (stores = []));
-    return stores;
-  }
-
   #onResponse(frame: Frame, { process, attempt, body }: PeerResponse, request: RequestBody): void {
     switch (body.kind) {
       case "accepted": {
-        const stores = this.#storesThatResponded(process, attempt);
-        if (stores.includes(frame.from.store)) this.reach("an accept was answered twice");
-        else stores.push(frame.from.store);
+        const id = `${process} ${attempt}`;
+        if (this.#accepts.get(id).has(frame.from.store)) this.reach("an accept was answered twice");
+        this.#accepts.add(id, frame.from.store);
         if (request.kind === "accept" && request.next !== undefined && !body.nextPromised) {
           this.reach("an accept was accepted without its next promise");
         }

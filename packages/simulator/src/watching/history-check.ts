@@ -1,5 +1,4 @@
 import { checkHistory, describeViolation, type Model, type Operation, renderTimeline } from "@quorate/linearizability";
-import { type BankInput, type BankOutput, bankModel } from "./bank-model.ts";
 import { type Input, type Output, keyModel } from "./model.ts";
 
 /** The checker's step limit for one key. */
@@ -28,15 +27,8 @@ export function checkSnapshotHistory<State, In, Out>(
   return verdict.kind === "violation" ? describeViolation(model, verdict) : undefined;
 }
 
-/** Checks that the bank's transactions are strictly serializable (R23). */
-export function checkBankHistory(
-  accounts: number,
-  history: readonly Operation<BankInput, BankOutput>[],
-): CheckFailure | undefined {
-  return checkAgainstModel(bankModel(accounts), history);
-}
-
-function checkAgainstModel<State, In, Out>(
+/** Checks that a history is linearizable. An undecided check counts as a failure. */
+export function checkAgainstModel<State, In, Out>(
   model: Model<State, In, Out>,
   history: readonly Operation<In, Out>[],
 ): CheckFailure | undefined {

@@ -60,8 +60,7 @@ export class InvariantMonitor {
     const step = this.witness.durable(disk, batch);
     if (step === undefined) return;
     this.#coverage.onDurable(step);
-    for (const invariant of this.#invariants)
-      this.#reportIfViolated(invariant, invariant.onDurable?.(step, this.witness));
+    this.#check(({ onDurable }) => onDurable?.(step, this.witness));
   }
 
   sent(frame: Frame, from: Endpoint, to: string, isOlder: boolean): void {
@@ -75,8 +74,7 @@ export class InvariantMonitor {
     );
     this.witness.asked(frame);
     this.#coverage.onSent(frame);
-    for (const invariant of this.#invariants)
-      this.#reportIfViolated(invariant, invariant.onSent?.(frame, this.witness, isOlder));
+    this.#check(({ onSent }) => onSent?.(frame, this.witness, isOlder));
     for (const message of frame.messages) {
       if (message.kind !== "answer" || message.body.kind !== "accepted") continue;
       const request = this.witness.questionOf(message.process, message.attempt);
@@ -94,15 +92,14 @@ export class InvariantMonitor {
   }
 
   reconfigured(configuration: Configuration): void {
-    for (const each of this.#invariants)
-      this.#reportIfViolated(each, each.onReconfigured?.(configuration, this.witness));
+    this.#check(({ onReconfigured }) => onReconfigured?.(configuration, this.witness));
   }
 
   told(told: ClientResult): void {
     if (told.isNew && told.revision !== undefined && !told.revision.endsWith(".0")) {
       this.reach("several operations shared a round");
     }
-    for (const invariant of this.#invariants) this.#reportIfViolated(invariant, invariant.onClientResult?.(told));
+    this.#check(({ onClientResult }) => onClientResult?.(told));
   }
 
   reach(situation: Situation): void {
@@ -127,8 +124,11 @@ export class InvariantMonitor {
     this.reportViolation(invariant, rule, detail);
   }
 
-  #reportIfViolated({ name, rule }: Invariant, problem: string | undefined): void {
-    if (problem !== undefined) this.reportViolation(name, rule, problem);
+  #check(findProblem: (invariant: Invariant) => string | undefined): void {
+    for (const invariant of this.#invariants) {
+      const problem = findProblem(invariant);
+      if (problem !== undefined) this.reportViolation(invariant.name, invariant.rule, problem);
+    }
   }
 }
 

@@ -35,7 +35,7 @@ export function resolveSnapshot(
   const envelopes = new Map(entries.map(({ key, content }) => [key, decodeEnvelope(content)]));
   const contents = new Map<string, SnapshotValue>();
   for (const [key, envelope] of envelopes) {
-    const update = committedUpdateOf(key, envelope, envelopes);
+    const update = committedUpdateOf(key, (each) => envelopes.get(each)?.transactionState);
     const payload = update?.write === undefined ? envelope.payload : update.write.payload;
     // A round that finds no register may write an empty one, without a revision. After garbage collection, such a
     // register represents the collected tombstone, just as a missing one does. It is not a state older than the key's
@@ -48,15 +48,14 @@ export function resolveSnapshot(
   return contents;
 }
 
-function committedUpdateOf(
+export function committedUpdateOf(
   key: string,
-  { transactionState }: Envelope,
-  all: ReadonlyMap<string, Envelope>,
+  stateOf: (key: string) => Envelope["transactionState"],
 ): SecondaryUpdate | undefined {
-  const commitRecord =
-    transactionState?.lock && all.get(transactionState.lock.primaryKey)?.transactionState?.commitRecord;
-  return commitRecord?.transaction === transactionState?.lock?.transaction
-    ? commitRecord?.secondaryUpdates.find((each) => each.key === key)
+  const lock = stateOf(key)?.lock;
+  const record = lock && stateOf(lock.primaryKey)?.commitRecord;
+  return record?.transaction === lock?.transaction
+    ? record?.secondaryUpdates.find((each) => each.key === key)
     : undefined;
 }
 

@@ -9,6 +9,7 @@ import {
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
+import { getOrInsert } from "../collections.ts";
 
 /** One process on the network. */
 export class Endpoint {
@@ -35,9 +36,7 @@ export class Endpoint {
 
   /** The key `from>to` of a direction. Cached, because every frame needs it. */
   wayTo(address: string): string {
-    let direction = this.#directions.get(address);
-    if (direction === undefined) this.#directions.set(address, (direction = `${this.address}>${address}`));
-    return direction;
+    return getOrInsert(this.#directions, address, () => `${this.address}>${address}`);
   }
 }
 
@@ -109,18 +108,13 @@ export class Network {
     const endpoints = this.#endpoints;
     endpoints.set(address, endpoint);
     return {
-      connect: (to) => {
-        const known = endpoint.links.get(to);
-        if (known !== undefined) return known;
-        const link: PeerConnection = {
+      connect: (to) =>
+        getOrInsert(endpoint.links, to, () => ({
           send: (frame) => this.#send(frame, endpoint, to, undefined),
           get protocol() {
             return negotiatedProtocol(endpoint, endpoints.get(to));
           },
-        };
-        endpoint.links.set(to, link);
-        return link;
-      },
+        })),
       listen: (receive) => {
         endpoint.receive = receive;
       },
@@ -242,13 +236,10 @@ export class Network {
   #arrive(frame: Frame, from: Endpoint, to: Endpoint): void {
     if (!isFrameReadableBy(to.protocol, frame)) return this.#options.onFault("unreadable-frame");
     if (!this.#options.onArrival(frame, to)) return;
-    const known = to.waysBack.get(from);
-    const protocol = negotiatedProtocol(to, from);
-    const replyLink: PeerConnection = known ?? {
+    const replyLink = getOrInsert(to.waysBack, from, () => ({
       send: (response) => this.#send(response, to, from.address, from),
-      protocol,
-    };
-    if (known === undefined) to.waysBack.set(from, replyLink);
+      protocol: negotiatedProtocol(to, from),
+    }));
     to.receive?.(frame, replyLink);
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock } from "@quorate/replica";
+import { sleep } from "@quorate/primitives";
 
 /**
  * The process that owns an event. Events of a dead process never run; those of a paused process wait until it resumes.
@@ -111,9 +112,7 @@ export class VirtualTime {
 
   /** Resolves after `delayMs`. */
   sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.after(delayMs, resolve);
-    });
+    return sleep(this, delayMs);
   }
 
   /** Runs `task` after the events that are due now. */

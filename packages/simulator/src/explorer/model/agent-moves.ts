@@ -1,26 +1,28 @@
 import { type StoreId, sameBallot } from "@quorate/synod";
 import { Interner } from "../interner.ts";
-import type { AgentStep, ReadResult, View } from "./agent.ts";
+import { type AgentStep, type View, currentConfiguration, storeIndexesOf } from "./agent.ts";
 import { type Agent, keyOfAgent, stepsOfAgent } from "./agents.ts";
 import { type Proposal, proposalOf } from "./chosen.ts";
 import type { StoreState } from "./store-state.ts";
 import type { Core } from "./core.ts";
 import { type ModelRequest, keyOfRequest } from "./request.ts";
+import { getOrInsert } from "../../collections.ts";
 
 /** The result of one step of an agent. */
-export interface AgentMove {
+export interface AgentMove extends Omit<AgentStep<Agent>, "agent"> {
   readonly next: number;
-  readonly label: string;
-  readonly read: ReadResult | undefined;
-  readonly broken: string | undefined;
-  readonly taken: AgentStep<Agent>["taken"];
 }
 
 /** A request that an agent sent, and whether the agent still waits for responses. */
 export interface SentRequest {
-  readonly question: number;
+  readonly requestId: number;
   readonly isOpen: boolean;
   readonly places: readonly number[];
+}
+
+/** The part of a model state that an agent's steps depend on. */
+interface Observable extends Pick<View, "highest"> {
+  readonly storeStates: readonly StoreState[];
 }
 
 /** The requesting side of a model. Interns agents and requests, and memoizes each agent's steps. */
@@ -50,19 +52,19 @@ export class AgentMoves {
     return this.#interner(index).lookup(number);
   }
 
-  question(number: number): ModelRequest {
+  request(number: number): ModelRequest {
     return this.#requests.lookup(number);
   }
 
   /** Interns a request. `owner` is the index of the agent that sent it, or -1 for none. */
-  internRequest(owner: number, question: ModelRequest): number {
-    const number = this.#requests.intern(question);
+  internRequest(owner: number, request: ModelRequest): number {
+    const number = this.#requests.intern(request);
     this.#owners[number] ??= owner;
     return number;
   }
 
-  owner(question: number): number {
-    return this.#owners[question] ?? -1;
+  owner(requestId: number): number {
+    return this.#owners[requestId] ?? -1;
   }
 
   /** Returns every request that the agent has sent. */
@@ -75,70 +77,64 @@ export class AgentMoves {
   proposals(index: number, number: number): readonly Proposal[] {
     const known = this.#proposals[index];
     return ((known ?? [])[number] ??= this.agent(index, number).sent.flatMap(
-      (question) => proposalOf(question, this.question(question)) ?? [],
+      (requestId) => proposalOf(requestId, this.request(requestId)) ?? [],
     ));
   }
 
   /** Returns an agent's steps. `viewKey` is the cache key for the view that `buildView` returns. */
-  moves(
-    index: number,
-    number: number,
-    viewKey: string,
-    buildView: () => { readonly columns: readonly StoreState[]; readonly highest: View["highest"] },
-  ): readonly AgentMove[] {
-    const key = `${index}/${number}/${viewKey}`;
-    let moves = this.#moves.get(key);
-    if (moves === undefined) {
-      moves = this.#computeSteps(index, number, buildView());
-      this.#moves.set(key, moves);
-    }
-    return moves;
+  moves(index: number, number: number, viewKey: string, buildView: () => Observable): readonly AgentMove[] {
+    return getOrInsert(this.#moves, `${index}/${number}/${viewKey}`, () =>
+      this.#computeSteps(index, number, buildView()),
+    );
   }
 
-  #computeSteps(
-    index: number,
-    number: number,
-    { columns, highest }: { readonly columns: readonly StoreState[]; readonly highest: View["highest"] },
-  ): readonly AgentMove[] {
-    const histories = new Map(columns.map(({ durable }) => [durable.state.history.length, durable.state.history]));
+  #computeSteps(index: number, number: number, { storeStates, highest }: Observable): readonly AgentMove[] {
+    const histories = new Map(storeStates.map(({ durable }) => [durable.state.history.length, durable.state.history]));
     const view: View = {
       core: this.#core,
       stores: this.#stores,
-      responsesTo: (question) =>
-        columns.flatMap(({ answers }, place) =>
-          answers.flatMap((given) =>
-            given.question === question && given.answer !== undefined ? [{ place, answer: given.answer }] : [],
+      responsesTo: (requestId) =>
+        storeStates.flatMap(({ responses }, storeIndex) =>
+          responses.flatMap((given) =>
+            given.requestId === requestId && given.response !== undefined
+              ? [{ storeIndex, response: given.response }]
+              : [],
           ),
         ),
       histories: [...histories.values()],
       highest,
-      internRequest: (question) => this.internRequest(index, question),
-      question: (asked) => this.question(asked),
+      internRequest: (attempt, history, body, { to, round } = {}) => {
+        const configuration = currentConfiguration(history);
+        const places = storeIndexesOf(view, to ?? this.#core.dataQuorum(configuration));
+        return this.internRequest(index, { attempt, configuration, places, body, round });
+      },
+      request: (id) => this.request(id),
     };
     const before = this.agent(index, number);
     const moves = new Map<string, AgentMove>();
-    for (const { agent, label, read, broken, taken } of stepsOfAgent(before, view)) {
+    for (const { agent, ...step } of stepsOfAgent(before, view)) {
+      const { label, read, broken, taken } = step;
       const next = this.number(index, agent);
       // Different sets of responses may lead to the same step.
       const name = `${next}/${read === undefined ? "" : label}/${broken}/${taken?.places.join()}`;
       if (moves.has(name) || (next === number && broken === undefined && taken === undefined)) continue;
-      moves.set(name, { next, label, read, broken: broken ?? this.#findBallotReuse(agent), taken });
+      moves.set(name, { ...step, next, broken: broken ?? this.#findBallotReuse(agent) });
     }
     return [...moves.values()];
   }
 
   #sentBy(agent: Agent): readonly SentRequest[] {
-    return agent.sent.map((question) => ({
-      question,
-      isOpen: agent.open.includes(question),
-      places: this.question(question).places,
+    return agent.sent.map((requestId) => ({
+      requestId,
+      isOpen: agent.open.includes(requestId),
+      places: this.request(requestId).places,
     }));
   }
 
   /** Checks that a ballot never carries two values (R15). */
   #findBallotReuse(agent: Agent): string | undefined {
     const accepts = agent.sent.flatMap((number) => {
-      const { body } = this.question(number);
+      const { body } = this.request(number);
       return body.kind === "accept" ? [body] : [];
     });
     const again = accepts.some((one, index) =>

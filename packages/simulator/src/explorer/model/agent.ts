@@ -1,7 +1,8 @@
 import type { ConfigurationHistory, Configuration } from "@quorate/membership";
-import { type Answer as Heard, type Ballot, type Quorum, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
+import { type Answer, type Ballot, type Quorum, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { Core } from "./core.ts";
-import type { ModelResponse, ModelRequest } from "./request.ts";
+import type { ModelRequest, ModelRequestBody, ModelResponse, Round } from "./request.ts";
+import { describeConfiguration } from "./text.ts";
 
 /** The state that an agent can observe when it takes a step. */
 export interface View {
@@ -9,14 +10,21 @@ export interface View {
   /** The stores, by index. */
   readonly stores: readonly StoreId[];
   /** Returns the responses to a request, each with the index of the store that sent it. */
-  readonly responsesTo: (question: number) => readonly { readonly place: number; readonly answer: ModelResponse }[];
+  readonly responsesTo: (
+    requestId: number,
+  ) => readonly { readonly storeIndex: number; readonly response: ModelResponse }[];
   /** Every configuration history that some store has adopted. */
   readonly histories: readonly ConfigurationHistory[];
   /** The highest ballot chosen in the data register so far. An operation that starts now must be ordered after it. */
   readonly highest: Ballot | undefined;
-  /** Interns a request and returns its number. */
-  readonly internRequest: (question: ModelRequest) => number;
-  readonly question: (number: number) => ModelRequest;
+  /** Interns a request and returns its ID. By default, it is addressed to the stores of the data quorum. */
+  readonly internRequest: (
+    attempt: string,
+    history: ConfigurationHistory,
+    body: ModelRequestBody,
+    options?: { readonly to?: Quorum; readonly round?: Round },
+  ) => number;
+  readonly request: (id: number) => ModelRequest;
 }
 
 /**
@@ -31,20 +39,22 @@ export interface LastCounter {
   readonly counter: number;
 }
 
+export const noCounter: LastCounter = { epoch: 0, counter: 0 };
+
 /** Returns the counters that are still available in an epoch. A process skips some when it sees a higher ballot. */
 export function remainingCounters(counters: Counters, last: LastCounter, epoch: number): readonly number[] {
   return (counters[epoch] ?? []).filter((counter) => last.epoch !== epoch || counter > last.counter);
 }
 
-/**
- * Whether an agent has counters in this epoch or a later one. If not, it does not matter whether it reaches the epoch.
- */
-export function hasCountersFrom(counters: Counters, epoch: number): boolean {
-  return Object.keys(counters).some((each) => Number(each) >= epoch);
+/** Whether an agent has counters in the current epoch of `history` or later. If not, it need not adopt that epoch. */
+export function hasCountersFrom(counters: Counters, history: ConfigurationHistory): boolean {
+  return Object.keys(counters).some((epoch) => Number(epoch) >= currentConfiguration(history).epoch);
 }
 
-/** The state common to all agents: every request sent, and those whose responses are still awaited. */
-export interface RequestState {
+/** The state common to all agents. `sent` has every request sent, and `open` those that still await responses. */
+export interface AgentState {
+  readonly plan: { readonly name: string };
+  readonly history: ConfigurationHistory;
   readonly sent: readonly number[];
   readonly open: readonly number[];
 }
@@ -62,77 +72,112 @@ export interface AgentStep<Agent> {
   readonly agent: Agent;
   readonly label: string;
   readonly read?: ReadResult;
-  readonly broken?: string;
+  readonly broken?: string | undefined;
   /** A request that these stores process in the step that sends it, and that no other store ever receives. */
-  readonly taken?: { readonly question: number; readonly places: readonly number[] };
+  readonly taken?: { readonly requestId: number; readonly places: readonly number[] };
 }
 
 /** Returns the agent after it sends a request. From then on it waits only for that request and those in `beside`. */
-export function withRequest<Agent extends RequestState>(
+export function withRequest<Agent extends AgentState>(
   agent: Agent,
-  question: number,
+  requestId: number,
   beside: readonly number[] = [],
 ): Agent {
-  const sent = agent.sent.includes(question) ? agent.sent : [...agent.sent, question].toSorted((a, b) => a - b);
-  return { ...agent, sent, open: [...beside, question] };
+  const sent = agent.sent.includes(requestId) ? agent.sent : [...agent.sent, requestId].toSorted((a, b) => a - b);
+  return { ...agent, sent, open: [...beside, requestId] };
 }
 
 /** Returns every minimal quorum, as store indexes. */
 function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[])[] {
   let sets: (readonly number[])[] = [[]];
-  for (const place of storeIndexesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, place])];
-  const isEnough = (set: readonly number[]): boolean =>
-    isQuorum(
-      quorum,
-      view.stores.filter((_, place) => set.includes(place)),
-    );
-  return sets.filter((set) => isEnough(set) && !set.some((place) => isEnough(set.filter((each) => each !== place))));
+  for (const storeIndex of storeIndexesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, storeIndex])];
+  const isEnough = (set: readonly number[]): boolean => isQuorum(quorum, storesAt(view, set));
+  return sets.filter(
+    (set) => isEnough(set) && !set.some((storeIndex) => isEnough(set.filter((each) => each !== storeIndex))),
+  );
 }
 
 /**
  * Returns the steps that send a request. Normally it stays in the network forever. With `atOnce`, a minimal quorum
  * processes it in the same step and no other store ever does, which omits interleaved responses and late duplicates.
  */
-export function sendSteps<Agent extends RequestState>(
+export function sendSteps<Agent extends AgentState>(
   agent: Agent,
-  { question, quorum, atOnce }: { readonly question: number; readonly quorum: Quorum; readonly atOnce: boolean },
+  { requestId, quorum, atOnce }: { readonly requestId: number; readonly quorum: Quorum; readonly atOnce: boolean },
   label: string,
   view: View,
 ): readonly AgentStep<Agent>[] {
-  if (!atOnce) return [{ agent: withRequest(agent, question, agent.open), label }];
+  if (!atOnce) return [{ agent: withRequest(agent, requestId, agent.open), label }];
   return smallestQuorums(view, quorum).map((places) => ({
-    agent: { ...agent, open: [...agent.open, question] },
-    label: `${label}, and ${places.map((place) => view.stores[place]).join(", ")} take it`,
-    taken: { question, places },
+    agent: { ...agent, open: [...agent.open, requestId] },
+    label: `${label}, and ${storesAt(view, places).join(", ")} take it`,
+    taken: { requestId, places },
   }));
 }
 
 /** Returns every set of responses that the agent may receive, with at most one per store. */
-export function possibleResponseSets<Kind extends ModelResponse["kind"]>(
+export function responseSets<Kind extends ModelResponse["kind"]>(
   view: View,
-  question: number,
+  requestId: number,
   kind: Kind,
-): readonly (readonly Heard<Extract<ModelResponse, { readonly kind: Kind }>>[])[] {
-  let sets: (readonly Heard<Extract<ModelResponse, { readonly kind: Kind }>>[])[] = [[]];
-  const given = view.responsesTo(question).filter(({ answer }) => answer.kind === kind);
-  for (const [place, from] of view.stores.entries()) {
-    const own = given.filter((each) => each.place === place);
-    const more = own.flatMap(({ answer }) =>
-      sets.map((set) => [...set, { from, reply: answer as Extract<ModelResponse, { readonly kind: Kind }> }]),
+): readonly (readonly Answer<Extract<ModelResponse, { readonly kind: Kind }>>[])[] {
+  let sets: (readonly Answer<Extract<ModelResponse, { readonly kind: Kind }>>[])[] = [[]];
+  const given = view.responsesTo(requestId).filter(({ response }) => response.kind === kind);
+  for (const [storeIndex, from] of view.stores.entries()) {
+    const own = given.filter((each) => each.storeIndex === storeIndex);
+    const more = own.flatMap(({ response }) =>
+      sets.map((set) => [...set, { from, reply: response as Extract<ModelResponse, { readonly kind: Kind }> }]),
     );
     sets = [...sets, ...more];
   }
   return sets.filter((set) => set.length > 0);
 }
 
+/** Returns what a prepare finds, once for each set of responses with which it succeeds. */
+export function successfulPrepares(
+  view: View,
+  requestId: number,
+  quorum: Quorum,
+): readonly Won<"prepareVerdict">["found"][] {
+  const verdicts = responseSets(view, requestId, "promised").map((set) => view.core.prepareVerdict(quorum, set));
+  return verdicts.filter((verdict) => verdict.kind === "won").map(({ found }) => found);
+}
+
+/** Returns the verdict on an accept, once for each set of responses with which it succeeds. */
+export function successfulAccepts(view: View, requestId: number, quorum: Quorum): readonly Won<"acceptVerdict">[] {
+  const verdicts = responseSets(view, requestId, "accepted").map((set) => view.core.acceptVerdict(quorum, set));
+  return verdicts.filter((verdict) => verdict.kind === "won");
+}
+
+type Won<Name extends "prepareVerdict" | "acceptVerdict"> = Extract<ReturnType<Core[Name]>, { readonly kind: "won" }>;
+
+/** Returns a step for each longer history that a store has adopted, unless `adopt` returns undefined for it. */
+export function adoptionSteps<Agent extends AgentState>(
+  agent: Agent,
+  { histories }: View,
+  adopt: (history: ConfigurationHistory) => Agent | undefined,
+): readonly AgentStep<Agent>[] {
+  return histories.flatMap((history) => {
+    const after = history.length > agent.history.length ? adopt(history) : undefined;
+    if (after === undefined) return [];
+    const label = `${agent.plan.name} adopts ${describeConfiguration(currentConfiguration(history))}`;
+    return [{ agent: after, label }];
+  });
+}
+
+/** Returns the stores with these indexes. */
+export function storesAt({ stores }: View, indexes: readonly number[]): readonly StoreId[] {
+  return indexes.map((index) => stores[index] as StoreId);
+}
+
 /** Returns the indexes of the stores that can be part of a quorum. */
-export function storeIndexesOf(view: View, { groups }: Quorum): readonly number[] {
-  return view.stores.flatMap((store, place) => (groups.some((group) => group.includes(store)) ? [place] : []));
+export function storeIndexesOf({ stores }: Pick<View, "stores">, { groups }: Quorum): readonly number[] {
+  return stores.flatMap((store, storeIndex) => (groups.some((group) => group.includes(store)) ? [storeIndex] : []));
 }
 
 /** Returns the last configuration of a history. */
-export function currentConfiguration(chain: ConfigurationHistory): Configuration {
-  const last = chain.at(-1);
+export function currentConfiguration(history: ConfigurationHistory): Configuration {
+  const last = history.at(-1);
   if (last === undefined) throw new Error("an agent of a model starts in a cluster");
   return last.configuration;
 }

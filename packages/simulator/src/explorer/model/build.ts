@@ -1,4 +1,10 @@
-import { type ConfigurationHistory, type ConfigurationId, type Stable, roleIn, rolesLevel } from "@quorate/membership";
+import {
+  type ConfigurationHistory,
+  type ConfigurationId,
+  type Stable,
+  roleIn,
+  featureLevels,
+} from "@quorate/membership";
 import { type Change, type Current, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { type Chosen, nothingChosen } from "./chosen.ts";
@@ -7,6 +13,8 @@ import { type ModelRequest, dataKey } from "./request.ts";
 import { createStore } from "./store.ts";
 import { membersNamed } from "./members.ts";
 import type { OperationPlan } from "./proposer.ts";
+import { bytesOf } from "../../text.ts";
+import { currentConfiguration } from "./agent.ts";
 
 /** The epoch that models start in. */
 const firstEpoch = 1;
@@ -19,7 +27,7 @@ export function initialHistory(names: string, allowsRoles: boolean = false): Con
     epoch: firstEpoch,
     id: "c1" as ConfigurationId,
     parent: undefined,
-    ...(allowsRoles ? { level: rolesLevel, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
+    ...(allowsRoles ? { level: featureLevels.roles, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
     members: list,
   };
   return [{ configuration, ballot: initialBallot("0", 1) }];
@@ -32,7 +40,7 @@ function initialBallot(proposer: string, counter: number): Ballot {
 
 /** The initial state of a cluster's members. */
 export interface InitialCluster {
-  readonly columns: readonly StoreState[];
+  readonly storeStates: readonly StoreState[];
   readonly stores: readonly StoreId[];
   readonly initialAccept: ModelRequest | undefined;
   readonly chosen: Chosen;
@@ -43,22 +51,21 @@ export interface InitialCluster {
  * every voter has accepted its result.
  */
 export function buildInitialCluster(
-  chain: ConfigurationHistory,
+  history: ConfigurationHistory,
   kinds: readonly string[],
   operation: OperationPlan | undefined,
 ): InitialCluster {
-  const configuration = chain.at(-1)?.configuration;
-  if (configuration === undefined) throw new Error("a model starts in a cluster");
+  const configuration = currentConfiguration(history);
   const ballot = initialBallot("0", 1);
   const input = { envelope: undefined, floor: zeroBallot, ballot, origin: ballot.proposer, lastNumber: 0 };
   const { envelope } = applyOperations(operation ? [{ change: operation.change, doubt: undefined }] : [], input);
   const value = encodeEnvelope(envelope);
   const data: Register | undefined = operation && { promised: ballot, accepted: ballot, value };
-  const columns = kinds.flatMap((names, kind) =>
+  const storeStates = kinds.flatMap((names, kind) =>
     membersNamed(names).map((each): StoreState => {
       const isVoter = roleIn(configuration, each.store) === "voter";
-      const store = createStore(each, chain, isVoter ? data : undefined);
-      return { kind, durable: store, memory: store, held: [], answers: [], votes: [] };
+      const store = createStore(each, history, isVoter ? data : undefined);
+      return { kind, durable: store, memory: store, held: [], responses: [], votes: [] };
     }),
   );
   const initialAccept: ModelRequest | undefined = operation && {
@@ -69,7 +76,7 @@ export function buildInitialCluster(
     round: { ground: zeroBallot, stale: false, applied: [operation.name], deletes: envelope.payload === undefined },
   };
   const stores = kinds.flatMap((names) => membersNamed(names).map(({ store }) => store));
-  return { columns, stores, initialAccept, chosen: nothingChosen };
+  return { storeStates, stores, initialAccept, chosen: nothingChosen };
 }
 
 /** Returns an operation that appends its name to the value. */
@@ -84,9 +91,7 @@ export function appendOperation(name: string): OperationPlan {
 /** Returns an operation that writes its name if the key does not exist. */
 export function createOperation(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
-    current === undefined
-      ? { kind: "write", payload: Uint8Array.from(bytesOf(name)), output: true }
-      : { kind: "keep", output: false };
+    current === undefined ? { kind: "write", payload: bytesOf(name), output: true } : { kind: "keep", output: false };
   return { name, change };
 }
 
@@ -95,8 +100,4 @@ export function deleteOperation(name: string): OperationPlan {
   const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
     current === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };
   return { name, change };
-}
-
-function bytesOf(text: string): readonly number[] {
-  return Array.from(text, (character) => character.charCodeAt(0));
 }

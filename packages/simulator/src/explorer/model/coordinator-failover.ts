@@ -10,14 +10,14 @@ import { type Coordinator, configurationIdsOf } from "./coordinator-state.ts";
 export function failoverSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { name, survivor, startEpoch } = agent.plan;
   if (survivor === undefined || agent.wanted !== undefined || agent.isDone) return [];
-  return view.histories.flatMap((chain) => {
-    const from = chain.at(-1)?.configuration;
+  return view.histories.flatMap((history) => {
+    const from = history.at(-1)?.configuration;
     if (from?.kind !== "stable" || from.epoch !== startEpoch || !canFailOver(from.members)) return [];
     if (roleIn(from, survivor as StoreId) !== "voter") return [];
     const to = failOver(from, survivor as StoreId, configurationIdsOf(agent).stable);
     const after: Coordinator = {
       ...agent,
-      chain,
+      history,
       wanted: { kind: "decide", from: from.id, to },
       register: { kind: "due" },
     };

@@ -1,16 +1,18 @@
 import { configurationKey, decodeConfiguration, encodeConfiguration } from "@quorate/replica/steps";
-import { type Ballot, type ProposerId, type StoreId, isQuorum } from "@quorate/synod";
+import { type Quorum, isQuorum } from "@quorate/synod";
 import {
   type AgentStep,
   type View,
   remainingCounters,
-  possibleResponseSets,
   currentConfiguration,
-  storeIndexesOf,
   sendSteps,
+  storesAt,
+  successfulAccepts,
+  successfulPrepares,
 } from "./agent.ts";
-import { type Coordinator, restrictToDeciders, applyEvents } from "./coordinator-state.ts";
+import { type Coordinator, restrictToDeciders, applyEvents, processOf, withoutRound } from "./coordinator-state.ts";
 import { describeConfiguration, ballotLabel } from "./text.ts";
+import type { ModelRequestBody } from "./request.ts";
 
 /**
  * Returns the steps of the rounds on the configuration register that the membership state machine requests (R9, R10).
@@ -20,104 +22,84 @@ export function registerSteps(agent: Coordinator, view: View): readonly AgentSte
 }
 
 function startRoundSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  const { wanted, plan, chain } = agent;
+  const { wanted, plan, history } = agent;
   if (wanted === undefined) return [];
   const epoch = wanted.kind === "consult" ? wanted.epoch : wanted.to.epoch - 1;
-  const known = chain.find(({ configuration }) => configuration.epoch === epoch + 1);
+  const known = history.find(({ configuration }) => configuration.epoch === epoch + 1);
   if (known !== undefined) {
     const after = applyEvents(agent, [{ kind: "decided", link: known }], view);
     return [{ agent: after, label: `${plan.name} knows what was decided` }];
   }
-  const configuration = currentConfiguration(chain);
+  const configuration = currentConfiguration(history);
   if (configuration.epoch !== epoch) return [];
   if (!canAbandonRound(agent, view)) return [];
-  return remainingCounters(plan.registerCounters, agent.drawnRegister, epoch).flatMap((counter) => {
-    const ballot: Ballot = { epoch, counter, proposer: `${plan.name}${agent.incarnation}` as ProposerId };
-    const question = createRequest(agent, view, { kind: "prepare", key: configurationKey, ballot });
-    const register = { kind: "preparing", ballot, question } as const;
+  return remainingCounters(plan.registerCounters, agent.lastRegisterCounter, epoch).flatMap((counter) => {
+    const ballot = { epoch, counter, proposer: processOf(agent) };
+    const requestId = createRequest(agent, view, { kind: "prepare", key: configurationKey, ballot });
+    const register = { kind: "preparing", ballot, requestId } as const;
     const label = `${plan.name} sends prepare configuration ${ballotLabel(ballot)}`;
-    return sendToDeciders({ ...closeRound(agent), register, drawnRegister: { epoch, counter } }, question, label, view);
+    return sendToDeciders(
+      { ...closeRound(agent), register, lastRegisterCounter: { epoch, counter } },
+      requestId,
+      label,
+      view,
+    );
   });
 }
 
 function quorumResponseSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { register, wanted, plan } = agent;
-  const quorum = view.core.registerQuorum(currentConfiguration(agent.chain));
-  if (wanted === undefined) return [];
-  if (register.kind === "preparing") {
-    return possibleResponseSets(view, register.question, "promised").flatMap(
-      (answers): readonly AgentStep<Coordinator>[] => {
-        const verdict = view.core.prepareVerdict(quorum, answers);
-        if (verdict.kind !== "won") return [];
-        const { value: bytes } = verdict.found;
-        if (bytes === undefined)
-          return [{ agent: closeRound(agent), label: "", broken: "the configuration register is empty" }];
-        const found = decodeConfiguration(bytes);
-        const isOurs = wanted.kind === "decide" && found.id === wanted.from;
-        const chosen = isOurs ? wanted.to : found;
-        const value = encodeConfiguration(chosen);
-        const { ballot } = register;
-        const question = createRequest(agent, view, {
-          kind: "accept",
-          key: configurationKey,
-          ballot,
-          value,
-          next: undefined,
-        });
-        const after = { ...closeRound(agent), register: { kind: "accepting", ballot, question } as const };
-        const label = `${plan.name} finds ${found.id} and sends accept configuration ${ballotLabel(ballot)} of ${describeConfiguration(chosen)} ${chosen.id}`;
-        return sendToDeciders(after, question, label, view);
-      },
-    );
-  }
-  if (register.kind !== "accepting") return [];
-  return possibleResponseSets(view, register.question, "accepted").flatMap((answers): AgentStep<Coordinator>[] => {
-    if (view.core.acceptVerdict(quorum, answers).kind !== "won") return [];
-    const { body } = view.question(register.question);
+  if (wanted === undefined || !("ballot" in register)) return [];
+  const { ballot } = register;
+  if (register.kind === "accepting") {
+    const { body } = view.request(register.requestId);
     if (body.kind !== "accept") return [];
-    const configuration = decodeConfiguration(body.value);
-    const link = { configuration, ballot: register.ballot };
-    const label = `${plan.name} is told that ${configuration.id} is chosen`;
-    return [{ agent: applyEvents(closeRound(agent), [{ kind: "decided", link }], view), label }];
+    return successfulAccepts(view, register.requestId, registerQuorum(agent, view)).map(() => {
+      const link = { configuration: decodeConfiguration(body.value), ballot };
+      const label = `${plan.name} is told that ${link.configuration.id} is chosen`;
+      return { agent: applyEvents(closeRound(agent), [{ kind: "decided", link }], view), label };
+    });
+  }
+  return successfulPrepares(view, register.requestId, registerQuorum(agent, view)).flatMap(({ value }) => {
+    if (value === undefined)
+      return [{ agent: closeRound(agent), label: "", broken: "the configuration register is empty" }];
+    const found = decodeConfiguration(value);
+    const chosen = wanted.kind === "decide" && found.id === wanted.from ? wanted.to : found;
+    const body = { key: configurationKey, ballot, value: encodeConfiguration(chosen), next: undefined };
+    const requestId = createRequest(agent, view, { kind: "accept", ...body });
+    const after = { ...closeRound(agent), register: { kind: "accepting", ballot, requestId } as const };
+    const label = `${plan.name} finds ${found.id} and sends accept configuration ${ballotLabel(ballot)} of ${describeConfiguration(chosen)} ${chosen.id}`;
+    return sendToDeciders(after, requestId, label, view);
   });
 }
 
 /** A round that a majority processed in one step always continues. Any other may be abandoned for a later one. */
-function canAbandonRound({ plan, register, chain }: Coordinator, view: View): boolean {
-  if (plan.atOnce === "nothing" || !("question" in register)) return true;
-  const stores = view.responsesTo(register.question).map(({ place }) => view.stores[place] ?? ("" as StoreId));
-  return !isQuorum(view.core.registerQuorum(currentConfiguration(chain)), stores);
+function canAbandonRound(agent: Coordinator, view: View): boolean {
+  if (agent.plan.atOnce === "nothing" || !("requestId" in agent.register)) return true;
+  const responders = view.responsesTo(agent.register.requestId).map(({ storeIndex }) => storeIndex);
+  return !isQuorum(registerQuorum(agent, view), storesAt(view, responders));
 }
 
 /** Sends a request, to be processed at any later time or by any majority in the same step. */
 function sendToDeciders(
   agent: Coordinator,
-  question: number,
+  requestId: number,
   label: string,
   view: View,
 ): readonly AgentStep<Coordinator>[] {
-  const quorum = view.core.registerQuorum(currentConfiguration(agent.chain));
-  return restrictToDeciders(
-    sendSteps(agent, { question, quorum, atOnce: agent.plan.atOnce !== "nothing" }, label, view),
-    view,
-  );
+  const options = { requestId, quorum: registerQuorum(agent, view), atOnce: agent.plan.atOnce !== "nothing" };
+  return restrictToDeciders(sendSteps(agent, options, label, view), view);
 }
 
 /** Ends the current round on the configuration register. */
 function closeRound(agent: Coordinator): Coordinator {
-  const { register } = agent;
-  if (!("question" in register)) return agent;
-  return { ...agent, register: { kind: "due" }, open: agent.open.filter((each) => each !== register.question) };
+  return "requestId" in agent.register ? { ...withoutRound(agent, agent.register), register: { kind: "due" } } : agent;
 }
 
-function createRequest(agent: Coordinator, view: View, body: Parameters<View["internRequest"]>[0]["body"]): number {
-  const configuration = currentConfiguration(agent.chain);
-  const places = storeIndexesOf(view, view.core.registerQuorum(configuration));
-  return view.internRequest({
-    attempt: `${agent.plan.name}${agent.incarnation}`,
-    configuration,
-    places,
-    body,
-    round: undefined,
-  });
+function createRequest(agent: Coordinator, view: View, body: ModelRequestBody): number {
+  return view.internRequest(processOf(agent), agent.history, body, { to: registerQuorum(agent, view) });
+}
+
+function registerQuorum({ history }: Coordinator, { core }: View): Quorum {
+  return core.registerQuorum(currentConfiguration(history));
 }

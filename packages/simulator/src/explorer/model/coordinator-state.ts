@@ -1,28 +1,27 @@
 import {
-  type ConfigurationHistory,
   type ChangeEvent,
   type ChangeState,
   type ConfigurationIds,
   type Effect,
   type ConfigurationEntry,
-  type Member,
   extendConfigurationHistory,
   membersOf,
   stepName,
   storesIn,
 } from "@quorate/membership";
-import { type Ballot, type Register, type StoreId, compareBallots, quorumOf, zeroBallot } from "@quorate/synod";
 import {
-  type AgentStep,
-  type RequestState,
-  type Counters,
-  type LastCounter,
-  type View,
-  withRequest,
-  currentConfiguration,
-  storeIndexesOf,
-} from "./agent.ts";
+  type Ballot,
+  type Register,
+  type StoreId,
+  type Quorum,
+  type ProposerId,
+  compareBallots,
+  quorumOf,
+  zeroBallot,
+} from "@quorate/synod";
+import { type AgentStep, type AgentState, type Counters, type LastCounter, type View, withRequest } from "./agent.ts";
 import { ballotLabel, keyOfBytes, keyOfHistory } from "./text.ts";
+import type { ModelRequestBody } from "./request.ts";
 
 /** The parameters of a membership change coordinator. */
 export interface CoordinatorPlan {
@@ -60,15 +59,14 @@ export interface CoordinatorPlan {
 export type CoordinatorRound =
   | { readonly kind: "none" }
   | { readonly kind: "due" }
-  | { readonly kind: "preparing" | "accepting"; readonly ballot: Ballot; readonly question: number }
-  | { readonly kind: "copying"; readonly question: number };
+  | { readonly kind: "preparing" | "accepting"; readonly ballot: Ballot; readonly requestId: number }
+  | { readonly kind: "copying"; readonly requestId: number };
 
 /** The coordinator of a membership change, which wraps the production state machine. */
-export interface Coordinator extends RequestState {
+export interface Coordinator extends AgentState {
   readonly kind: "coordinator";
   readonly plan: CoordinatorPlan;
   readonly incarnation: number;
-  readonly chain: ConfigurationHistory;
   /** Undefined if it is not running a change. */
   readonly change: ChangeState | undefined;
   readonly isDone: boolean;
@@ -79,9 +77,9 @@ export interface Coordinator extends RequestState {
   /** The record with the highest ballot in the pages that it has received. */
   readonly record: Register | undefined;
   /** The broadcast requests whose responses are still awaited. */
-  readonly asked: { readonly adopt?: number; readonly list?: number; readonly install?: number };
-  readonly drawnRegister: LastCounter;
-  readonly drawnData: LastCounter;
+  readonly broadcasts: { readonly adopt?: number; readonly list?: number; readonly install?: number };
+  readonly lastRegisterCounter: LastCounter;
+  readonly lastDataCounter: LastCounter;
 }
 
 /** The coordinator's own store. It is not a member, so the coordinator waits only for quorums. */
@@ -112,7 +110,7 @@ export const idleState = {
   register: { kind: "none" },
   copy: { kind: "none" },
   record: undefined,
-  asked: {},
+  broadcasts: {},
   open: [],
 } as const;
 
@@ -124,18 +122,30 @@ export function configurationIdsOf({ plan, incarnation }: Pick<Coordinator, "pla
 
 /** Returns a key that identifies a coordinator's state. */
 export function keyOfCoordinator(agent: Coordinator): string {
-  const { incarnation, chain, isDone, wanted, register, copy, record, asked, drawnRegister, drawnData } = agent;
-  const numbers = [incarnation, isDone, drawnRegister.epoch, drawnRegister.counter, drawnData.epoch, drawnData.counter];
+  const { incarnation, history, isDone, wanted, register, copy, record } = agent;
+  const counters = [agent.lastRegisterCounter, agent.lastDataCounter].flatMap(({ epoch, counter }) => [epoch, counter]);
+  const numbers = [incarnation, isDone, ...counters];
   const decision = wanted?.kind === "decide" ? `${wanted.from}>${wanted.to.id}` : wanted?.epoch;
-  const rounds = [register, copy].map((round) => `${round.kind}${"question" in round ? round.question : ""}`);
+  const rounds = [register, copy].map((round) => `${round.kind}${"requestId" in round ? round.requestId : ""}`);
   const held = record && `${ballotLabel(record.accepted)}${keyOfBytes(record.value)}`;
-  const questions = [asked.adopt, asked.list, asked.install, "sent", ...agent.sent, "open", ...agent.open].join();
-  return `${numbers.join()}|${keyOfHistory(chain)}|${keyOfChange(agent.change)}|${decision}|${rounds.join()}|${held}|${questions}`;
+  const { adopt, list, install } = agent.broadcasts;
+  const requestIds = [adopt, list, install, "sent", ...agent.sent, "open", ...agent.open].join();
+  return `${numbers.join()}|${keyOfHistory(history)}|${keyOfChange(agent.change)}|${decision}|${rounds.join()}|${held}|${requestIds}`;
 }
 
 /** Returns the coordinator after it sends a request, keeping its other requests open. */
-export function withAdditionalRequest(agent: Coordinator, question: number): Coordinator {
-  return withRequest(agent, question, agent.open);
+export function withAdditionalRequest(agent: Coordinator, requestId: number): Coordinator {
+  return withRequest(agent, requestId, agent.open);
+}
+
+/** Returns the coordinator after it stops waiting for the responses to a round. */
+export function withoutRound(agent: Coordinator, round: CoordinatorRound): Coordinator {
+  return "requestId" in round ? { ...agent, open: agent.open.filter((each) => each !== round.requestId) } : agent;
+}
+
+/** Identifies this incarnation in ballots and requests. */
+export function processOf({ plan, incarnation }: Coordinator): ProposerId {
+  return `${plan.name}${incarnation}` as ProposerId;
 }
 
 /** Feeds events to the membership state machine, and sends the requests that its effects call for. */
@@ -151,7 +161,8 @@ export function applyEvents(agent: Coordinator, events: readonly ChangeEvent[], 
       ...before,
       change: state,
     });
-    if (isNext && after.wanted === undefined) after = cancelRegisterRound(after);
+    if (isNext && after.wanted === undefined)
+      after = { ...withoutRound(after, after.register), register: { kind: "none" } };
   }
   return finishIfAdopted(after);
 }
@@ -161,18 +172,10 @@ function finishFailover(agent: Coordinator, events: readonly ChangeEvent[], view
   const link = events.flatMap((event) => (event.kind === "decided" ? [event.link] : [])).at(0);
   if (link === undefined || agent.wanted === undefined || link.configuration.epoch === agent.plan.startEpoch)
     return agent;
-  const { chain } = extendHistory(agent, link);
-  const stores = storesIn(membersOf(link.configuration));
-  const places = storeIndexesOf(view, quorumOf(stores));
-  const body = { kind: "adopt", links: chain } as const;
-  const question = view.internRequest({
-    attempt: agent.plan.name,
-    configuration: currentConfiguration(chain),
-    places,
-    body,
-    round: undefined,
-  });
-  return { ...withRequest({ ...agent, chain }, question), ...idleState, isDone: true };
+  const { history } = extendHistory(agent, link);
+  const to = quorumOf(storesIn(membersOf(link.configuration)));
+  const requestId = view.internRequest(agent.plan.name, history, { kind: "adopt", links: history }, { to });
+  return { ...withRequest({ ...agent, history }, requestId), ...idleState, isDone: true };
 }
 
 /** Returns the coordinator after it sends the requests that these effects call for. */
@@ -182,11 +185,11 @@ export function applyEffects(agent: Coordinator, effects: readonly Effect[], vie
 
 /** Appends a configuration entry to the coordinator's history. It is adopted once the state machine depends on it. */
 function extendHistory(agent: Coordinator, link: ConfigurationEntry): Coordinator {
-  const step = extendConfigurationHistory(agent.chain, [link]);
+  const step = extendConfigurationHistory(agent.history, [link]);
   if (step.kind === "forked") throw new Error(`epoch ${step.epoch} has two configurations`);
   // The model has no forged entries.
   if (step.kind === "unfit") throw new Error(`what was chosen at epoch ${step.epoch} does not follow`);
-  return step.kind === "extended" ? { ...agent, chain: step.chain } : agent;
+  return step.kind === "extended" ? { ...agent, history: step.chain } : agent;
 }
 
 /**
@@ -194,19 +197,12 @@ function extendHistory(agent: Coordinator, link: ConfigurationEntry): Coordinato
  * configuration register continues, and the next one queues behind it.
  */
 function closeRequests(agent: Coordinator, next: ChangeState): Coordinator {
-  const { register, asked } = agent;
+  const { register, broadcasts } = agent;
   const isAdopting = next.stage.kind === "joint" && ["consult", "adopt", "abort"].includes(next.stage.task.kind);
-  const kept = isAdopting && asked.adopt !== undefined ? { adopt: asked.adopt } : {};
-  const still = [kept.adopt, "question" in register ? register.question : undefined];
-  const open = agent.open.filter((question) => still.includes(question));
-  return { ...agent, open, asked: kept, wanted: undefined, copy: { kind: "none" } };
-}
-
-/** Cancels the round on the configuration register. */
-function cancelRegisterRound(agent: Coordinator): Coordinator {
-  const { register } = agent;
-  const open = "question" in register ? agent.open.filter((question) => question !== register.question) : agent.open;
-  return { ...agent, open, register: { kind: "none" } };
+  const kept = isAdopting && broadcasts.adopt !== undefined ? { adopt: broadcasts.adopt } : {};
+  const still = [kept.adopt, "requestId" in register ? register.requestId : undefined];
+  const open = agent.open.filter((requestId) => still.includes(requestId));
+  return { ...agent, open, broadcasts: kept, wanted: undefined, copy: { kind: "none" } };
 }
 
 /** Keeps the steps in which only the plan's deciders process a request. */
@@ -215,51 +211,39 @@ export function restrictToDeciders(
   { stores }: View,
 ): readonly AgentStep<Coordinator>[] {
   return steps.filter(({ agent: { plan }, taken }) =>
-    (taken?.places ?? []).every((place) => plan.deciders?.includes(stores[place] ?? "") ?? true),
+    (taken?.places ?? []).every((storeIndex) => plan.deciders?.includes(stores[storeIndex] ?? "") ?? true),
   );
 }
 
 /** Whether a broadcast request is processed in the step that sends it. */
-export function isProcessedImmediately({ atOnce }: CoordinatorPlan, part: keyof Coordinator["asked"]): boolean {
+export function isProcessedImmediately({ atOnce }: CoordinatorPlan, part: keyof Coordinator["broadcasts"]): boolean {
   return atOnce === "everything" || (atOnce === "all but adoption" && part !== "adopt");
 }
 
 function applyEffect(agent: Coordinator, effect: Effect, view: View): Coordinator {
-  const { places } = memberIndexes(agent, view);
-  const broadcast = (
-    part: keyof Coordinator["asked"],
-    body: Parameters<View["internRequest"]>[0]["body"],
-    at: readonly number[],
-  ) => {
-    const attempt = `${agent.plan.name}${agent.incarnation}`;
-    const question = view.internRequest({
-      attempt,
-      configuration: currentConfiguration(agent.chain),
-      places: at,
-      body,
-      round: undefined,
-    });
+  const broadcast = (part: keyof Coordinator["broadcasts"], body: ModelRequestBody, members: MemberSet) => {
+    const requestId = view.internRequest(processOf(agent), agent.history, body, { to: recipientsOf(agent, members) });
     // A retry is the same request, which stays in the network forever.
-    if (agent.sent.includes(question)) return agent;
+    if (agent.sent.includes(requestId)) return agent;
     const isSent = !isProcessedImmediately(agent.plan, part);
-    const after = isSent ? withAdditionalRequest(agent, question) : { ...agent, open: [...agent.open, question] };
-    return { ...after, asked: { ...agent.asked, [part]: question } };
+    const after = isSent ? withAdditionalRequest(agent, requestId) : { ...agent, open: [...agent.open, requestId] };
+    return { ...after, broadcasts: { ...agent.broadcasts, [part]: requestId } };
   };
   switch (effect.kind) {
     case "consult":
     case "decide":
-      return { ...agent, wanted: effect, register: "question" in agent.register ? agent.register : { kind: "due" } };
+      return { ...agent, wanted: effect, register: "requestId" in agent.register ? agent.register : { kind: "due" } };
     case "adopt":
-      return broadcast("adopt", { kind: "adopt", links: extendHistory(agent, effect.link).chain }, places.all);
+      return broadcast("adopt", { kind: "adopt", links: extendHistory(agent, effect.link).history }, "all");
     case "list": {
       // The state machine lists keys only after the joint configuration is adopted, including by this node.
       const joined = agent.change?.stage.kind === "joint" ? extendHistory(agent, agent.change.stage.link) : agent;
-      return joined.chain === agent.chain
-        ? broadcast("list", { kind: "list", after: effect.after }, places.old)
+      return joined.history === agent.history
+        ? broadcast("list", { kind: "list", after: effect.after }, "old")
         : applyEffect(joined, effect, view);
     }
     case "install":
-      return broadcast("install", { kind: "install", link: effect.link }, places.new);
+      return broadcast("install", { kind: "install", link: effect.link }, "new");
     case "copy":
       return { ...agent, copy: { kind: "due" } };
     case "finish":
@@ -276,17 +260,15 @@ function applyEffect(agent: Coordinator, effect: Effect, view: View): Coordinato
   }
 }
 
-/** Returns the store indexes of the old members, the new members and all members of the change. */
-function memberIndexes(
-  { change }: Coordinator,
-  view: View,
-): { readonly places: Readonly<Record<"all" | "old" | "new", readonly number[]>> } {
+type MemberSet = "all" | "old" | "new";
+
+/** Returns the stores of the old members, the new members or all members of the change. */
+function recipientsOf({ change }: Coordinator, members: MemberSet): Quorum {
   const stage = change?.stage;
   const joint =
     stage?.kind === "joint" ? stage.link.configuration : stage?.kind === "leaving" ? stage.joint : undefined;
-  const at = (members: readonly Member[]): readonly number[] => storeIndexesOf(view, quorumOf(storesIn(members)));
-  if (joint === undefined) return { places: { all: [], old: [], new: [] } };
-  return { places: { all: at(membersOf(joint)), old: at(joint.old), new: at(joint.new) } };
+  if (joint === undefined) return { groups: [] };
+  return quorumOf(storesIn(members === "all" ? membersOf(joint) : joint[members]));
 }
 
 /** Once a majority has adopted the successor, nothing is left to decide and only timeouts remain. */

@@ -14,7 +14,7 @@ import {
   votersIn,
 } from "@quorate/membership";
 import { quorumOf } from "@quorate/synod";
-import { type AgentStep, type View, possibleResponseSets, currentConfiguration, sendSteps } from "./agent.ts";
+import { type AgentStep, type View, responseSets, sendSteps, adoptionSteps, noCounter } from "./agent.ts";
 import { copySteps } from "./coordinator-copy.ts";
 import { failoverSteps } from "./coordinator-failover.ts";
 import { registerSteps } from "./coordinator-register.ts";
@@ -38,25 +38,16 @@ import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
 /** Creates a coordinator. Unless its plan has a `startEpoch`, it is about to propose the joint configuration. */
-export function createCoordinator(plan: CoordinatorPlan, chain: ConfigurationHistory): Coordinator {
-  const drawnRegister = { epoch: 0, counter: 0 };
-  const idle: Coordinator = {
-    kind: "coordinator",
-    plan,
-    incarnation: 0,
-    chain,
-    ...idleState,
-    drawnRegister,
-    drawnData: drawnRegister,
-    sent: [],
-  };
+export function createCoordinator(plan: CoordinatorPlan, history: ConfigurationHistory): Coordinator {
+  const counters = { lastRegisterCounter: noCounter, lastDataCounter: noCounter };
+  const idle: Coordinator = { kind: "coordinator", plan, incarnation: 0, history, ...idleState, ...counters, sent: [] };
   return plan.startEpoch === undefined ? beginAndProbe(idle) : idle;
 }
 
 /** Starts the plan's change from the coordinator's current configuration, and answers its probes. */
 function beginAndProbe(idle: Coordinator): Coordinator {
-  const { plan, chain } = idle;
-  const current = chain.at(-1);
+  const { plan, history } = idle;
+  const current = history.at(-1);
   if (plan.target === undefined || current === undefined) return idle;
   const wanted = membersNamed(plan.target);
   const target = wanted.map(({ node, address, role }) => ({ node, address, role }));
@@ -73,16 +64,9 @@ function beginAndProbe(idle: Coordinator): Coordinator {
     now: 0,
   });
   const events: readonly ChangeEvent[] = [
-    ...wanted.map((each): ChangeEvent => {
-      const answer = {
-        node: each.node,
-        store: each.store,
-        stage: "blank",
-        cluster: undefined,
-        version: 1,
-        level,
-      } as const;
-      return { kind: "probed", address: each.address, answer };
+    ...wanted.map(({ node, store, address }): ChangeEvent => {
+      const answer = { node, store, stage: "blank", cluster: undefined, version: 1, level } as const;
+      return { kind: "probed", address, answer };
     }),
     ...[...membersOf(current.configuration), ...wanted].map(({ store }): ChangeEvent => ({ kind: "reached", store })),
   ];
@@ -117,16 +101,16 @@ function isWaiting({ plan, change, wanted, isDone, incarnation }: Coordinator): 
 function startChangeSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { name, target, startEpoch } = agent.plan;
   if (target === undefined) return [];
-  return view.histories.flatMap((chain) => {
-    const from = chain.at(-1)?.configuration;
+  return view.histories.flatMap((history) => {
+    const from = history.at(-1)?.configuration;
     if (from?.kind !== "stable" || from.epoch !== startEpoch) return [];
-    return [{ agent: beginAndProbe({ ...agent, chain }), label: `${name} starts a change to ${target}` }];
+    return [{ agent: beginAndProbe({ ...agent, history }), label: `${name} starts a change to ${target}` }];
   });
 }
 
 /** Receives a set of responses, if it is sufficient to make progress. */
 function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  const { asked, change, plan } = agent;
+  const { broadcasts, change, plan } = agent;
   if (change === undefined) return [];
   const step = stepName(change);
   const steps: AgentStep<Coordinator>[] = [];
@@ -137,23 +121,23 @@ function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentSte
     const label = `${plan.name} hears ${events[0]?.kind} from ${heardFrom}`;
     steps.push({ agent: after, label });
   };
-  if (asked.adopt !== undefined) {
-    for (const answers of possibleResponseSets(view, asked.adopt, "adopted")) {
-      addStep(answers.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
+  if (broadcasts.adopt !== undefined) {
+    for (const responses of responseSets(view, broadcasts.adopt, "adopted")) {
+      addStep(responses.map(({ from, reply }) => ({ kind: "adopted", store: from, epoch: reply.epoch })));
     }
   }
-  if (asked.list !== undefined) {
-    for (const answers of possibleResponseSets(view, asked.list, "page")) {
-      const record = answers.map(({ reply }) => reply.record).reduce(higherRecord, undefined);
+  if (broadcasts.list !== undefined) {
+    for (const responses of responseSets(view, broadcasts.list, "page")) {
+      const record = responses.map(({ reply }) => reply.record).reduce(higherRecord, undefined);
       addStep(
-        answers.map(({ from, reply: { page } }) => ({ kind: "paged", store: from, after: undefined, page })),
+        responses.map(({ from, reply: { page } }) => ({ kind: "paged", store: from, after: undefined, page })),
         record,
       );
     }
   }
-  if (asked.install !== undefined) {
-    for (const answers of possibleResponseSets(view, asked.install, "installed")) {
-      addStep(answers.map(({ from }) => ({ kind: "installed", store: from })));
+  if (broadcasts.install !== undefined) {
+    for (const responses of responseSets(view, broadcasts.install, "installed")) {
+      addStep(responses.map(({ from }) => ({ kind: "installed", store: from })));
     }
   }
   return steps;
@@ -161,7 +145,7 @@ function receiveResponseSteps(agent: Coordinator, view: View): readonly AgentSte
 
 /** Requests that are not delivered one by one are processed by a minimal quorum in the same step. */
 function immediateBroadcastSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  const { asked, change, plan } = agent;
+  const { broadcasts, change, plan } = agent;
   const stage = change?.stage;
   if (stage?.kind !== "joint" && stage?.kind !== "leaving") return [];
   const joint = stage.kind === "joint" ? stage.link.configuration : stage.joint;
@@ -173,31 +157,28 @@ function immediateBroadcastSteps(agent: Coordinator, view: View): readonly Agent
     { part: "adopt", quorum: adopting, what: `sends adopt ${describeConfiguration(stage.link.configuration)}` },
   ] as const;
   return parts.flatMap(({ part, quorum, what }): readonly AgentStep<Coordinator>[] => {
-    const question = asked[part];
-    if (question === undefined || !isProcessedImmediately(plan, part) || view.responsesTo(question).length > 0)
+    const requestId = broadcasts[part];
+    if (requestId === undefined || !isProcessedImmediately(plan, part) || view.responsesTo(requestId).length > 0)
       return [];
-    const waiting = { ...agent, open: agent.open.filter((each) => each !== question) };
-    const all = sendSteps(waiting, { question, quorum, atOnce: true }, `${plan.name} ${what}`, view);
+    const waiting = { ...agent, open: agent.open.filter((each) => each !== requestId) };
+    const all = sendSteps(waiting, { requestId, quorum, atOnce: true }, `${plan.name} ${what}`, view);
     const steps = stage.kind === "leaving" ? restrictToDeciders(all, view) : all;
     // The other stores may adopt the configuration at any later time.
     return part === "adopt"
-      ? steps.map((step) => ({ ...step, agent: withAdditionalRequest(waiting, question) }))
+      ? steps.map((step) => ({ ...step, agent: withAdditionalRequest(waiting, requestId) }))
       : steps;
   });
 }
 
 /** The coordinator's node adopts a longer configuration history and notifies the state machine. */
 function adoptConfigurationSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  return view.histories
-    .filter((chain) => chain.length > agent.chain.length)
-    .map((chain) => {
-      const events = chain.slice(agent.chain.length).map((link): ChangeEvent => ({ kind: "decided", link }));
-      const isOver = agent.register.kind === "preparing" || agent.register.kind === "accepting";
-      const register = isOver ? ({ kind: "due" } as const) : agent.register;
-      const copy = agent.copy.kind === "none" ? agent.copy : ({ kind: "due" } as const);
-      const after = applyEvents({ ...agent, chain, register, copy }, events, view);
-      return { agent: after, label: `${agent.plan.name} adopts ${describeConfiguration(currentConfiguration(chain))}` };
-    });
+  return adoptionSteps(agent, view, (history) => {
+    const events = history.slice(agent.history.length).map((link): ChangeEvent => ({ kind: "decided", link }));
+    const isOver = agent.register.kind === "preparing" || agent.register.kind === "accepting";
+    const register = isOver ? ({ kind: "due" } as const) : agent.register;
+    const copy = agent.copy.kind === "none" ? agent.copy : ({ kind: "due" } as const);
+    return applyEvents({ ...agent, history, register, copy }, events, view);
+  });
 }
 
 function abortSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
@@ -215,12 +196,12 @@ function crashSteps(agent: Coordinator): readonly AgentStep<Coordinator>[] {
 function takeOverSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { plan, change, isDone } = agent;
   if (change !== undefined || isDone) return [];
-  return view.histories.flatMap((chain) => {
-    const joint = chain.at(-1);
-    if (joint?.configuration.kind !== "joint" || chain.length < agent.chain.length) return [];
+  return view.histories.flatMap((history) => {
+    const joint = history.at(-1);
+    if (joint?.configuration.kind !== "joint" || history.length < agent.history.length) return [];
     return (plan.aborts ? [false, true] : [false]).map((abort): AgentStep<Coordinator> => {
       const step = resumeChange({ joint, self, ids: configurationIdsOf(agent), limits, now: 0, abort, allowDegraded });
-      const after = applyEffects({ ...agent, chain, change: step.state }, step.effects, view);
+      const after = applyEffects({ ...agent, history, change: step.state }, step.effects, view);
       return { agent: after, label: `${plan.name} takes over ${abort ? "to abort" : "the change"}` };
     });
   });

@@ -1,6 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import { Interner } from "../interner.ts";
-import type { Emit, System } from "../system.ts";
+import type { Emit, System, Label } from "../system.ts";
 import { type AgentMove, AgentMoves } from "./agent-moves.ts";
 import type { Agent } from "./agents.ts";
 import {
@@ -16,7 +16,7 @@ import {
   proposalOf,
   decidedProposals,
 } from "./chosen.ts";
-import { type StoreTransition, StoreTransitions } from "./store-transitions.ts";
+import { type StoreTransition, type LocalStep, StoreTransitions } from "./store-transitions.ts";
 import type { StoreState } from "./store-state.ts";
 import type { Core } from "./core.ts";
 import { type ModelRequest, describeRequest } from "./request.ts";
@@ -27,7 +27,7 @@ export interface RegisterModel {
   readonly core: Core;
   readonly stores: readonly StoreId[];
   /** The initial state of each store. Stores of the same kind are interchangeable and adjacent. */
-  readonly columns: readonly StoreState[];
+  readonly storeStates: readonly StoreState[];
   readonly agents: readonly Agent[];
   /** The accept that wrote the stores' initial value, if they have one. */
   readonly initialAccept: ModelRequest | undefined;
@@ -64,7 +64,7 @@ export function registerSystem(model: RegisterModel): System<RegisterState> {
 class RegisterTransitions {
   readonly initial: RegisterState;
   readonly #model: RegisterModel;
-  readonly #columns: StoreTransitions;
+  readonly #storeStates: StoreTransitions;
   readonly #agents: AgentMoves;
   readonly #chosen = new Interner<Chosen>(keyOfChosen);
   readonly #initialProposals: readonly Proposal[];
@@ -74,16 +74,16 @@ class RegisterTransitions {
 
   constructor(model: RegisterModel) {
     this.#model = model;
-    this.#columns = new StoreTransitions(model.core, !model.crashes);
+    this.#storeStates = new StoreTransitions(model.core, !model.crashes);
     this.#agents = new AgentMoves(model.core, model.stores, model.agents.length);
     const initialProposals =
       model.initialAccept && proposalOf(this.#agents.internRequest(-1, model.initialAccept), model.initialAccept);
     this.#initialProposals = initialProposals === undefined ? [] : [initialProposals];
-    this.#ends = model.columns.flatMap(({ kind }, place) =>
-      model.columns[place + 1]?.kind === kind ? [] : [place + 1],
+    this.#ends = model.storeStates.flatMap(({ kind }, storeIndex) =>
+      model.storeStates[storeIndex + 1]?.kind === kind ? [] : [storeIndex + 1],
     );
     this.initial = [
-      ...model.columns.map((column) => this.#columns.number(column)),
+      ...model.storeStates.map((storeState) => this.#storeStates.number(storeState)),
       ...model.agents.map((agent, index) => this.#agents.number(index, agent)),
       this.#chosen.intern({ ...model.chosen, proposals: this.#initialProposals }),
     ];
@@ -97,9 +97,9 @@ class RegisterTransitions {
     for (const end of this.#ends) {
       for (let index = start + 1; index < end; index++) {
         const each = key[index] ?? 0;
-        let place = index;
-        for (; place > start && (key[place - 1] ?? 0) > each; place--) key[place] = key[place - 1] ?? 0;
-        key[place] = each;
+        let slot = index;
+        for (; slot > start && (key[slot - 1] ?? 0) > each; slot--) key[slot] = key[slot - 1] ?? 0;
+        key[slot] = each;
       }
       start = end;
     }
@@ -115,56 +115,55 @@ class RegisterTransitions {
 
   expand(state: RegisterState, emit: Emit<RegisterState>): void {
     for (let index = 0; index < this.#model.agents.length; index++) this.#emitDeliveries(state, index, emit);
-    for (let place = 0; place < this.#model.columns.length; place++) this.#stepStore(state, place, emit);
+    for (let storeIndex = 0; storeIndex < this.#model.storeStates.length; storeIndex++)
+      this.#stepStore(state, storeIndex, emit);
     for (let index = 0; index < this.#model.agents.length; index++) this.#stepAgent(state, index, emit);
   }
 
   #emitDeliveries(state: RegisterState, index: number, emit: Emit<RegisterState>): void {
-    for (const { question, isOpen, places } of this.#agents.sentRequests(index, this.#agentIdAt(state, index))) {
-      for (const place of places) {
-        if (this.#isDead(place)) continue;
-        const request = this.#agents.question(question);
-        const move = this.#columns.afterDelivery(state[place] ?? 0, question, isOpen, request);
+    for (const { requestId, isOpen, places } of this.#agents.sentRequests(index, this.#agentIdAt(state, index))) {
+      for (const storeIndex of places) {
+        if (this.#isDead(storeIndex)) continue;
+        const request = this.#agents.request(requestId);
+        const move = this.#storeStates.afterDelivery(state[storeIndex] ?? 0, requestId, isOpen, request);
         if (move === undefined) continue;
-        const label = (): string => `${this.#model.stores[place]} takes ${describeRequest(request)}`;
-        this.#emitMove(state, place, move, label, emit);
+        const label = (): string => `${this.#model.stores[storeIndex]} takes ${describeRequest(request)}`;
+        this.#emitMove(state, storeIndex, move, label, emit);
       }
     }
   }
 
-  #stepStore(state: RegisterState, place: number, emit: Emit<RegisterState>): void {
+  #stepStore(state: RegisterState, storeIndex: number, emit: Emit<RegisterState>): void {
     const { crashes, sweeps, stores } = this.#model;
-    const number = state[place] ?? 0;
-    if (crashes) {
-      const [synced, crashed] = [
-        this.#columns.afterLocalStep(number, "sync"),
-        this.#columns.afterLocalStep(number, "crash"),
-      ];
-      if (synced) this.#emitMove(state, place, synced, `${stores[place]} syncs and answers`, emit);
-      if (crashed) this.#emitMove(state, place, crashed, `${stores[place]} dies before it synced`, emit);
-    }
-    const swept = sweeps ? this.#columns.afterLocalStep(number, "sweep") : undefined;
-    if (swept) this.#emitMove(state, place, swept, `${stores[place]} sweeps its promise into the floor`, emit);
+    const number = state[storeIndex] ?? 0;
+    const emitLocalStep = (kind: LocalStep, what: string): void => {
+      const move = this.#storeStates.afterLocalStep(number, kind);
+      if (move) this.#emitMove(state, storeIndex, move, `${stores[storeIndex]} ${what}`, emit);
+    };
+    if (crashes) emitLocalStep("sync", "syncs and answers");
+    if (crashes) emitLocalStep("crash", "dies before it synced");
+    if (sweeps) emitLocalStep("sweep", "sweeps its promise into the floor");
   }
 
   #stepAgent(state: RegisterState, index: number, emit: Emit<RegisterState>): void {
     const { stores } = this.#model;
     const number = this.#agentIdAt(state, index);
     const highest = highestChosenBallot(this.#chosenValuesOf(state));
-    const isOwn = (question: number): boolean => this.#agents.owner(question) === index;
+    const isOwn = (requestId: number): boolean => this.#agents.owner(requestId) === index;
     let viewKey = ballotLabel(highest);
-    for (let place = 0; place < stores.length; place++) {
-      viewKey += ` ${this.#columns.observableStateId(state[place] ?? 0, index, isOwn)}`;
+    for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
+      viewKey += ` ${this.#storeStates.observableStateId(state[storeIndex] ?? 0, index, isOwn)}`;
     }
-    const columns = (): readonly StoreState[] => stores.map((_, place) => this.#columns.column(state[place] ?? 0));
-    const moves = this.#agents.moves(index, number, viewKey, () => ({ columns: columns(), highest }));
+    const storeStates = (): readonly StoreState[] =>
+      stores.map((_, storeIndex) => this.#storeStates.state(state[storeIndex] ?? 0));
+    const moves = this.#agents.moves(index, number, viewKey, () => ({ storeStates: storeStates(), highest }));
     for (const { next: agent, label, read, broken, taken } of moves) {
       const next = state.slice();
       next[stores.length + index] = agent;
       const { open } = this.#agents.agent(index, agent);
-      const isOpen = (question: number): boolean => !isOwn(question) || open.includes(question);
-      for (let place = 0; place < stores.length; place++) {
-        next[place] = this.#columns.pruned(next[place] ?? 0, `${index}/${agent}`, isOpen);
+      const isOpen = (requestId: number): boolean => !isOwn(requestId) || open.includes(requestId);
+      for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
+        next[storeIndex] = this.#storeStates.pruned(next[storeIndex] ?? 0, `${index}/${agent}`, isOpen);
       }
       const judged =
         read && this.#storeCheckResult(next, checkRead(this.#chosenValuesOf(state), read, this.#sentProposals(next)));
@@ -173,13 +172,18 @@ class RegisterTransitions {
   }
 
   /** Applies a request to the stores in the step that sends it. */
-  #deliverImmediately(next: number[], { question, places }: NonNullable<AgentMove["taken"]>): string | undefined {
+  #deliverImmediately(next: number[], { requestId, places }: NonNullable<AgentMove["taken"]>): string | undefined {
     let found: string | undefined;
-    for (const place of places) {
-      if (this.#isDead(place)) continue;
-      const move = this.#columns.afterDelivery(next[place] ?? 0, question, true, this.#agents.question(question));
+    for (const storeIndex of places) {
+      if (this.#isDead(storeIndex)) continue;
+      const move = this.#storeStates.afterDelivery(
+        next[storeIndex] ?? 0,
+        requestId,
+        true,
+        this.#agents.request(requestId),
+      );
       if (move === undefined) continue;
-      next[place] = move.next;
+      next[storeIndex] = move.next;
       found ??= move.broken;
       for (const vote of move.votes) found ??= this.#countVote(next, vote);
     }
@@ -188,33 +192,36 @@ class RegisterTransitions {
 
   #emitMove(
     state: RegisterState,
-    place: number,
-    { next: column, votes, broken }: StoreTransition,
-    label: string | (() => string),
+    storeIndex: number,
+    { next: storeState, votes, broken }: StoreTransition,
+    label: Label,
     emit: Emit<RegisterState>,
   ): void {
     const next = state.slice();
-    next[place] = column;
+    next[storeIndex] = storeState;
     let found = broken;
     for (const vote of votes) found ??= this.#countVote(next, vote);
-    if (broken === undefined && column !== state[place] && next.every((each, index) => each === state[index])) return;
+    if (broken === undefined && storeState !== state[storeIndex] && next.every((each, index) => each === state[index]))
+      return;
     emit(next, label, found);
   }
 
   /** Counts a new vote, and returns a violation if choosing its value causes one. */
   #countVote(next: number[], vote: number): string | undefined {
     const { stores, core } = this.#model;
-    const voters = stores.filter((_, place) => this.#columns.column(next[place] ?? 0).votes.includes(vote));
-    const question = this.#agents.question(vote);
+    const voters = stores.filter((_, storeIndex) =>
+      this.#storeStates.state(next[storeIndex] ?? 0).votes.includes(vote),
+    );
+    const request = this.#agents.request(vote);
     const chosen = this.#chosenValuesOf(next);
-    const proposal = proposalOf(vote, question);
-    if (!isChosenBy(core, question, voters)) {
+    const proposal = proposalOf(vote, request);
+    if (!isChosenBy(core, request, voters)) {
       this.#dropDecidedVotes(next);
       return undefined;
     }
     if (proposal !== undefined)
       return this.#storeCheckResult(next, recordChosenValue(chosen, proposal, this.#sentProposals(next)));
-    const broken = this.#storeCheckResult(next, recordChosenConfiguration(chosen, question));
+    const broken = this.#storeCheckResult(next, recordChosenConfiguration(chosen, request));
     this.#dropVotes(next, [vote]);
     return broken;
   }
@@ -230,14 +237,14 @@ class RegisterTransitions {
   }
 
   #dropVotes(next: number[], settled: readonly number[]): void {
-    for (let place = 0; place < this.#model.stores.length; place++) {
-      next[place] = this.#columns.withoutVotes(next[place] ?? 0, settled);
+    for (let storeIndex = 0; storeIndex < this.#model.stores.length; storeIndex++) {
+      next[storeIndex] = this.#storeStates.withoutVotes(next[storeIndex] ?? 0, settled);
     }
   }
 
-  #isDead(place: number): boolean {
+  #isDead(storeIndex: number): boolean {
     const { dead, stores } = this.#model;
-    return dead.length > 0 && dead.includes(stores[place] ?? ("" as StoreId));
+    return dead.length > 0 && dead.includes(stores[storeIndex] ?? ("" as StoreId));
   }
 
   #sentProposals(state: RegisterState): readonly Proposal[] {

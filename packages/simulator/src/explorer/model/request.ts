@@ -44,10 +44,10 @@ export function keyOfRequest({ attempt, configuration, places, body, round }: Mo
 }
 
 /** Describes a request for a counterexample trace. */
-export function describeRequest(question: ModelRequest): string {
-  const { round } = question;
+export function describeRequest(request: ModelRequest): string {
+  const { round } = request;
   const applied = round === undefined || round.applied.length === 0 ? "" : ` with ${round.applied.join(", ")}`;
-  return `${describeBody(question.body, () => "")}${applied}`;
+  return `${describeBody(request.body, () => "")}${applied}`;
 }
 
 function describeBody(body: ModelRequestBody, value: (bytes: Uint8Array) => string): string {

@@ -3,10 +3,10 @@ import type { ModelResponse, ModelRequest } from "./request.ts";
 import { type Store, dropPromiseOf, keyOfStore } from "./store.ts";
 import { ballotLabel, keyOfBytes, keyOfRegister } from "./text.ts";
 
-/** The response to the request with this number. `answer` is undefined once it is no longer awaited. */
+/** The response to the request with this number. `response` is undefined once it is no longer awaited. */
 export interface SentResponse {
-  readonly question: number;
-  readonly answer: ModelResponse | undefined;
+  readonly requestId: number;
+  readonly response: ModelResponse | undefined;
   /** Whether this response acknowledges an accept. */
   readonly isVote: boolean;
 }
@@ -23,15 +23,15 @@ export interface StoreState {
   readonly memory: Store;
   /** Responses that must wait for the next sync (R18), oldest first. */
   readonly held: readonly SentResponse[];
-  readonly answers: readonly SentResponse[];
+  readonly responses: readonly SentResponse[];
   /** Acknowledged accepts that are not yet known to have reached a quorum. */
   readonly votes: readonly number[];
 }
 
 /** Returns a key that identifies a store state. */
-export function keyOfStoreState({ kind, durable, memory, held, answers, votes }: StoreState): string {
+export function keyOfStoreState({ kind, durable, memory, held, responses, votes }: StoreState): string {
   const stepped = memory === durable ? "" : `~${keyOfStore(memory)}~${held.map(keyOfSentResponse).join(";")}`;
-  const given = answers.map(keyOfSentResponse).toSorted().join(";");
+  const given = responses.map(keyOfSentResponse).toSorted().join(";");
   return `${kind}|${keyOfStore(durable)}${stepped}|${given}|${votes.toSorted((a, b) => a - b).join(",")}`;
 }
 
@@ -40,95 +40,99 @@ export function keyOfStoreState({ kind, durable, memory, held, answers, votes }:
  */
 export function deliver(
   core: Core,
-  column: StoreState,
-  { question, number, isOpen }: { readonly question: ModelRequest; readonly number: number; readonly isOpen: boolean },
+  state: StoreState,
+  {
+    request,
+    requestId,
+    isOpen,
+  }: { readonly request: ModelRequest; readonly requestId: number; readonly isOpen: boolean },
   syncs: boolean,
 ): StoreState {
-  const { store, answer } = core.stepStore(column.memory, question);
-  const isChanged = keyOfStore(store) !== keyOfStore(column.memory);
-  const isVote = answer?.kind === "accepted";
-  const given: SentResponse = { question: number, answer: isOpen ? answer : undefined, isVote };
-  const sendsResponse = answer !== undefined && (isOpen || isVote);
+  const { store, answer: response } = core.stepStore(state.memory, request);
+  const isChanged = keyOfStore(store) !== keyOfStore(state.memory);
+  const isVote = response?.kind === "accepted";
+  const given: SentResponse = { requestId, response: isOpen ? response : undefined, isVote };
+  const sendsResponse = response !== undefined && (isOpen || isVote);
   if (syncs) {
-    const after = isChanged ? { ...column, durable: store, memory: store } : column;
+    const after = isChanged ? { ...state, durable: store, memory: store } : state;
     return sendsResponse ? withSentResponses(after, [given]) : after;
   }
-  const isHeld = column.held.some((each) => keyOfSentResponse(each) === keyOfSentResponse(given));
+  const isHeld = state.held.some((each) => keyOfSentResponse(each) === keyOfSentResponse(given));
   // A store with unsynced writes delays every response, even to a request that writes nothing.
-  if (!isChanged && column.memory === column.durable)
-    return sendsResponse ? withSentResponses(column, [given]) : column;
-  if (!isChanged && (!sendsResponse || isHeld)) return column;
+  if (!isChanged && state.memory === state.durable) return sendsResponse ? withSentResponses(state, [given]) : state;
+  if (!isChanged && (!sendsResponse || isHeld)) return state;
   return {
-    ...column,
-    memory: isChanged ? store : column.memory,
-    held: sendsResponse ? [...column.held, given] : column.held,
+    ...state,
+    memory: isChanged ? store : state.memory,
+    held: sendsResponse ? [...state.held, given] : state.held,
   };
 }
 
 /** Makes the pending batch durable and sends the responses that waited for it. */
-export function sync(column: StoreState): StoreState {
-  return withSentResponses({ ...column, durable: column.memory, held: [] }, column.held);
+export function sync(state: StoreState): StoreState {
+  if (state.memory === state.durable) return state;
+  return withSentResponses({ ...state, durable: state.memory, held: [] }, state.held);
 }
 
 /** Crashes the process. Unsynced writes, which were never acknowledged, are lost. */
-export function crash(column: StoreState): StoreState {
-  return { ...column, memory: column.durable, held: [] };
+export function crash(state: StoreState): StoreState {
+  return state.memory === state.durable ? state : { ...state, memory: state.durable, held: [] };
 }
 
 /** Folds a promise-only record into the floor. */
-export function sweep(column: StoreState): StoreState {
-  const memory = dropPromiseOf(column.memory);
-  return memory === column.memory ? column : { ...column, memory, durable: memory };
+export function sweep(state: StoreState): StoreState {
+  const memory = dropPromiseOf(state.memory);
+  return memory === state.memory ? state : { ...state, memory, durable: memory };
 }
 
 /** Drops the responses to requests that are no longer open. */
-export function pruneResponses(column: StoreState, isOpen: (question: number) => boolean): StoreState {
-  const answers = column.answers.filter(({ question }) => isOpen(question));
-  const held = column.held.flatMap((given) => {
-    if (given.answer === undefined || isOpen(given.question)) return [given];
-    return given.isVote ? [{ ...given, answer: undefined }] : [];
+export function pruneResponses(state: StoreState, isOpen: (requestId: number) => boolean): StoreState {
+  const responses = state.responses.filter(({ requestId }) => isOpen(requestId));
+  const held = state.held.flatMap((given) => {
+    if (given.response === undefined || isOpen(given.requestId)) return [given];
+    return given.isVote ? [{ ...given, response: undefined }] : [];
   });
-  if (answers.length === column.answers.length && held.every((given, index) => given === column.held[index])) {
-    return column;
+  if (responses.length === state.responses.length && held.every((given, index) => given === state.held[index])) {
+    return state;
   }
-  return { ...column, answers, held };
+  return { ...state, responses, held };
 }
 
 /** Drops the votes for decided proposals. */
-export function withoutVotes(column: StoreState, settled: readonly number[]): StoreState {
-  const votes = column.votes.filter((question) => !settled.includes(question));
-  return votes.length === column.votes.length ? column : { ...column, votes };
+export function withoutVotes(state: StoreState, settled: readonly number[]): StoreState {
+  const votes = state.votes.filter((requestId) => !settled.includes(requestId));
+  return votes.length === state.votes.length ? state : { ...state, votes };
 }
 
-function withSentResponses(column: StoreState, given: readonly SentResponse[]): StoreState {
-  let { answers, votes } = column;
+function withSentResponses(state: StoreState, given: readonly SentResponse[]): StoreState {
+  let { responses, votes } = state;
   for (const each of given) {
-    if (each.isVote && !votes.includes(each.question)) votes = [...votes, each.question];
+    if (each.isVote && !votes.includes(each.requestId)) votes = [...votes, each.requestId];
     // The response to a duplicate of the request may differ, and the requester may receive either.
-    const isKnown = answers.some((other) => keyOfSentResponse(other) === keyOfSentResponse(each));
-    if (each.answer !== undefined && !isKnown) answers = [...answers, each];
+    const isKnown = responses.some((other) => keyOfSentResponse(other) === keyOfSentResponse(each));
+    if (each.response !== undefined && !isKnown) responses = [...responses, each];
   }
-  return answers === column.answers && votes === column.votes ? column : { ...column, answers, votes };
+  return responses === state.responses && votes === state.votes ? state : { ...state, responses, votes };
 }
 
 /** Returns a key that identifies a response. */
-export function keyOfSentResponse({ question, answer, isVote }: SentResponse): string {
-  return `${question}${isVote ? "!" : ":"}${answer === undefined ? "" : keyOfResponse(answer)}`;
+export function keyOfSentResponse({ requestId, response, isVote }: SentResponse): string {
+  return `${requestId}${isVote ? "!" : ":"}${response === undefined ? "" : keyOfResponse(response)}`;
 }
 
-function keyOfResponse(answer: ModelResponse): string {
-  switch (answer.kind) {
+function keyOfResponse(response: ModelResponse): string {
+  switch (response.kind) {
     case "promised":
-      return `${ballotLabel(answer.accepted)}${keyOfBytes(answer.value)},${ballotLabel(answer.floor)}`;
+      return `${ballotLabel(response.accepted)}${keyOfBytes(response.value)},${ballotLabel(response.floor)}`;
     case "accepted":
-      return `${answer.nextPromised}`;
+      return `${response.nextPromised}`;
     case "observed":
-      return `${ballotLabel(answer.accepted)}${keyOfBytes(answer.value)}`;
+      return `${ballotLabel(response.accepted)}${keyOfBytes(response.value)}`;
     case "page":
-      return keyOfRegister(answer.record);
+      return keyOfRegister(response.record);
     case "adopted":
-      return `${answer.epoch}`;
+      return `${response.epoch}`;
     default:
-      return answer.kind;
+      return response.kind;
   }
 }

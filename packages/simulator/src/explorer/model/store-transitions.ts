@@ -1,3 +1,4 @@
+import { messageOf } from "@quorate/primitives";
 import { Interner } from "../interner.ts";
 import {
   type StoreState,
@@ -13,6 +14,7 @@ import {
 import type { Core } from "./core.ts";
 import type { ModelRequest } from "./request.ts";
 import { keyOfHistory } from "./text.ts";
+import { getOrInsert } from "../../collections.ts";
 
 /** The result of one step of a store. `votes` are the accepts that the step acknowledged. */
 export interface StoreTransition {
@@ -24,16 +26,19 @@ export interface StoreTransition {
 /** A move that changes nothing. */
 type Idle = undefined;
 
+export type LocalStep = "sync" | "crash" | "sweep";
+type Step = (before: StoreState) => StoreState;
+
 /**
  * The store side of a model. Interns store states and memoizes their steps, which is valid because every step is pure.
  */
 export class StoreTransitions {
   readonly #core: Core;
   readonly #syncs: boolean;
-  readonly #columns = new Interner<StoreState>(keyOfStoreState);
+  readonly #storeStates = new Interner<StoreState>(keyOfStoreState);
   readonly #observableStates = new Interner<string>((key) => key);
   readonly #afterDelivery: (Map<number, StoreTransition | Idle> | undefined)[] = [];
-  readonly #other = new Map<string, Map<number, StoreTransition | Idle>>();
+  readonly #afterLocalStep = new Map<string, Map<number, StoreTransition | Idle>>();
   readonly #pruned = new Map<string, Map<number, number>>();
   readonly #observableStateIds = new Map<number, number>();
 
@@ -42,92 +47,70 @@ export class StoreTransitions {
     this.#syncs = syncs;
   }
 
-  number(column: StoreState): number {
-    return this.#columns.intern(column);
+  number(state: StoreState): number {
+    return this.#storeStates.intern(state);
   }
 
-  column(number: number): StoreState {
-    return this.#columns.lookup(number);
+  state(number: number): StoreState {
+    return this.#storeStates.lookup(number);
   }
 
   /** Returns the transition caused by delivering a request to a store. */
-  afterDelivery(number: number, question: number, isOpen: boolean, request: ModelRequest): StoreTransition | Idle {
-    const index = question * 2 + (isOpen ? 1 : 0);
+  afterDelivery(number: number, requestId: number, isOpen: boolean, request: ModelRequest): StoreTransition | Idle {
+    const index = requestId * 2 + (isOpen ? 1 : 0);
     const moves = (this.#afterDelivery[index] ??= new Map<number, StoreTransition | Idle>());
-    if (moves.has(number)) return moves.get(number);
-    const before = this.column(number);
-    const transition = this.#computeTransition(number, () =>
-      deliver(this.#core, before, { question: request, number: question, isOpen }, this.#syncs),
+    return this.#transition(moves, number, (before) =>
+      deliver(this.#core, before, { request, requestId, isOpen }, this.#syncs),
     );
-    moves.set(number, transition);
-    return transition;
   }
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
-  afterLocalStep(number: number, kind: keyof typeof localSteps): StoreTransition | Idle {
-    let moves = this.#other.get(kind);
-    if (moves === undefined) this.#other.set(kind, (moves = new Map<number, StoreTransition | Idle>()));
-    if (moves.has(number)) return moves.get(number);
-    const before = this.column(number);
-    const transition = this.#computeTransition(number, () => localSteps[kind](before));
-    moves.set(number, transition);
-    return transition;
+  afterLocalStep(number: number, kind: LocalStep): StoreTransition | Idle {
+    const moves = getOrInsert(this.#afterLocalStep, kind, () => new Map());
+    return this.#transition(moves, number, localSteps[kind]);
   }
 
   /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
-  pruned(number: number, owner: string, isOpen: (question: number) => boolean): number {
-    let known = this.#pruned.get(owner);
-    if (known === undefined) this.#pruned.set(owner, (known = new Map<number, number>()));
-    let after = known.get(number);
-    if (after === undefined) {
-      after = this.#columns.intern(pruneResponses(this.column(number), isOpen));
-      known.set(number, after);
-    }
-    return after;
+  pruned(number: number, owner: string, isOpen: (requestId: number) => boolean): number {
+    const known = getOrInsert(this.#pruned, owner, () => new Map());
+    return getOrInsert(known, number, () => this.#storeStates.intern(pruneResponses(this.state(number), isOpen)));
   }
 
   /** Returns the store without its votes for decided proposals. */
   withoutVotes(number: number, settled: readonly number[]): number {
-    const before = this.column(number);
+    const before = this.state(number);
     if (before.votes.length === 0) return number;
     const after = withoutVotes(before, settled);
-    return after === before ? number : this.#columns.intern(after);
+    return after === before ? number : this.#storeStates.intern(after);
   }
 
   /** Returns an ID for the part of the store's state that a requester can observe. */
-  observableStateId(number: number, requester: number, isRequesters: (question: number) => boolean): number {
-    const index = number * 16 + requester;
-    let id = this.#observableStateIds.get(index);
-    if (id === undefined) {
-      const { answers, durable } = this.column(number);
-      const given = answers.filter(({ question }) => isRequesters(question)).map(keyOfSentResponse);
-      id = this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
-      this.#observableStateIds.set(index, id);
-    }
-    return id;
+  observableStateId(number: number, requester: number, isRequesters: (requestId: number) => boolean): number {
+    return getOrInsert(this.#observableStateIds, number * 16 + requester, () => {
+      const { responses, durable } = this.state(number);
+      const given = responses.filter(({ requestId }) => isRequesters(requestId)).map(keyOfSentResponse);
+      return this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
+    });
   }
 
-  #computeTransition(number: number, step: () => StoreState): StoreTransition | Idle {
-    const before = this.column(number);
+  #transition(cache: Map<number, StoreTransition | Idle>, number: number, step: Step): StoreTransition | Idle {
+    return getOrInsert(cache, number, () => this.#computeTransition(number, step));
+  }
+
+  #computeTransition(number: number, step: Step): StoreTransition | Idle {
+    const before = this.state(number);
     let after: StoreState;
     try {
-      after = step();
+      after = step(before);
     } catch (error) {
       // The store stopped with an error, which is a violation.
-      return { next: number, votes: [], broken: error instanceof Error ? error.message : String(error) };
+      return { next: number, votes: [], broken: messageOf(error) };
     }
     if (after === before) return undefined;
-    const next = this.#columns.intern(after);
+    const next = this.#storeStates.intern(after);
     if (next === number) return undefined;
     return { next, votes: after.votes.filter((vote) => !before.votes.includes(vote)), broken: undefined };
   }
 }
 
-const localSteps = {
-  /** The pending batch becomes durable. */
-  sync: (column: StoreState): StoreState => (column.memory === column.durable ? column : sync(column)),
-  /** The process crashes before the batch is durable. */
-  crash: (column: StoreState): StoreState => (column.memory === column.durable ? column : crash(column)),
-  /** Garbage collection drops a promise-only record. */
-  sweep: (column: StoreState): StoreState => sweep(column),
-} as const;
+const localSteps: Readonly<Record<LocalStep, Step>> = { sync, crash, sweep };

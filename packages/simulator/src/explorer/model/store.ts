@@ -31,9 +31,9 @@ export interface StoreStep {
   readonly answer: ModelResponse | undefined;
 }
 
-/** Creates a store that is a member if the last configuration of `chain` includes it, and blank otherwise. */
-export function createStore({ store }: Member, chain: ConfigurationHistory, data: Register | undefined): Store {
-  const last = chain.at(-1);
+/** Creates a store that is a member if the last configuration of `history` includes it, and blank otherwise. */
+export function createStore({ store }: Member, history: ConfigurationHistory, data: Register | undefined): Store {
+  const last = history.at(-1);
   const isMember = last !== undefined && findMember(last.configuration, store) !== undefined;
   const identity = { store, cluster: isMember ? cluster : undefined, forming: undefined, reservation: undefined };
   const blank: Store = {
@@ -43,13 +43,13 @@ export function createStore({ store }: Member, chain: ConfigurationHistory, data
   };
   if (!isMember) return blank;
   const transaction = transactionOn(blank);
-  const { state } = adopt(transaction, strictObservers(), blank.state, { cluster, entries: chain });
+  const { state } = adopt(transaction, strictObservers(), blank.state, { cluster, entries: history });
   return { ...applyTransaction(transaction, { ...blank, state }), data };
 }
 
 /** Runs a request through the production epoch fence, acceptor and configuration adoption. */
-export function stepStore(store: Store, question: ModelRequest): StoreStep {
-  return passesFence(store, question) ? stepFenced(store, question) : { store, answer: undefined };
+export function stepStore(store: Store, request: ModelRequest): StoreStep {
+  return passesFence(store, request) ? stepFenced(store, request) : { store, answer: undefined };
 }
 
 /** Whether the store may process the request (R2, R12). Throws if one epoch has two configurations (R3). */

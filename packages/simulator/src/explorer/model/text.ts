@@ -1,5 +1,6 @@
 import type { ConfigurationHistory, Configuration } from "@quorate/membership";
 import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate/synod";
+import { getOrInsert } from "../../collections.ts";
 
 // Names for the parts of a state. They serve as state keys and appear in counterexamples.
 
@@ -7,12 +8,7 @@ const names = new WeakMap<Uint8Array, string>();
 
 /** Converts bytes to a string with one character per byte. */
 export function keyOfBytes(bytes: Uint8Array | undefined): string {
-  if (bytes === undefined) return "-";
-  const known = names.get(bytes);
-  if (known !== undefined) return known;
-  const name = String.fromCharCode(...bytes);
-  names.set(bytes, name);
-  return name;
+  return bytes === undefined ? "-" : getOrInsert(names, bytes, () => String.fromCharCode(...bytes));
 }
 
 /** Formats a ballot, using `-` for undefined and for the zero ballot. */
@@ -29,12 +25,10 @@ export function keyOfRegister(register: Register | undefined): string {
 const historyKeys = new WeakMap<ConfigurationHistory, string>();
 
 /** Returns a key that identifies a configuration history. */
-export function keyOfHistory(chain: ConfigurationHistory): string {
-  const known = historyKeys.get(chain);
-  if (known !== undefined) return known;
-  const name = chain.map(({ configuration, ballot }) => `${configuration.id}:${ballotLabel(ballot)}`).join(">");
-  historyKeys.set(chain, name);
-  return name;
+export function keyOfHistory(history: ConfigurationHistory): string {
+  return getOrInsert(historyKeys, history, () =>
+    history.map(({ configuration, ballot }) => `${configuration.id}:${ballotLabel(ballot)}`).join(">"),
+  );
 }
 
 /** Describes a configuration. A suspended voter is in brackets. */

@@ -1,13 +1,12 @@
 import type { GroupScope } from "../groups.ts";
+import type { NamedScope } from "./scope.ts";
 
 /** Scopes that check group commit using the production step functions (R23), each explored to a fixpoint. */
-export const groupScopes: readonly (GroupScope & {
-  readonly name: string;
-  readonly about: string;
-  readonly statesMax: number;
-  /** The keys of a concurrent read without locks, if the scope has one. */
-  readonly read?: string;
-})[] = [
+export const groupScopes: readonly (GroupScope &
+  NamedScope & {
+    /** The keys of a concurrent read without locks, if the scope has one. */
+    readonly read?: string;
+  })[] = [
   {
     name: "S9 group",
     about: "a group of three transactions that write each other's keys, and plain writes to two keys",

@@ -6,13 +6,14 @@ import {
   coordinatorAgent,
   stepsToEnterJoint,
   four,
-  buildScopeModel,
+  systemOf,
   replaceOne,
   three,
   o,
   writerAgent,
   x,
   y,
+  writersAround,
 } from "./scope.ts";
 
 /** S3 and S4: one of three members is replaced, by one coordinator or by two. */
@@ -22,72 +23,49 @@ export const membershipChangeScopes: readonly Scope[] = [
     about: "membership abc to bcd, adopted by each store separately; writers in the first and last epochs",
     statesMax: 1_500_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(core, replaceOne, [
-        coordinatorAgent({ atOnce: "all but adoption" }),
-        writerAgent("P", { 1: [2] }, x),
-        writerAgent("Q", { 3: [3] }, y),
-      ]),
+    system: systemOf(replaceOne, [coordinatorAgent({ atOnce: "all but adoption" }), ...writersAround]),
   },
   {
     name: "S3 retry",
     about: "membership abc to bcd, with one write that is retried in the last epoch",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(core, replaceOne, [
-        coordinatorAgent({ atOnce: "all but adoption" }),
-        writerAgent("P", { 1: [2], 3: [2] }, x),
-      ]),
+    system: systemOf(replaceOne, [
+      coordinatorAgent({ atOnce: "all but adoption" }),
+      writerAgent("P", { 1: [2], 3: [2] }, x),
+    ]),
   },
   {
     name: "S3 joint",
     about: "one writer in the first epoch and one in the joint epoch",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(core, replaceOne, [
-        coordinatorAgent(),
-        writerAgent("P", { 1: [2] }, x),
-        writerAgent("Q", { 2: [3], 3: [3] }, y),
-      ]),
+    system: systemOf(replaceOne, [
+      coordinatorAgent(),
+      writerAgent("P", { 1: [2] }, x),
+      writerAgent("Q", { 2: [3], 3: [3] }, y),
+    ]),
   },
   {
     name: "S3 resumed",
     about: "the coordinator may crash at any step and then resume the joint phase",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(core, replaceOne, [
-        coordinatorAgent({ crashes: 1 }),
-        writerAgent("P", { 1: [2] }, x),
-        writerAgent("Q", { 3: [3] }, y),
-      ]),
+    system: systemOf(replaceOne, [coordinatorAgent({ crashes: 1 }), ...writersAround]),
   },
   {
     name: "S3 created",
     about: "the key is created during a membership change while promises are garbage collected",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(
-        core,
-        { chain: three, kinds: ["a", "bc", "d"] },
-        [coordinatorAgent(), writerAgent("P", { 1: [2] }, x), writerAgent("Q", { 3: [3] }, y)],
-        { sweeps: true },
-      ),
+    system: systemOf({ kinds: ["a", "bc", "d"], sweeps: true }, [coordinatorAgent(), ...writersAround]),
   },
   {
     name: "S3 copies",
     about: "catch-up copies the register to the new members",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(core, replaceOne, [
-        coordinatorAgent({ catchUp: "copies" }),
-        writerAgent("P", { 1: [2] }, x),
-        writerAgent("Q", { 3: [3] }, y),
-      ]),
+    system: systemOf(replaceOne, [coordinatorAgent({ catchUp: "copies" }), ...writersAround]),
   },
   {
     name: "S3 copies, after c alone accepted a high ballot and the others adopted the joint configuration",
@@ -96,12 +74,12 @@ export const membershipChangeScopes: readonly Scope[] = [
     ends: "fixpoint",
     system: (core) =>
       directed(
-        buildScopeModel(core, replaceOne, [
+        systemOf(replaceOne, [
           coordinatorAgent({ catchUp: "copies", dataCounters: {} }),
           writerAgent("P", { 1: [5] }, x),
           writerAgent("Q", { 3: [3] }, y),
           writerAgent("S", { 3: [7] }, [appendOperation("z")]),
-        ]),
+        ])(core),
         [
           `P sends prepare ${core.ballotEpoch(1)}.5.P, and a, c take it`,
           `P finds 1.1.0 and sends accept ${core.ballotEpoch(1)}.5.P with x`,
@@ -115,63 +93,58 @@ export const membershipChangeScopes: readonly Scope[] = [
     about: "one coordinator commits while another takes over to finish or abort",
     statesMax: 1_500_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(core, replaceOne, [
-        coordinatorAgent(),
-        coordinatorAgent({ name: "D", target: undefined, registerCounters: { 1: [], 2: [4] }, aborts: true }),
-        writerAgent("P", { 1: [2], 3: [2] }, x),
-      ]),
+    system: systemOf(replaceOne, [
+      coordinatorAgent(),
+      coordinatorAgent({ name: "D", target: undefined, registerCounters: { 1: [], 2: [4] }, aborts: true }),
+      writerAgent("P", { 1: [2], 3: [2] }, x),
+    ]),
   },
   {
     name: "S4 race",
     about: "two concurrent membership changes, with every message on the configuration register interleaved",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(core, { chain: three, kinds: ["a", "b", "c", "d"] }, [
-        coordinatorAgent({ registerCounters: { 1: [2], 2: [2] }, dataCounters: {}, atOnce: "nothing" }),
-        coordinatorAgent({
-          name: "D",
-          target: "abd",
-          registerCounters: { 1: [3], 2: [3] },
-          dataCounters: {},
-          atOnce: "nothing",
-        }),
-      ]),
+    system: systemOf({ kinds: ["a", "b", "c", "d"] }, [
+      coordinatorAgent({ registerCounters: { 1: [2], 2: [2] }, dataCounters: {}, atOnce: "nothing" }),
+      coordinatorAgent({
+        name: "D",
+        target: "abd",
+        registerCounters: { 1: [3], 2: [3] },
+        dataCounters: {},
+        atOnce: "nothing",
+      }),
+    ]),
   },
   {
     name: "S4 abandoned",
     about: "most new members are down; rollback to the old set must be possible from every state",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(
-        core,
-        { chain: three, kinds: ["a", "b", "c", "de"], first: o },
-        [coordinatorAgent({ target: "bde", registerCounters: { 1: [2], 2: [2] }, atOnce: "nothing", aborts: true })],
-        { dead: buildInitialCluster(three, ["de"], undefined).stores, isGoal: (_, chosen) => isStable(chosen) },
-      ),
+    system: systemOf(
+      {
+        kinds: ["a", "b", "c", "de"],
+        first: o,
+        dead: buildInitialCluster(three, ["de"], undefined).stores,
+        isGoal: (_, chosen) => isStable(chosen),
+      },
+      [coordinatorAgent({ target: "bde", registerCounters: { 1: [2], 2: [2] }, atOnce: "nothing", aborts: true })],
+    ),
   },
 ];
 
 /** S5: membership changes that grow, shrink or completely replace the member set. */
 export const resizeScopes: readonly Scope[] = (
   [
-    { target: "abcd", kinds: ["abc", "d"], chain: three, name: "S5 three to four", ends: "fixpoint" },
-    { target: "abc", kinds: ["abc", "d"], chain: four, name: "S5 four to three", ends: "fixpoint" },
-    { target: "def", kinds: ["abc", "def"], chain: three, name: "S5 three to three others", ends: "bound" },
+    { target: "abcd", kinds: ["abc", "d"], history: three, name: "S5 three to four", ends: "fixpoint" },
+    { target: "abc", kinds: ["abc", "d"], history: four, name: "S5 four to three", ends: "fixpoint" },
+    { target: "def", kinds: ["abc", "def"], history: three, name: "S5 three to three others", ends: "bound" },
   ] as const
-).map(({ target, kinds, chain, name, ends }) => ({
+).map(({ target, kinds, history, name, ends }) => ({
   name,
   about: `${kinds.join(" ")} under ${target}: writers at the first and the last epoch`,
   statesMax: 800_000,
   ends,
-  system: (core) =>
-    buildScopeModel(core, { chain, kinds, first: o }, [
-      coordinatorAgent({ target }, chain),
-      writerAgent("P", { 1: [2] }, x, {}, chain),
-      writerAgent("Q", { 3: [3] }, y, {}, chain),
-    ]),
+  system: systemOf({ history, kinds, first: o }, [coordinatorAgent({ target }), ...writersAround]),
 }));
 
 /** Whether the last configuration chosen, if any was, is a stable one. */

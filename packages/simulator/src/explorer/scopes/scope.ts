@@ -10,14 +10,19 @@ import { type OperationPlan, type ProposerPlan, createProposer } from "../model/
 import { createReader } from "../model/reader.ts";
 import { type RegisterModel, type RegisterState, registerSystem } from "../model/register-system.ts";
 import type { System } from "../system.ts";
+import { directed } from "../directed.ts";
 
-/** A configuration of the protocol that is small enough to model-check. */
-export interface Scope {
+/** The fields that the scopes of all models have. */
+export interface NamedScope {
   /** The scope's name, which starts with its family, S1 to S8 or W. */
   readonly name: string;
   readonly about: string;
   /** The state limit of a full run. */
   readonly statesMax: number;
+}
+
+/** A configuration of the protocol that is small enough to model-check. */
+export interface Scope extends NamedScope {
   /** How a full run is expected to end. For `fixpoint`, reaching the state limit first is a failure. */
   readonly ends: "fixpoint" | "bound";
   readonly system: (core: Core) => System<RegisterState>;
@@ -30,19 +35,29 @@ export const four: ConfigurationHistory = initialHistory("abcd");
 /** The operation that writes the initial value. */
 export const o: OperationPlan = appendOperation("o");
 
-/** Builds a scope's model from the defaults and the given overrides. */
-export function buildScopeModel(
-  core: Core,
-  {
-    chain,
-    kinds,
-    first,
-  }: { readonly chain: ConfigurationHistory; readonly kinds: readonly string[]; readonly first?: OperationPlan },
-  agents: readonly Agent[],
-  overrides: Partial<RegisterModel> = {},
-): System<RegisterState> {
-  const defaults = { core, crashes: false, sweeps: false, dead: [] };
-  return registerSystem({ ...defaults, ...buildInitialCluster(chain, kinds, first), agents, ...overrides });
+/** Creates an agent that starts with the initial configuration history of its model. */
+export type AgentFactory = (history: ConfigurationHistory) => Agent;
+
+/** The stores of a model and their faults. The configuration history defaults to {@link three}. */
+interface Stores extends Partial<Pick<RegisterModel, "crashes" | "sweeps" | "dead" | "isGoal">> {
+  readonly history?: ConfigurationHistory;
+  /** Each string names a set of interchangeable stores. */
+  readonly kinds: readonly string[];
+  /** The operation whose result every voter has accepted in the initial state. */
+  readonly first?: OperationPlan;
+}
+
+/** Returns the system of a scope. Its exploration starts after the steps in `prefix`. */
+export function systemOf(
+  { history = three, kinds, first, ...options }: Stores,
+  createAgents: readonly AgentFactory[],
+  prefix: readonly string[] = [],
+): Scope["system"] {
+  return (core) => {
+    const agents = createAgents.map((create) => create(history));
+    const model = { core, agents, crashes: false, sweeps: false, dead: [], ...options };
+    return directed(registerSystem({ ...model, ...buildInitialCluster(history, kinds, first) }), prefix);
+  };
 }
 
 /** A writing node. By default, stores process its prepares in the step that sends them. */
@@ -51,14 +66,13 @@ export function writerAgent(
   counters: Counters,
   operations: readonly OperationPlan[],
   overrides: Partial<ProposerPlan> = {},
-  chain: ConfigurationHistory = three,
-): Agent {
+): AgentFactory {
   const defaults = { kind: "proposer", piggybacks: false, preparesAtOnce: true, restarts: 0 } as const;
-  return createProposer({ ...defaults, name, counters, operations, ...overrides }, chain);
+  return (history) => createProposer({ ...defaults, name, counters, operations, ...overrides }, history);
 }
 
 /** The coordinator of the change to `bcd`. By default, stores process its requests in the step that sends them. */
-export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}, chain: ConfigurationHistory = three): Agent {
+export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}): AgentFactory {
   const plan: CoordinatorPlan = {
     kind: "coordinator",
     name: "C",
@@ -71,27 +85,33 @@ export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}, chain
     aborts: false,
     ...overrides,
   };
-  return createCoordinator(plan, chain);
+  return (history) => createCoordinator(plan, history);
 }
 
 /** Returns a member that garbage-collects the key. */
-export function collectorAgent(counters: Counters, preparesAtOnce: boolean): Agent {
-  return createCollector({ kind: "collector", name: "G", counters, preparesAtOnce }, three);
+export function collectorAgent(counters: Counters, preparesAtOnce: boolean): AgentFactory {
+  return (history) => createCollector({ kind: "collector", name: "G", counters, preparesAtOnce }, history);
 }
 
 /** Returns a node that performs quorum reads. */
-export function readerAgent(reads: number, readsAtOnce: boolean): Agent {
-  return createReader({ kind: "reader", name: "R", reads, readsAtOnce }, three);
+export function readerAgent(reads: number, readsAtOnce: boolean): AgentFactory {
+  return (history) => createReader({ kind: "reader", name: "R", reads, readsAtOnce }, history);
 }
 
 /** The initial cluster for a change that replaces one of three members. */
-export const replaceOne: Parameters<typeof buildScopeModel>[1] = { chain: three, kinds: ["a", "bc", "d"], first: o };
+export const replaceOne: Stores = { kinds: ["a", "bc", "d"], first: o };
 /** Delivers each message to each store as a separate step. */
 export const oneByOne: Partial<ProposerPlan> = { preparesAtOnce: false };
 /** One writer's only operation. */
 export const x: readonly OperationPlan[] = [appendOperation("x")];
 /** Another writer's only operation. */
 export const y: readonly OperationPlan[] = [appendOperation("y")];
+
+/** One writer in the epoch before a membership change, and one in the epoch after it. */
+export const writersAround: readonly AgentFactory[] = [
+  writerAgent("P", { 1: [2] }, x),
+  writerAgent("Q", { 3: [3] }, y),
+];
 
 /**
  * Returns the step labels of the default coordinator's change, up to the adoption of the joint configuration by a

@@ -1,14 +1,11 @@
 import type { SnapshotScope } from "../snapshots.ts";
+import type { NamedScope } from "./scope.ts";
 
 /**
  * Scopes for a backup snapshot of three stores during concurrent writes (R25), each explored to a fixpoint. By
  * symmetry, the choice of the two stores to read does not matter.
  */
-export const snapshotScopes: readonly (SnapshotScope & {
-  readonly name: string;
-  readonly about: string;
-  readonly statesMax: number;
-})[] = [
+export const snapshotScopes: readonly (SnapshotScope & NamedScope)[] = [
   {
     name: "S10",
     about: "a backup snapshot of two stores, and two causally ordered writes",

@@ -1,13 +1,11 @@
-import { directed } from "../directed.ts";
 import { appendOperation, createOperation, deleteOperation } from "../model/build.ts";
 import {
   type Scope,
   collectorAgent,
   deletedInDoubt,
-  buildScopeModel,
+  systemOf,
   oneByOne,
   readerAgent,
-  three,
   writerAgent,
   x,
   y,
@@ -20,134 +18,109 @@ export const fixedMembershipScopes: readonly Scope[] = [
     about: "two writers, three appends and three stores with the one-round-trip cache, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(core, { chain: three, kinds: ["abc"] }, [
-        writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true }),
-        writerAgent("Q", { 1: [3, 5] }, y, { ...oneByOne, piggybacks: true }),
-      ]),
+    system: systemOf({ kinds: ["abc"] }, [
+      writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true }),
+      writerAgent("Q", { 1: [3, 5] }, y, { ...oneByOne, piggybacks: true }),
+    ]),
   },
   {
     name: "S1 reads",
     about: "two writers and two quorum reads, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(core, { chain: three, kinds: ["abc"] }, [
-        writerAgent("P", { 1: [2] }, x, oneByOne),
-        writerAgent("Q", { 1: [3] }, y, oneByOne),
-        readerAgent(2, false),
-      ]),
+    system: systemOf({ kinds: ["abc"] }, [
+      writerAgent("P", { 1: [2] }, x, oneByOne),
+      writerAgent("Q", { 1: [3] }, y, oneByOne),
+      readerAgent(2, false),
+    ]),
   },
   {
     name: "S1 swept",
     about: "two writers on stores that garbage collect promises into their floors, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(
-        core,
-        { chain: three, kinds: ["abc"] },
-        [writerAgent("P", { 1: [2] }, x, oneByOne), writerAgent("Q", { 1: [3] }, y, oneByOne)],
-        { sweeps: true },
-      ),
+    system: systemOf({ kinds: ["abc"], sweeps: true }, [
+      writerAgent("P", { 1: [2] }, x, oneByOne),
+      writerAgent("Q", { 1: [3] }, y, oneByOne),
+    ]),
   },
   {
     name: "S2",
     about: "S1 with stores that may crash before a sync, and a writer that restarts",
     statesMax: 2_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(
-        core,
-        { chain: three, kinds: ["abc"] },
-        [
-          writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true, restarts: 1 }),
-          writerAgent("Q", { 1: [3] }, y, oneByOne),
-        ],
-        { crashes: true },
-      ),
+    system: systemOf({ kinds: ["abc"], crashes: true }, [
+      writerAgent("P", { 1: [2, 4] }, [...x, appendOperation("z")], { ...oneByOne, piggybacks: true, restarts: 1 }),
+      writerAgent("Q", { 1: [3] }, y, oneByOne),
+    ]),
   },
   {
     name: "S2 two rounds",
     about: "two appends on stores that may crash before a sync",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(
-        core,
-        { chain: three, kinds: ["abc"] },
-        [writerAgent("P", { 1: [2] }, x), writerAgent("Q", { 1: [3] }, y)],
-        {
-          crashes: true,
-        },
-      ),
+    system: systemOf({ kinds: ["abc"], crashes: true }, [
+      writerAgent("P", { 1: [2] }, x),
+      writerAgent("Q", { 1: [3] }, y),
+    ]),
   },
   {
     name: "S6",
     about: "a delete, two creates and garbage collection, all messages interleaved",
     statesMax: 2_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(core, { chain: three, kinds: ["abc"], first: createOperation("o") }, [
-        writerAgent("P", { 1: [2, 4] }, [deleteOperation("d"), createOperation("x")], oneByOne),
-        writerAgent("Q", { 1: [3] }, [createOperation("y")], oneByOne),
-        collectorAgent({ 1: [3] }, false),
-      ]),
+    system: systemOf({ kinds: ["abc"], first: createOperation("o") }, [
+      writerAgent("P", { 1: [2, 4] }, [deleteOperation("d"), createOperation("x")], oneByOne),
+      writerAgent("Q", { 1: [3] }, [createOperation("y")], oneByOne),
+      collectorAgent({ 1: [3] }, false),
+    ]),
   },
   {
     name: "S6 two creations",
     about: "two creates after a delete, and garbage collection of the tombstone",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      buildScopeModel(core, { chain: three, kinds: ["abc"], first: deleteOperation("o") }, [
-        writerAgent("P", { 1: [7] }, [createOperation("x")]),
-        writerAgent("Q", { 1: [8] }, [createOperation("y")]),
-        collectorAgent({ 1: [5] }, true),
-      ]),
+    system: systemOf({ kinds: ["abc"], first: deleteOperation("o") }, [
+      writerAgent("P", { 1: [7] }, [createOperation("x")]),
+      writerAgent("Q", { 1: [8] }, [createOperation("y")]),
+      collectorAgent({ 1: [5] }, true),
+    ]),
   },
   {
     name: "S6 swept",
     about: "two creates after a delete, with garbage collection of the tombstone and of promises",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(
-        core,
-        { chain: three, kinds: ["abc"], first: deleteOperation("o") },
-        [
-          writerAgent("P", { 1: [4, 7] }, [createOperation("x"), deleteOperation("d")]),
-          writerAgent("Q", { 1: [6, 8] }, [createOperation("y")]),
-          collectorAgent({ 1: [5] }, true),
-        ],
-        { sweeps: true },
-      ),
+    system: systemOf({ kinds: ["abc"], first: deleteOperation("o"), sweeps: true }, [
+      writerAgent("P", { 1: [4, 7] }, [createOperation("x"), deleteOperation("d")]),
+      writerAgent("Q", { 1: [6, 8] }, [createOperation("y")]),
+      collectorAgent({ 1: [5] }, true),
+    ]),
   },
   {
     name: "S6 retried",
     about: "an append with an unknown outcome is retried during a delete, garbage collection and re-creation",
     statesMax: 1_000_000,
     ends: "bound",
-    system: (core) =>
-      buildScopeModel(core, { chain: three, kinds: ["abc"], first: deleteOperation("o") }, [
-        writerAgent("P", { 1: [2, 6] }, x),
-        writerAgent("Q", { 1: [3, 5] }, [deleteOperation("d"), createOperation("y")]),
-        collectorAgent({ 1: [4] }, true),
-      ]),
+    system: systemOf({ kinds: ["abc"], first: deleteOperation("o") }, [
+      writerAgent("P", { 1: [2, 6] }, x),
+      writerAgent("Q", { 1: [3, 5] }, [deleteOperation("d"), createOperation("y")]),
+      collectorAgent({ 1: [4] }, true),
+    ]),
   },
   {
     name: "S6 retried, after the append was deleted and is being collected",
     about: "the key is re-created, and an append with an unknown outcome is retried",
     statesMax: 1_000_000,
     ends: "fixpoint",
-    system: (core) =>
-      directed(
-        buildScopeModel(core, { chain: three, kinds: ["a", "b", "c"], first: deleteOperation("o") }, [
-          writerAgent("P", { 1: [2, 6] }, x),
-          writerAgent("Q", { 1: [3, 5] }, [deleteOperation("d"), createOperation("y")]),
-          collectorAgent({ 1: [4] }, true),
-        ]),
-        deletedInDoubt,
-      ),
+    system: systemOf(
+      { kinds: ["a", "b", "c"], first: deleteOperation("o") },
+      [
+        writerAgent("P", { 1: [2, 6] }, x),
+        writerAgent("Q", { 1: [3, 5] }, [deleteOperation("d"), createOperation("y")]),
+        collectorAgent({ 1: [4] }, true),
+      ],
+      deletedInDoubt,
+    ),
   },
 ];

@@ -1,11 +1,8 @@
 import type { TransactionScope } from "../transactions.ts";
+import type { NamedScope } from "./scope.ts";
 
 /** Scopes that check transactions using the production step functions (R23), each explored to a fixpoint. */
-export const transactionScopes: readonly (TransactionScope & {
-  readonly name: string;
-  readonly about: string;
-  readonly statesMax: number;
-})[] = [
+export const transactionScopes: readonly (TransactionScope & NamedScope)[] = [
   {
     name: "S9",
     about: "two transactions on the same three keys, and a concurrent write to one key",
