@@ -47,8 +47,8 @@ const peersMax = 64;
 const weight = 0.2;
 
 /**
- * Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. Each component that
- * needs to know whether a peer is alive reads this observation, and applies its own threshold.
+ * Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. Forwarding, the peer
+ * channel and failover share these observations, and each applies its own threshold.
  */
 export class Peers {
   readonly #peers = new BoundedMap<StoreId, Peer>(peersMax);

@@ -2,7 +2,6 @@ import type { Member } from "@quorate/membership";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { MemberReplicationLag, ReplicationLag } from "../api/replication-lag.ts";
-import type { Peers } from "../peers/peers.ts";
 
 /** The lag of a member that has not reported it yet. */
 const unreportedLag: ReplicationLag = { isBehind: false, missing: 0, comparedMs: undefined };
@@ -10,13 +9,16 @@ const unreportedLag: ReplicationLag = { isBehind: false, missing: 0, comparedMs:
 /** Tracks the lag that other members last reported, and whether they respond. */
 export class LagTracker {
   readonly #clock: Pick<Clock, "now">;
-  readonly #peers: Pick<Peers, "processOf">;
   readonly #reported = new Map<StoreId, { readonly standing: ReplicationLag; readonly atMs: number }>();
+  /**
+   * Unlike `Peers`, this forgets a store when comparisons with it end, so that its earlier frames do not cause an
+   * obsolete request to be retried.
+   */
+  readonly #lastFrames = new Map<StoreId, { process: ProposerId; atMs: number }>();
   /** The stores that did not answer the last request, each with its last known process. */
   readonly #unresponsive = new Map<StoreId, ProposerId | undefined>();
 
-  constructor(clock: Pick<Clock, "now">, peers: Pick<Peers, "processOf">) {
-    this.#peers = peers;
+  constructor(clock: Pick<Clock, "now">) {
     this.#clock = clock;
   }
 
@@ -24,9 +26,21 @@ export class LagTracker {
     this.#reported.set(store, { standing, atMs: this.#clock.now() });
   }
 
+  /** Records that a frame arrived from this store and process. */
+  recordFrame({ store, process }: { readonly store: StoreId; readonly process: ProposerId }): void {
+    const [known, atMs] = [this.#lastFrames.get(store), this.#clock.now()];
+    if (known === undefined) this.#lastFrames.set(store, { process, atMs });
+    else [known.process, known.atMs] = [process, atMs];
+  }
+
+  /** Whether a frame has arrived from this store since `sinceMs`. */
+  hasReceivedSince(store: StoreId, sinceMs: number): boolean {
+    return (this.#lastFrames.get(store)?.atMs ?? 0) > sinceMs;
+  }
+
   /** Records whether a store responded. If it did after being unresponsive, returns whether its process is the same. */
   recordResponsiveness(store: StoreId, hasResponded: boolean): "same" | "new" | undefined {
-    const process = this.#peers.processOf(store);
+    const process = this.#lastFrames.get(store)?.process;
     const wasUnresponsive = this.#unresponsive.has(store);
     if (!hasResponded) {
       if (!wasUnresponsive) this.#unresponsive.set(store, process);
@@ -49,7 +63,7 @@ export class LagTracker {
 
   /** Forgets the stores that are no longer members. */
   retainOnly(stores: readonly StoreId[]): void {
-    for (const known of [this.#reported, this.#unresponsive]) {
+    for (const known of [this.#reported, this.#lastFrames, this.#unresponsive]) {
       for (const store of known.keys()) if (!stores.includes(store)) known.delete(store);
     }
   }

@@ -79,13 +79,13 @@ export class Repair {
   #stopped = false;
 
   constructor(options: RepairOptions) {
-    const { clock, peers, roundMs, currentConfiguration, isNew, rate } = options;
+    const { clock, roundMs, currentConfiguration, isNew, rate } = options;
     this.#options = options;
-    this.#lagTracker = new LagTracker(clock, peers);
+    this.#lagTracker = new LagTracker(clock);
     this.#requests = new RepairRequests({
       ...options,
       timeoutMs: roundMs,
-      hasReceivedSince: (store, sinceMs) => peers.silentSinceMs(store, sinceMs) > sinceMs,
+      hasReceivedSince: (store, sinceMs) => this.#lagTracker.hasReceivedSince(store, sinceMs),
       onRetry: (store) => this.#recheck.add(store),
     });
     this.#jobs = new RepairJobs({ ...options, requests: this.#requests });
@@ -123,6 +123,7 @@ export class Repair {
    * now on. Earlier ones may have been lost, so the ranges compared so far are compared with it again.
    */
   onFrame({ from, messages }: Frame): void {
+    this.#lagTracker.recordFrame(from);
     const [first] = messages;
     if (first?.kind !== "question") return;
     if (first.body.kind === "compare") this.#lagTracker.recordLag(from.store, first.body.standing);
