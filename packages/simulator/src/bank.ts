@@ -1,17 +1,10 @@
 import type { Operation } from "@quorate/linearizability";
-import {
-  type Contents,
-  type Current,
-  OperationError,
-  type Replica,
-  type Resolution,
-  withPrefix,
-} from "@quorate/replica";
+import { type Contents, type Current, type Replica, type Resolution, withPrefix } from "@quorate/replica";
 import { RevisionChecker, type RevisionReport } from "./bank-revisions.ts";
 import { bytesOf, textOf } from "./text.ts";
 import type { Stream } from "./random.ts";
 import { type BankInput, type BankOutput, balancesAfter, accountIndexesOf } from "./watching/bank-model.ts";
-import type { ActorOptions } from "./cluster.ts";
+import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** There are few accounts, so that transactions conflict. */
@@ -75,12 +68,8 @@ export class Bank {
 
   /** Reads the balances of all accounts through a node. */
   async readBalances(node: SimNode): Promise<BankOutput | undefined> {
-    return await this.#runAndRecord(
-      `auditor at ${node.name}`,
-      node,
-      { kind: "sum" },
-      10_000 * this.#options.plan.timeScale,
-    );
+    const timeoutMs = 10_000 * this.#options.plan.timeScale;
+    return await this.#runAndRecord(`auditor at ${node.name}`, node, { kind: "sum" }, timeoutMs);
   }
 
   async #runClient(index: number, stream: Stream): Promise<void> {
@@ -150,7 +139,7 @@ export class Bank {
       .call(node, (replica, nowMs) =>
         runBankOperation(replica, input, { name: `#${call}`, deadline: nowMs + timeoutMs, delay, onRevision }),
       )
-      .catch((error: unknown) => (isNotApplied(error) ? "not-applied" : "unknown"));
+      .catch(outcomeOf);
     this.#inFlight--;
     trace.note("return", client, call, () => `#${call} bank: ${String(result)}`);
     if (typeof result === "string") {
@@ -236,8 +225,4 @@ async function runBankOperation(
 
 function amountOf(current: Current | undefined): number {
   return current === undefined ? 0 : Number(textOf(current.payload));
-}
-
-function isNotApplied(error: unknown): boolean {
-  return error instanceof OperationError && error.outcome === "not-applied";
 }

@@ -10,9 +10,9 @@ import { ProcessDied, SimNode } from "./world/node.ts";
 import { traceReplicaEvent } from "./replica-events.ts";
 import { type Faults, type CompletePlan, noFaults } from "./plan.ts";
 import type { Stream } from "./random.ts";
-import type { Trace } from "./trace.ts";
-import { Owner, type VirtualTime } from "./world/virtual-time.ts";
-import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
+import { Trace } from "./trace.ts";
+import { Owner, type Settle, VirtualTime } from "./world/virtual-time.ts";
+import { InvariantMonitor } from "./watching/invariant-monitor.ts";
 
 export interface ClusterOptions {
   readonly plan: CompletePlan;
@@ -21,7 +21,7 @@ export interface ClusterOptions {
   readonly trace: Trace;
   readonly watch: InvariantMonitor;
   /** Delivers frames. If undefined, the network applies its own delay. */
-  readonly carry: Carry | undefined;
+  readonly carry?: Carry | undefined;
   readonly guestOf?: GuestOf;
   /** Returns the address that a node advertises; `sim://NAME` by default. */
   readonly addressOf?: ((node: string) => string) | undefined;
@@ -44,12 +44,11 @@ export class Cluster {
   onSend: ((frame: Frame, sender: SimNode) => void) | undefined;
   readonly #options: ClusterOptions;
   readonly #lostStores = new Set<StoreId>();
-  #faults: Faults;
+  #faults: Faults = noFaults;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
     const { plan, time, stream, watch, carry } = options;
-    this.#faults = noFaults;
     this.network = new Network({
       time,
       stream: stream.fork("network"),
@@ -288,6 +287,27 @@ export class Cluster {
   }
 }
 
+interface RunSettings extends Pick<ClusterOptions, "carry" | "guestOf" | "addressOf"> {
+  readonly settle?: Settle | undefined;
+  readonly traceEvents?: number | undefined;
+}
+
+/** Creates the clock, the trace, the invariant monitor and the empty cluster of a run. */
+export function createRun(plan: CompletePlan, stream: Stream, settings: RunSettings): ActorOptions {
+  const { settle, traceEvents = 0, ...ports } = settings;
+  const time = new VirtualTime(settle);
+  const trace = new Trace(() => time.nowMs, traceEvents);
+  const watch = new InvariantMonitor(trace, () => time.nowMs, plan.retainedLinks);
+  const cluster = new Cluster({ ...ports, plan, time, trace, watch, stream: stream.fork("cluster") });
+  return { plan, time, trace, watch, cluster, stream };
+}
+
+/** Returns the options of an actor. Its name selects its random stream, so renaming it changes every trace. */
+export function actorOf(run: ActorOptions, name: string): ActorOptions & { readonly name: string } {
+  const { plan, time, trace, watch, cluster } = run;
+  return { plan, time, trace, watch, cluster, name, stream: run.stream.fork(name) };
+}
+
 type ChangeRequest = Parameters<Replica["reconfigure"]>[0];
 
 /** Runs a membership change on a node, without a deadline. */
@@ -303,6 +323,11 @@ export function reconfigure(
 /** Describes the failure of {@link Cluster.call} for the trace. */
 export function describeFailure(error: unknown): string {
   return error instanceof OperationError ? `${error.reason} ${error.message}` : "died";
+}
+
+/** Returns the outcome of a call that failed with this error. */
+export function outcomeOf(error: unknown): "not-applied" | "unknown" {
+  return error instanceof OperationError && error.outcome === "not-applied" ? "not-applied" : "unknown";
 }
 
 /** A duration that is longer than any run. */

@@ -2,26 +2,17 @@ import { canFailOver, membersOf, supports } from "@quorate/membership";
 import { type Configuration, isReserved } from "@quorate/replica";
 import { hasTransactionState, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
-import type { Cluster } from "./cluster.ts";
+import type { ActorOptions, Cluster } from "./cluster.ts";
 import type { LargeTransactions } from "./large-transactions.ts";
-import type { CompletePlan } from "./plan.ts";
 import { heldDeliveryMsMax } from "./world/network.ts";
 import type { SimNode } from "./world/node.ts";
-import type { VirtualTime } from "./world/virtual-time.ts";
 import type { WatchChecker } from "./watch-checker.ts";
 import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
 import type { Bank } from "./bank.ts";
 import type { Workload } from "./workload.ts";
 import { firstProblem } from "./collections.ts";
 
-export interface ClusterUnderTest {
-  readonly plan: Pick<CompletePlan, "timeScale">;
-  readonly cluster: Cluster;
-  readonly time: VirtualTime;
-  readonly watch: InvariantMonitor;
-}
-
-export interface LivenessOptions extends ClusterUnderTest {
+export interface LivenessOptions extends ActorOptions {
   readonly workload: Workload;
   readonly watchCheckers: readonly Pick<WatchChecker, "differenceTo">[];
   readonly bank: Bank;
@@ -59,14 +50,14 @@ export async function checkLiveness(options: LivenessOptions): Promise<void> {
 }
 
 /** Checks that the replicas clean up: no transaction lock, commit record, tombstone or pending operation remains. */
-export async function checkCleanup(options: ClusterUnderTest): Promise<void> {
+export async function checkCleanup(options: ActorOptions): Promise<void> {
   await waitForLockRemoval(options);
   await waitForGarbageCollection(options);
   while (countPendingOperations(await waitForStableCluster(options)) > 0) await options.time.sleep(pollMs);
 }
 
 /** Resolves with the voters that have a disk, once the cluster has settled on one stable configuration. */
-export async function waitForStableCluster({ cluster, time }: ClusterUnderTest): Promise<readonly SimNode[]> {
+export async function waitForStableCluster({ cluster, time }: ActorOptions): Promise<readonly SimNode[]> {
   for (;;) {
     // Keeps the promise chain between two waits from being mistaken for an idle queue.
     time.stir();
@@ -109,13 +100,13 @@ async function readAllKeys({ workload, time, watch }: LivenessOptions, node: Sim
 }
 
 /** Checks that anti-entropy alone brings every member up to date on every register (R29). */
-function waitForRepair(options: ClusterUnderTest): Promise<void> {
+function waitForRepair(options: ActorOptions): Promise<void> {
   return waitUntilResolved(options, "every member holds every register", "R29, liveness", findMissingRegister);
 }
 
 /** Polls the stable cluster until `findProblem` finds none. Reports a violation if that takes too long. */
 async function waitUntilResolved(
-  options: ClusterUnderTest,
+  options: ActorOptions,
   invariant: string,
   rule: string,
   findProblem: (members: readonly SimNode[]) => string | undefined,
@@ -184,7 +175,7 @@ async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
 }
 
 /** Checks that transaction locks and commit records are removed without further access to their keys (R23). */
-function waitForLockRemoval(options: ClusterUnderTest): Promise<void> {
+function waitForLockRemoval(options: ActorOptions): Promise<void> {
   return waitUntilResolved(options, "every transaction ends", "R23, liveness", (members) => {
     const marked = members.flatMap(({ name, disk }) =>
       [...disk.image.registers].flatMap(([key, { value }]) =>
@@ -217,7 +208,7 @@ async function checkAccountsReadable(options: LivenessOptions): Promise<void> {
 }
 
 /** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
-function waitForGarbageCollection(options: ClusterUnderTest): Promise<void> {
+function waitForGarbageCollection(options: ActorOptions): Promise<void> {
   return waitUntilResolved(options, "deleted keys leave no trace", "R14, liveness", (members) =>
     canCollectGarbage(members) ? findUncollectedRecord(members) : undefined,
   );

@@ -1,14 +1,8 @@
-import type { InvariantMonitor } from "./watching/invariant-monitor.ts";
-import type { VirtualTime } from "./world/virtual-time.ts";
-
-export interface PhaseOptions {
-  readonly time: VirtualTime;
-  readonly watch: InvariantMonitor;
-}
+import type { ActorOptions } from "./cluster.ts";
 
 /** Advances virtual time until the script ends or an invariant is violated. Returns true if there was no violation. */
 export async function runPhase(
-  { time, watch }: PhaseOptions,
+  { time, watch }: Pick<ActorOptions, "time" | "watch">,
   name: string,
   limitMs: number,
   script: () => Promise<void>,

@@ -4,7 +4,7 @@ import { Administrator } from "./administrator.ts";
 import { BackupChecker } from "./backup-checker.ts";
 import { Bank } from "./bank.ts";
 import { bootstrapCluster, bootstrapMsMax } from "./bootstrap.ts";
-import { type ActorOptions, Cluster } from "./cluster.ts";
+import { type ActorOptions, actorOf, createRun } from "./cluster.ts";
 import { FailoverDrill } from "./failover-drill.ts";
 import { Isolation } from "./isolation.ts";
 import { LargeTransactions } from "./large-transactions.ts";
@@ -17,9 +17,9 @@ import { streamOf } from "./random.ts";
 import type { Situation } from "./watching/situations.ts";
 import { WatchChecker } from "./watch-checker.ts";
 import { FaultInjector } from "./fault-injector.ts";
-import { Trace, type TraceEvent } from "./trace.ts";
-import { type Settle, VirtualTime, settlePromises } from "./world/virtual-time.ts";
-import { type Violation, InvariantMonitor } from "./watching/invariant-monitor.ts";
+import type { TraceEvent } from "./trace.ts";
+import type { Settle } from "./world/virtual-time.ts";
+import type { Violation } from "./watching/invariant-monitor.ts";
 import { Workload } from "./workload.ts";
 import { bankModel } from "./watching/bank-model.ts";
 
@@ -51,7 +51,7 @@ export interface RunOptions {
   readonly settle?: Settle;
 }
 
-/** Time limits for pending work to finish after fault injection stops, and for the cluster to bootstrap. */
+/** The time limit for pending work to finish after fault injection stops. */
 const recoveryMsMax = 30_000;
 
 /**
@@ -96,33 +96,27 @@ class SeedRun {
   readonly #keepsTrace: boolean;
   #timeline: string | undefined;
 
-  constructor(plan: CompletePlan, { traceEvents = 0, settle = settlePromises }: RunOptions) {
+  constructor(plan: CompletePlan, { traceEvents = 0, settle }: RunOptions) {
     this.#keepsTrace = traceEvents > 0;
-    const stream = streamOf(plan.seed).fork(`run ${plan.variant}`);
-    const time = new VirtualTime(settle);
-    const now = () => time.nowMs;
-    const trace = new Trace(now, traceEvents);
-    const watch = new InvariantMonitor(trace, now, plan.retainedLinks);
-    const shared = { plan, time, trace, watch };
-    const cluster = new Cluster({ ...shared, stream: stream.fork("cluster"), carry: undefined });
-    this.#options = { ...shared, cluster, stream };
-    const workload = new Workload(this.#actor("clients"));
+    const run = createRun(plan, streamOf(plan.seed).fork(`run ${plan.variant}`), { settle, traceEvents });
+    this.#options = run;
+    const workload = new Workload(actorOf(run, "clients"));
     this.#workload = workload;
-    this.#bank = new Bank(this.#actor("bank"));
-    this.#backupChecker = new BackupChecker({ ...this.#actor("archivist"), workload, bank: this.#bank });
+    this.#bank = new Bank(actorOf(run, "bank"));
+    this.#backupChecker = new BackupChecker({ ...actorOf(run, "archivist"), workload, bank: this.#bank });
     this.#administrators = Array.from(
       { length: plan.administrators },
-      (_, index) => new Administrator(this.#actor(`administrator ${index}`)),
+      (_, index) => new Administrator(actorOf(run, `administrator ${index}`)),
     );
     this.#watchCheckers = Array.from(
       { length: plan.watches },
-      (_, index) => new WatchChecker({ ...this.#actor(`spectator ${index}`), workload }),
+      (_, index) => new WatchChecker({ ...actorOf(run, `spectator ${index}`), workload }),
     );
     const asked = () => this.#administrators.flatMap((each) => each.requestedTargets);
-    this.#faultInjector = new FaultInjector({ ...this.#actor("storm"), asked });
-    this.#isolation = new Isolation(this.#actor("isolation"));
-    this.#large = new LargeTransactions(this.#actor("large transactions"));
-    this.#drill = new FailoverDrill({ ...this.#actor("drill"), workload });
+    this.#faultInjector = new FaultInjector({ ...actorOf(run, "storm"), asked });
+    this.#isolation = new Isolation(actorOf(run, "isolation"));
+    this.#large = new LargeTransactions(actorOf(run, "large transactions"));
+    this.#drill = new FailoverDrill({ ...actorOf(run, "drill"), workload });
   }
 
   async execute(): Promise<SeedResult> {
@@ -130,16 +124,13 @@ class SeedRun {
     const { calmAtMs, drills, timeScale } = options.plan;
     const limitMs = recoveryMsMax * timeScale;
     const isDone =
-      (await runPhase(options, "birth", bootstrapMsMax * timeScale, () => bootstrapCluster(this.#actor("birth")))) &&
+      (await runPhase(options, "birth", bootstrapMsMax * timeScale, () =>
+        bootstrapCluster(actorOf(options, "birth")),
+      )) &&
       (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
       (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills())));
     if (isDone) this.#checkHistories();
     return this.#buildResult();
-  }
-
-  /** Returns the options of an actor. Its name selects its random stream, so renaming it changes every trace. */
-  #actor(name: string): ActorOptions & { readonly name: string } {
-    return { ...this.#options, name, stream: this.#options.stream.fork(name) };
   }
 
   /**
@@ -179,13 +170,8 @@ class SeedRun {
   }
 
   #checkLiveness(): Promise<void> {
-    const actors = {
-      workload: this.#workload,
-      bank: this.#bank,
-      large: this.#large,
-      watchCheckers: this.#watchCheckers,
-    };
-    return checkLiveness({ ...this.#options, ...actors });
+    const clients = { workload: this.#workload, bank: this.#bank, large: this.#large };
+    return checkLiveness({ ...this.#options, ...clients, watchCheckers: this.#watchCheckers });
   }
 
   #checkHistories(): void {

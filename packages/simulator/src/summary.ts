@@ -2,12 +2,12 @@ import type { SeedResult } from "./run-seed.ts";
 import type { Violation } from "./watching/invariant-monitor.ts";
 
 /** An invariant violation and the seed that produced it. */
-export interface Finding {
+export interface Finding extends Omit<Violation, "atMs"> {
   readonly seed: number;
-  readonly invariant: string;
-  readonly rule: string;
-  readonly detail: string;
 }
+
+/** Counts by name. */
+type Counts = Readonly<Record<string, number>>;
 
 /** Aggregated results of many seeds. Plain data; combine summaries with {@link mergeSummaries}. */
 export interface Summary {
@@ -15,14 +15,14 @@ export interface Summary {
   readonly events: number;
   readonly virtualMs: number;
   /** Operation counts by outcome. */
-  readonly operations: Readonly<Record<string, number>>;
+  readonly operations: Counts;
   readonly operationsMin: number;
   /** Injected fault counts by kind. */
-  readonly faults: Readonly<Record<string, number>>;
+  readonly faults: Counts;
   readonly completed: number;
   readonly aborted: number;
   /** For each situation, the number of seeds that reached it. */
-  readonly situations: Readonly<Record<string, number>>;
+  readonly situations: Counts;
   readonly findings: readonly Finding[];
 }
 
@@ -77,14 +77,11 @@ export function mergeSummaries(a: Summary, b: Summary): Summary {
 }
 
 /** Returns the sum of the values of a record. */
-export function sumOf(counts: Readonly<Record<string, number>>): number {
+export function sumOf(counts: Counts): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }
 
-function addCounts(
-  a: Readonly<Record<string, number>>,
-  b: Readonly<Record<string, number>>,
-): Readonly<Record<string, number>> {
+function addCounts(a: Counts, b: Counts): Counts {
   const sum: Record<string, number> = { ...a };
   for (const [name, count] of Object.entries(b)) sum[name] = (sum[name] ?? 0) + count;
   return sum;

@@ -21,7 +21,6 @@ const pauseMs = 50;
 
 /** A client that watches all keys, moving from node to node, and checks the watch guarantees (R22). */
 export class WatchChecker {
-  readonly name: string;
   readonly #options: WatchCheckerOptions;
   readonly #state = new Map<string, KeyState>();
   /** The newest revision received for each key, including deleted keys. */
@@ -31,7 +30,6 @@ export class WatchChecker {
   #position: string | undefined;
 
   constructor(options: WatchCheckerOptions) {
-    this.name = options.name;
     this.#options = options;
   }
 
@@ -54,7 +52,7 @@ export class WatchChecker {
       const payload = value && decodeEnvelope(value).payload;
       const [stored, received] = [payload && textOf(payload), this.#state.get(key)?.content];
       if (stored !== received)
-        return `${this.name} last received ${received ?? "nothing"} for ${key}, but the key is ${stored ?? "absent"}`;
+        return `${this.#options.name} last received ${received ?? "nothing"} for ${key}, but the key is ${stored ?? "absent"}`;
     }
     return undefined;
   }
@@ -70,7 +68,7 @@ export class WatchChecker {
     if (stream.chance(0.2)) this.#position = undefined;
     const after = this.#position;
     if (after === undefined) this.#state.clear();
-    this.#completeRead = workload.beginReadOfAllKeys(this.name);
+    this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
     try {
       const open = (replica: Replica) =>
         Promise.resolve().then(() => replica.watch({ from: "", end: undefined, after }));
@@ -80,7 +78,7 @@ export class WatchChecker {
         if (events === undefined) return;
         for (const event of events) this.#applyEvent(event);
         if (this.#completeRead === undefined && stream.chance(0.2)) {
-          this.#completeRead = workload.beginReadOfAllKeys(this.name);
+          this.#completeRead = workload.beginReadOfAllKeys(this.#options.name);
           watch.progress();
         }
       }
@@ -104,7 +102,7 @@ export class WatchChecker {
         const [epoch, counter] = revision.split(".").map(Number) as [number, number];
         const chosen = watch.witness.possiblyChosen(key);
         const isChosen = chosen !== undefined && (chosen.epoch - epoch || chosen.counter - counter) >= 0;
-        const received = `${this.name} received revision ${revision} of ${key}`;
+        const received = `${this.#options.name} received revision ${revision} of ${key}`;
         if (!isChosen)
           watch.reportViolation("watchers hear only of what is chosen", "R22", `${received}, which is not chosen`);
         if (isOld) watch.reportViolation("revisions grow for watchers", "R22", `${received} after ${newest}`);

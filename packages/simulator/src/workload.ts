@@ -10,7 +10,7 @@ import {
   compareKeys,
 } from "@quorate/replica";
 import { type OperationResult, type KeyState, runOperation } from "./operations.ts";
-import type { ActorOptions } from "./cluster.ts";
+import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import { compareRevisions } from "./invariants/revisions-increase.ts";
 import type { ObservedRevision } from "./watching/snapshot-check.ts";
@@ -69,12 +69,7 @@ export class Workload {
 
   /** Reads a key through a node, and adds the read to the history. Resolves with undefined if it fails. */
   async read(client: string, node: SimNode, key: string): Promise<KeyState | undefined> {
-    return this.#operate(client, node, key, { kind: "read" }, undefined, 10_000 * this.#options.plan.timeScale);
-  }
-
-  /** Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. */
-  operate(client: string, node: SimNode, key: string, input: Input, timeoutMs: number): Promise<KeyState | undefined> {
-    return this.#operate(client, node, key, input, undefined, timeoutMs);
+    return this.operate(client, node, key, { kind: "read" }, 10_000 * this.#options.plan.timeScale);
   }
 
   async #runClient(index: number, stream: Stream): Promise<void> {
@@ -92,7 +87,7 @@ export class Workload {
       const node = await this.#pickNode(stream, key);
       const known = this.#known.get(`${client} ${key}`);
       const input = this.#randomOperation(stream, key, known);
-      const result = await this.#operate(client, node, key, input, known?.revision, plan.deadlineMs);
+      const result = await this.operate(client, node, key, input, plan.deadlineMs, known?.revision);
       if (result !== undefined) this.#known.set(`${client} ${key}`, result);
       await time.sleep(stream.between(1, 2 * plan.thinkMs));
     }
@@ -167,13 +162,17 @@ export class Workload {
     end(new Map(seen), listing.next);
   }
 
-  async #operate(
+  /**
+   * Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. `revision` is
+   * the one that a compare-and-set expects.
+   */
+  async operate(
     client: string,
     node: SimNode,
     key: string,
     input: Input,
-    revision: string | undefined,
-    deadlineMs: number,
+    timeoutMs: number,
+    revision?: string,
   ): Promise<OperationResult | undefined> {
     const { cluster, plan, trace, watch } = this.#options;
     const call = this.#timestamp++;
@@ -182,7 +181,7 @@ export class Workload {
     this.#inFlight++;
     trace.note("call", client, call, () => `#${call} ${node.name} ${key}: ${describeInput(input)}`);
     const result = await cluster
-      .call(node, (replica, nowMs) => runOperation(replica, key, input, revision, nowMs + deadlineMs))
+      .call(node, (replica, nowMs) => runOperation(replica, key, input, revision, nowMs + timeoutMs))
       .catch((error: unknown) => this.#outcomeOf(error));
     this.#inFlight--;
     const outcome = typeof result === "string" ? result : "applied";
@@ -227,12 +226,11 @@ export class Workload {
   }
 
   #outcomeOf(error: unknown): "not-applied" | "unknown" {
-    if (!(error instanceof OperationError)) return "unknown";
-    const { reason, outcome, message } = error;
-    const isInvalid = reason === "INTERNAL" || outcome === "applied";
-    if (isInvalid)
-      this.#options.watch.reportViolation("operations end as the rules say", "R16", `${reason}: ${message}`);
-    return outcome === "not-applied" ? "not-applied" : "unknown";
+    if (error instanceof OperationError && (error.reason === "INTERNAL" || error.outcome === "applied")) {
+      const detail = `${error.reason}: ${error.message}`;
+      this.#options.watch.reportViolation("operations end as the rules say", "R16", detail);
+    }
+    return outcomeOf(error);
   }
 }
 

@@ -135,7 +135,7 @@ export class FaultInjector {
     const isEarly = kind === "worker-crash" && stream.chance(0.25);
     if (isEarly) this.#crashWorker(worker, `before ${effect}`);
     // Time stands still during real I/O, so handlers that started together end in an order that the seed decides.
-    const turn = new Promise<void>((resolve) => void this.#world.time.after(stream.between(1, 10), resolve));
+    const turn = this.#world.time.sleep(stream.between(1, 10));
     const [result] = await Promise.allSettled([run(), turn]);
     if (kind === "worker-crash" && !isEarly) this.#crashWorker(worker, `after ${effect}, before it reports the result`);
     if (kind === "lost-completion" && stream.chance(0.5) && !signal.aborted) await this.#loseResult(effect, signal);

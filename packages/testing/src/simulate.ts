@@ -1,4 +1,5 @@
 import { QuorateError } from "@quorate/client";
+import { messageOf } from "@quorate/primitives";
 import { brandError } from "@quorate/replica";
 import { type TestCluster, startCluster } from "./cluster.ts";
 import { type Fault, FaultInjector, type InjectedFault, allFaults, defaultFaults } from "./faults.ts";
@@ -134,7 +135,7 @@ function formatFailureReport(seed: number, phase: string, faults: readonly Injec
   const omitted = Math.max(0, faults.length - faultsShownMax);
   const isUnknown = cause instanceof QuorateError && cause.outcome === "unknown";
   return [
-    `seed ${seed} failed ${phase}: ${cause instanceof Error ? cause.message : String(cause)}`,
+    `seed ${seed} failed ${phase}: ${messageOf(cause)}`,
     ...(isUnknown
       ? ["The outcome of a call was unknown. Pass an idempotencyKey, so that the client can retry it."]
       : []),

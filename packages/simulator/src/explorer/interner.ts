@@ -1,3 +1,5 @@
+import { getOrInsert } from "../collections.ts";
+
 /** Maps equal values to the same integer, so that a state is a few integers and its transitions can be memoized. */
 export class Interner<Value> {
   readonly #numbers = new Map<string, number>();
@@ -10,13 +12,7 @@ export class Interner<Value> {
   }
 
   intern(value: Value): number {
-    const name = this.#nameOf(value);
-    const known = this.#numbers.get(name);
-    if (known !== undefined) return known;
-    const id = this.#values.length;
-    this.#values.push(value);
-    this.#numbers.set(name, id);
-    return id;
+    return getOrInsert(this.#numbers, this.#nameOf(value), () => this.#values.push(value) - 1);
   }
 
   lookup(id: number): Value {

@@ -103,7 +103,7 @@ class TransactionTransitions {
       this.#emitRequests(coordinator);
       for (const sent of coordinator.sent) this.#emitDelivery(coordinator, sent);
       if (coordinator.isAlive && coordinator.told === undefined) {
-        this.#emitStep(`${coordinator.name} dies`, { coordinator: { ...coordinator, isAlive: false } });
+        this.#emitStep(`${coordinator.name} dies`, {}, { ...coordinator, isAlive: false });
       }
     }
     this.#emitLockResolutions();
@@ -120,21 +120,18 @@ class TransactionTransitions {
     if (told === undefined && missing.length > 0) {
       const asked = this.#scope.isHomeFirst !== false && missing.includes(primaryKey) ? [primaryKey] : missing;
       const lockRequests = asked.map((key): Sent => ({ kind: "hold", key }));
-      return this.#emitStep(`${name} asks to hold ${asked.join(", ")}`, {
-        coordinator: { ...coordinator, sent: lockRequests },
-      });
+      return this.#emitStep(`${name} asks to hold ${asked.join(", ")}`, {}, { ...coordinator, sent: lockRequests });
     }
     if (told === undefined) {
       const next = { ...coordinator, sent: [{ kind: "decide", key: primaryKey }] as const };
-      return this.#emitStep(`${name} sends its decision to ${primaryKey}`, { coordinator: next });
+      return this.#emitStep(`${name} sends its decision to ${primaryKey}`, {}, next);
     }
     const remaining = others.filter((key) => seen[key] !== undefined);
     const next: readonly Sent[] =
       remaining.length > 0 ? remaining.map((key) => ({ kind: "finish", key })) : [{ kind: "drop", key: primaryKey }];
     if (seen[primaryKey] === undefined) return;
-    this.#emitStep(`${name} goes on with ${next.map(({ kind, key }) => `${kind} ${key}`).join(", ")}`, {
-      coordinator: { ...coordinator, sent: next },
-    });
+    const label = `${name} goes on with ${next.map(({ kind, key }) => `${kind} ${key}`).join(", ")}`;
+    this.#emitStep(label, {}, { ...coordinator, sent: next });
   }
 
   /** Applies a request. The coordinator receives the response if it is alive. */
@@ -147,65 +144,58 @@ class TransactionTransitions {
     const [primaryKey = "", ...others] = this.#keysOf(name);
     const seenWithout = (gone: string) => Object.fromEntries(Object.entries(seen).filter(([each]) => each !== gone));
     // A crashed coordinator does not receive the response.
-    const emitResult = (register: Register, change: Partial<Coordinator>): void =>
-      this.#emitStep(label, { register: [key, register], coordinator: isAlive ? { ...before, ...change } : before });
+    const emitResult = (registers: TransactionModelState["registers"], change: Partial<Coordinator>): void =>
+      this.#emitStep(label, { registers }, isAlive ? { ...before, ...change } : before);
     switch (kind) {
       case "hold": {
         const lock: Lock = { transaction: name, primaryKey, attempt: 0 };
-        const { register, output } = applyStep(this.#registerAt(key), lockStep(lock, key === primaryKey));
+        const { registers, output } = this.#applyStep(key, lockStep(lock, key === primaryKey));
         const isLocked = output.kind === "held" && sent.isPreempted !== true;
         const text = isLocked && output.current !== undefined ? textOf(output.current.payload) : "";
-        return emitResult(register, isLocked ? { seen: { ...seen, [key]: text } } : { told: "not-applied" });
+        return emitResult(registers, isLocked ? { seen: { ...seen, [key]: text } } : { told: "not-applied" });
       }
       case "decide": {
         const secondaryUpdates = others.map((other) => appendUpdateFor(other, seen, name));
         const write = appendUpdateFor(primaryKey, seen, name).write;
-        const { register, output } = applyStep(this.#registerAt(key), commitStep(name, write, secondaryUpdates));
-        return emitResult(register, { told: output === "decided" ? "applied" : "not-applied" });
+        const { registers, output } = this.#applyStep(key, commitStep(name, write, secondaryUpdates));
+        return emitResult(registers, { told: output === "decided" ? "applied" : "not-applied" });
       }
       case "finish": {
-        const { register } = applyStep(this.#registerAt(key), unlockStep(name, appendUpdateFor(key, seen, name).write));
-        return emitResult(register, { seen: seenWithout(key) });
+        const { registers } = this.#applyStep(key, unlockStep(name, appendUpdateFor(key, seen, name).write));
+        return emitResult(registers, { seen: seenWithout(key) });
       }
       case "drop": {
-        const { register } = applyStep(this.#registerAt(key), removeCommitRecord(name));
-        return emitResult(register, { seen: seenWithout(primaryKey) });
+        const { registers } = this.#applyStep(key, removeCommitRecord(name));
+        return emitResult(registers, { seen: seenWithout(primaryKey) });
       }
     }
   }
 
   /** A client finds a lock, queries its primary key, and releases the lock later or never. */
   #emitLockResolutions(): void {
-    const { settler, registers } = this.#state;
+    const { settler, registers: before } = this.#state;
     if (settler !== undefined) {
       const { key, transaction, finish: found } = settler;
-      const { register } = applyStep(this.#registerAt(key), unlockStep(transaction, found?.write));
-      this.#emitStep(`${key} is freed of ${transaction}`, { register: [key, register], settler: undefined });
+      const { registers } = this.#applyStep(key, unlockStep(transaction, found?.write));
+      this.#emitStep(`${key} is freed of ${transaction}`, { registers, settler: undefined });
       return this.#emitStep("whoever met a hold dies", { settler: undefined });
     }
-    for (const [key, { marks }] of Object.entries(registers)) {
+    for (const [key, { marks }] of Object.entries(before)) {
       const record = marks?.commitRecord;
       const isLocked = (update: SecondaryUpdate) =>
-        registers[update.key]?.marks?.lock?.transaction === record?.transaction;
+        before[update.key]?.marks?.lock?.transaction === record?.transaction;
       if (record !== undefined && !record.secondaryUpdates.some(isLocked)) {
-        const { register } = applyStep(this.#registerAt(key), removeCommitRecord(record.transaction));
-        this.#emitStep(`the note of ${record.transaction} goes`, { register: [key, register] });
+        const { registers } = this.#applyStep(key, removeCommitRecord(record.transaction));
+        this.#emitStep(`the note of ${record.transaction} goes`, { registers });
       }
       const lock = marks?.lock;
       if (lock === undefined) continue;
-      const { register, output: status } = applyStep(
-        this.#registerAt(lock.primaryKey),
-        abortUnlessCommitted(lock.transaction),
-      );
+      const { registers, output: status } = this.#applyStep(lock.primaryKey, abortUnlessCommitted(lock.transaction));
       const met = `somebody meets the hold of ${lock.transaction} on ${key}, and its home says ${status.kind}`;
       const found =
         status.kind === "decided" ? status.commitRecord.secondaryUpdates.find((one) => one.key === key) : undefined;
       const next = key === lock.primaryKey ? undefined : { key, transaction: lock.transaction, finish: found };
-      this.#emitStep(met, {
-        register: [lock.primaryKey, register],
-        settler: next,
-        coordinator: this.#preemptCoordinator(lock),
-      });
+      this.#emitStep(met, { registers, settler: next }, this.#preemptCoordinator(lock));
     }
   }
 
@@ -226,11 +216,20 @@ class TransactionTransitions {
       const name = `${key}${letter}`;
       if (this.#state.written.includes(name) || register.marks?.lock !== undefined) continue;
       const written = [...this.#state.written, name];
-      this.#emitStep(`${letter} is written to ${key}`, {
-        register: [key, { ...register, text: register.text + letter }],
-        written,
-      });
+      const registers = { ...this.#state.registers, [key]: { ...register, text: register.text + letter } };
+      this.#emitStep(`${letter} is written to ${key}`, { registers, written });
     }
+  }
+
+  /** Applies a production step function to a register. */
+  #applyStep<Output>(key: string, step: TransactionStep<Output>) {
+    const { text, marks: transactionState } = this.#registerAt(key);
+    const content: Envelope = { ...emptyEnvelope, version: 1, payload: bytesOf(text) };
+    const done = step(transactionState === undefined ? content : { ...content, transactionState }, content);
+    if (done.kind === "keep") return { registers: this.#state.registers, output: done.output };
+    const payload = done.write?.payload;
+    const register = { text: payload === undefined ? text : textOf(payload), marks: done.transactionState };
+    return { registers: { ...this.#state.registers, [key]: register }, output: done.output };
   }
 
   #keysOf(transaction: string): readonly string[] {
@@ -241,48 +240,15 @@ class TransactionTransitions {
     return this.#state.registers[key] ?? { text: "", marks: undefined };
   }
 
-  #emitStep(
-    label: string,
-    change: {
-      readonly register?: readonly [key: string, register: Register];
-      readonly coordinator?: Coordinator | undefined;
-      readonly settler?: LockResolution | undefined;
-      readonly written?: readonly string[];
-    },
-  ): void {
-    const { register, coordinator } = change;
-    const state = this.#state;
-    this.#emit(
-      {
-        registers: register === undefined ? state.registers : { ...state.registers, [register[0]]: register[1] },
-        coordinators: state.coordinators.map((each) => (each.name === coordinator?.name ? coordinator : each)),
-        settler: "settler" in change ? change.settler : state.settler,
-        written: change.written ?? state.written,
-      },
-      label,
-    );
+  #emitStep(label: string, change: Partial<TransactionModelState>, coordinator?: Coordinator): void {
+    const coordinators = this.#state.coordinators.map((each) => (each.name === coordinator?.name ? coordinator : each));
+    this.#emit({ ...this.#state, ...change, coordinators }, label);
   }
 }
 
 /** Returns a transaction's write to a key, which appends its letter to the value that it read. */
 function appendUpdateFor(key: string, seen: Readonly<Record<string, string>>, letter: string): SecondaryUpdate {
   return { key, write: { payload: bytesOf(`${seen[key] ?? ""}${letter}`) } };
-}
-
-/** Applies a production step function to a register. */
-function applyStep<Output>(
-  register: Register,
-  step: TransactionStep<Output>,
-): { readonly register: Register; readonly output: Output } {
-  const { text, marks: transactionState } = register;
-  const content: Envelope = { ...emptyEnvelope, version: 1, payload: bytesOf(text) };
-  const done = step(transactionState === undefined ? content : { ...content, transactionState }, content);
-  if (done.kind === "keep") return { register, output: done.output };
-  const payload = done.write?.payload;
-  return {
-    register: { text: payload === undefined ? text : textOf(payload), marks: done.transactionState },
-    output: done.output,
-  };
 }
 
 /** The value that a read of the key would return. */

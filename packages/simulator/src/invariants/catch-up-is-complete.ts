@@ -1,5 +1,5 @@
 import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
-import { type DurableStep, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
+import { configurationKey } from "./cluster-observer.ts";
 import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
@@ -13,7 +13,7 @@ export function catchUpIsComplete(): Invariant {
   return {
     name: "after stable(N) a majority of N holds every chosen ballot",
     rule: "R5, R6, R9",
-    onDurable: ({ links }: DurableStep, observer: ClusterObserver) => {
+    onDurable: ({ links }, observer) => {
       const configuration = links.at(-1)?.configuration;
       if (configuration?.kind !== "stable" || checked.has(configuration.epoch)) return undefined;
       const members = voterStores(configuration.members);

@@ -1,6 +1,5 @@
 import { isTombstone } from "@quorate/replica/steps";
 import { formatBallot } from "@quorate/synod";
-import type { DurableStep, ClusterObserver } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { survivorOf, voterStores } from "./layout.ts";
 
@@ -12,7 +11,7 @@ export function onlyReplicatedTombstonesAreCollected(): Invariant {
   return {
     name: "only what every member knows to be deleted is collected",
     rule: "R14, W6",
-    onDurable: ({ store, writes, before }: DurableStep, observer: ClusterObserver) => {
+    onDurable: ({ store, writes, before }, observer) => {
       const { configuration } = store;
       // Within one batch, a removal may precede the adoption of the next configuration.
       if (configuration === undefined || configuration.epoch !== before.epoch) return undefined;

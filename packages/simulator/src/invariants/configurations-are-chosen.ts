@@ -1,6 +1,6 @@
 import { type ConfigurationEntry, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
-import { type DurableStep, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
+import { type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import { hasReachedEpoch } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, voterStores } from "./layout.ts";
@@ -15,7 +15,7 @@ export function configurationsAreChosen(): Invariant {
   return {
     name: "only chosen configurations are adopted",
     rule: "R3, R10, R11",
-    onDurable: ({ store, links }: DurableStep, observer: ClusterObserver) =>
+    onDurable: ({ store, links }, observer) =>
       firstProblem(links, (link) => {
         const { id, epoch } = link.configuration;
         const problem = findAdoptionProblem(link, observer);

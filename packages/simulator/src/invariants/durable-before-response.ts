@@ -1,4 +1,4 @@
-import type { ResponseBody, Copies, Frame, RequestBody, PeerResponse } from "@quorate/replica";
+import type { ResponseBody, Copies, RequestBody, PeerResponse } from "@quorate/replica";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
 import { type StoreView, type ClusterObserver, configurationKey, promiseOf } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
@@ -8,7 +8,7 @@ export function durableBeforeResponse(): Invariant {
   return {
     name: "no answer before its sync",
     rule: "R18",
-    onSent: (frame: Frame, observer: ClusterObserver, isOlder: boolean) => {
+    onSent: (frame, observer, isOlder) => {
       const store = observer.stores.get(frame.from.store);
       // Another invariant checks responses from a rolled-back disk.
       if (isOlder) return undefined;

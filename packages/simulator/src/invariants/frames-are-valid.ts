@@ -1,4 +1,3 @@
-import type { Frame } from "@quorate/replica";
 import { isReserved } from "@quorate/replica";
 import { absurdJump } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
@@ -8,7 +7,7 @@ export function framesAreValid(): Invariant {
   return {
     name: "counters and listings are sound",
     rule: "R20, Configurations",
-    onSent: ({ from, messages }: Frame) => {
+    onSent: ({ from, messages }) => {
       for (const { body } of messages) {
         if ((body.kind === "prepare" || body.kind === "accept") && body.ballot.counter >= absurdJump) {
           return `${from.node} used the implausibly large ballot counter ${body.ballot.counter}`;

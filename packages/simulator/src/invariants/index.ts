@@ -1,4 +1,3 @@
-import { defaultRetainedEntries } from "@quorate/membership";
 import { responsesMatchAdoptedEpoch } from "./responses-match-adopted-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
@@ -24,7 +23,7 @@ import {
 import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
 
 /** Creates a new instance of every invariant, for one run. */
-export function allInvariants(retainedLinks: number = defaultRetainedEntries): readonly Invariant[] {
+export function allInvariants(retainedLinks: number): readonly Invariant[] {
   return [
     oneValuePerBallot(),
     oneConfigurationPerEpoch(),

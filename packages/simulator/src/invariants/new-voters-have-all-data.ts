@@ -1,7 +1,7 @@
 import type { Joint, Member } from "@quorate/membership";
 import { isTombstone } from "@quorate/replica/steps";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
-import { type DurableStep, type StoreView, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
+import { type StoreView, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { voterStores } from "./layout.ts";
 
@@ -17,7 +17,7 @@ export function newVotersHaveAllData(): Invariant {
   return {
     name: "a committed change leaves every newcomer holding every register, unless asked otherwise",
     rule: "R31",
-    onDurable: ({ links }: DurableStep, observer: ClusterObserver) => {
+    onDurable: ({ links }, observer) => {
       for (const { configuration } of links) {
         const { epoch } = configuration;
         if (epoch <= lastEpoch) continue;

@@ -1,5 +1,3 @@
-import type { Frame } from "@quorate/replica";
-import type { DurableStep } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R12, Birth: all stores that belong to a cluster have the same cluster id, and no frame carries a different one. */
@@ -13,7 +11,7 @@ export function oneCluster(): Invariant {
   return {
     name: "one cluster",
     rule: "R12, Birth",
-    onDurable: ({ store }: DurableStep) => check(store.cluster, store.node),
-    onSent: (frame: Frame) => check(frame.cluster, frame.from.node),
+    onDurable: ({ store }) => check(store.cluster, store.node),
+    onSent: (frame) => check(frame.cluster, frame.from.node),
   };
 }

@@ -1,6 +1,4 @@
 import { type ConfigurationEntry, isValidSuccessor } from "@quorate/membership";
-import type { Frame } from "@quorate/replica";
-import type { DurableStep } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { firstProblem } from "../collections.ts";
 
@@ -23,8 +21,8 @@ export function oneConfigurationPerEpoch(): Invariant {
   return {
     name: "one configuration per epoch",
     rule: "R3, R9",
-    onDurable: ({ store, links }: DurableStep) => firstProblem(links, (link) => check(link, store.node)),
-    onSent: ({ messages, from }: Frame) =>
+    onDurable: ({ store, links }) => firstProblem(links, (link) => check(link, store.node)),
+    onSent: ({ messages, from }) =>
       firstProblem(messages, ({ body }) => {
         const sent = body.kind === "adopt" ? body.links : body.kind === "install" ? [body.link] : [];
         return firstProblem(sent, (link) => check(link, from.node));

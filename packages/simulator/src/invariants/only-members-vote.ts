@@ -1,5 +1,4 @@
-import type { Frame } from "@quorate/replica";
-import { type ClusterObserver, includesStore } from "./cluster-observer.ts";
+import { includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { isRegisterResponse } from "./register-response.ts";
 
@@ -8,7 +7,7 @@ export function onlyMembersVote(): Invariant {
   return {
     name: "only members vote",
     rule: "R12, R19",
-    onSent: (frame: Frame, observer: ClusterObserver, isOlder: boolean) => {
+    onSent: (frame, observer, isOlder) => {
       const { from, epoch, messages } = frame;
       for (const message of messages) {
         if (!isRegisterResponse(message)) continue;

@@ -1,5 +1,5 @@
 import { compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/synod";
-import { type DurableStep, promiseOf } from "./cluster-observer.ts";
+import { promiseOf } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** The acceptor's rule and R14: a store's promises, accepted ballots and floor never decrease. */
@@ -7,7 +7,7 @@ export function promisesNeverDecrease(): Invariant {
   return {
     name: "promises and floors never fall",
     rule: "Acceptor, R14",
-    onDurable: ({ store, writes, before }: DurableStep) => {
+    onDurable: ({ store, writes, before }) => {
       if (compareBallots(store.floor, before.floor) < 0) {
         return `the floor of ${store.node} fell from ${formatBallot(before.floor)} to ${formatBallot(store.floor)}`;
       }

@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { type StoreView, type ClusterObserver, configurationKey } from "./cluster-observer.ts";
+import { configurationKey } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { isRegisterResponse } from "./register-response.ts";
 
@@ -18,7 +18,7 @@ export function responsesMatchAdoptedEpoch(): Invariant {
   return {
     name: "answers belong to the adopted epoch",
     rule: "R2, R5",
-    onArrived: (frame: Frame, { id, configuration }: StoreView) => {
+    onArrived: (frame, { id, configuration }) => {
       const { from, epoch, messages } = frame;
       if (epoch >= (configuration?.epoch ?? 0)) {
         for (const { body, attempt } of messages) {
@@ -33,7 +33,7 @@ export function responsesMatchAdoptedEpoch(): Invariant {
         if (kind === "question" && !heartbeats.has(request)) late.add(request);
       }
     },
-    onSent: ({ from, epoch, messages }: Frame, observer: ClusterObserver) => {
+    onSent: ({ from, epoch, messages }, observer) => {
       const adopted = observer.stores.get(from.store)?.configuration?.epoch ?? 0;
       for (const message of messages) {
         if (!isRegisterResponse(message)) continue;

@@ -1,4 +1,4 @@
-import type { Invariant, ClientResult } from "./invariant.ts";
+import type { Invariant } from "./invariant.ts";
 
 /** R14: the revisions of a key increase strictly, even across a deletion, and each identifies one content. */
 export function revisionsIncrease(): Invariant {
@@ -6,7 +6,7 @@ export function revisionsIncrease(): Invariant {
   return {
     name: "revisions grow",
     rule: "Revisions, R14",
-    onClientResult: ({ key, revision, content, since, isNew }: ClientResult) => {
+    onClientResult: ({ key, revision, content, since, isNew }) => {
       if (revision === undefined) return undefined;
       const name = `${revision} of ${key}`;
       if (contents.has(name) && contents.get(name) !== content)

@@ -1,4 +1,3 @@
-import type { Frame } from "@quorate/replica";
 import { compareBallots, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Write } from "../world/disk.ts";
 import { type DurableStep, type ClusterObserver, configurationKey, promiseOf } from "./cluster-observer.ts";
@@ -13,7 +12,7 @@ export function votesMatchAdoptedEpoch(): Invariant {
   return {
     name: "votes belong to the adopted epoch",
     rule: "R1, R2, R4, R7, R29",
-    onDurable: (step: DurableStep, observer: ClusterObserver) => {
+    onDurable: (step, observer) => {
       const { store, writes, before } = step;
       const adopted = store.configuration?.epoch ?? 0;
       for (const write of writes) {
@@ -38,7 +37,7 @@ export function votesMatchAdoptedEpoch(): Invariant {
       }
       return undefined;
     },
-    onSent: ({ epoch, messages, from }: Frame) => {
+    onSent: ({ epoch, messages, from }) => {
       for (const { body } of messages) {
         if (body.kind !== "prepare" && body.kind !== "accept") continue;
         if (body.ballot.epoch === epoch) continue;

@@ -6,14 +6,14 @@ import type { CompletePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
 import { votersOnlyPlanOf } from "../run-seed.ts";
 import { FaultInjector } from "../fault-injector.ts";
-import { Trace } from "../trace.ts";
+import type { Trace } from "../trace.ts";
 import { checkCleanup, waitForStableCluster } from "../liveness.ts";
-import { InvariantMonitor } from "../watching/invariant-monitor.ts";
-import { type ActorOptions, Cluster } from "../cluster.ts";
+import type { InvariantMonitor } from "../watching/invariant-monitor.ts";
+import { type Cluster, actorOf, createRun } from "../cluster.ts";
 import type { GuestOf } from "../world/guest.ts";
 import type { Carry } from "../world/network.ts";
 import type { SimNode } from "../world/node.ts";
-import { type Settle, VirtualTime } from "../world/virtual-time.ts";
+import type { Settle, VirtualTime } from "../world/virtual-time.ts";
 
 /** The options of a {@link Simulation}. */
 export interface SimulationOptions {
@@ -45,31 +45,26 @@ export class Simulation {
   #areFaultsOver = false;
 
   constructor(seed: number, options: SimulationOptions) {
-    const { plan: overrides, guestOf, addressOf, latencyOf, settle, traceEvents = 0 } = options;
-    const plan = planWith(votersOnlyPlanOf(seed), overrides);
-    const time = new VirtualTime(settle);
-    const trace = new Trace(() => time.nowMs, traceEvents);
-    const watch = new InvariantMonitor(trace, () => time.nowMs, plan.retainedLinks);
-    this.plan = plan;
-    this.time = time;
-    this.trace = trace;
-    this.watch = watch;
-    this.stream = streamOf(seed).fork("service");
-    const stream = this.stream.fork("cluster");
+    const { plan, guestOf, addressOf, latencyOf, settle, traceEvents } = options;
     const carry: Carry | undefined =
       latencyOf &&
-      (({ from, to, delayMs, arrive }) => void time.after(delayMs + latencyOf(from.node, to.node), arrive, to.owner));
-    this.cluster = new Cluster({ plan, time, trace, watch, stream, carry, guestOf, addressOf });
-    this.#administrator = new Administrator({ ...this.#actorOptions("administrator"), name: "administrator" });
-    this.#faultInjector = new FaultInjector({
-      ...this.#actorOptions("storm"),
-      asked: () => this.#administrator.requestedTargets,
-    });
+      (({ from, to, delayMs, arrive }) =>
+        void this.time.after(delayMs + latencyOf(from.node, to.node), arrive, to.owner));
+    this.plan = planWith(votersOnlyPlanOf(seed), plan);
+    this.stream = streamOf(seed).fork("service");
+    const run = createRun(this.plan, this.stream, { settle, traceEvents, carry, guestOf, addressOf });
+    this.time = run.time;
+    this.trace = run.trace;
+    this.watch = run.watch;
+    this.cluster = run.cluster;
+    this.#administrator = new Administrator(actorOf(run, "administrator"));
+    const asked = () => this.#administrator.requestedTargets;
+    this.#faultInjector = new FaultInjector({ ...actorOf(run, "storm"), asked });
   }
 
   /** Forms the initial cluster. Resolves with false if an invariant was violated. */
   bootstrap(): Promise<boolean> {
-    return this.run("bootstrap", bootstrapMsMax, () => bootstrapCluster(this.#actorOptions("birth")));
+    return this.run("bootstrap", bootstrapMsMax, () => bootstrapCluster(actorOf(this, "birth")));
   }
 
   /** Advances virtual time until `script` ends. Resolves with false on a violation, which includes exceeding `limitMs`. */
@@ -101,10 +96,5 @@ export class Simulation {
   /** Checks that no transaction lock, commit record, tombstone or pending operation remains on any member. */
   checkCleanup(): Promise<void> {
     return checkCleanup(this);
-  }
-
-  #actorOptions(name: string): ActorOptions {
-    const { plan, time, trace, watch, cluster } = this;
-    return { plan, time, trace, watch, cluster, stream: this.stream.fork(name) };
   }
 }

@@ -15,10 +15,10 @@ export interface ChangeView {
 
 /** Requests and tracks the membership changes of a stage. */
 export class MembershipChanges {
-  readonly #options: Omit<ActorOptions, "stream">;
+  readonly #options: ActorOptions;
   readonly #changes: ChangeView[] = [];
 
-  constructor(options: Omit<ActorOptions, "stream">) {
+  constructor(options: ActorOptions) {
     this.#options = options;
   }
 

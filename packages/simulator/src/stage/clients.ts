@@ -1,7 +1,7 @@
 import type { Operation } from "@quorate/linearizability";
 import { OperationError } from "@quorate/replica";
 import { runOperation } from "../operations.ts";
-import type { ActorOptions } from "../cluster.ts";
+import { type ActorOptions, outcomeOf } from "../cluster.ts";
 import { compareRevisions } from "../invariants/revisions-increase.ts";
 import { checkKeyHistory } from "../watching/history-check.ts";
 import { type Input, type Output, describeInput } from "../watching/model.ts";
@@ -27,13 +27,13 @@ const timeoutMs = 5_000;
 
 /** The clients of a stage. Records their history and checks linearizability after each operation. */
 export class Clients {
-  readonly #options: Omit<ActorOptions, "stream">;
+  readonly #options: ActorOptions;
   readonly #operations: OperationView[] = [];
   readonly #history: Operation<Input, Output>[] = [];
   readonly #newest = new Map<string, string>();
   #timestamp = 0;
 
-  constructor(options: Omit<ActorOptions, "stream">) {
+  constructor(options: ActorOptions) {
     this.#options = options;
   }
 
@@ -68,8 +68,7 @@ export class Clients {
           this.#recordOutcome(id, client, output.done ? "applied" : "refused", output.content ?? "absent");
         },
         (error: unknown) => {
-          const outcome =
-            error instanceof OperationError && error.outcome === "not-applied" ? "not-applied" : "unknown";
+          const outcome = outcomeOf(error);
           this.#history.push({ client, key, input, call, outcome });
           const detail = error instanceof OperationError ? error.message : "the node crashed";
           this.#recordOutcome(id, client, outcome, detail);

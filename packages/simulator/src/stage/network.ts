@@ -3,30 +3,28 @@ import type { Flight } from "../world/network.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
 import type { NetworkMode } from "./command.ts";
 
-/** A frame that has not arrived yet. */
-export interface FrameInFlight {
+interface SentFrame {
   readonly id: number;
   readonly frame: Frame;
   readonly from: string;
   readonly to: string;
-  readonly sentAtMs: number;
-  readonly dueAtMs: number;
   /** Whether the frame was created by a `duplicate` command. */
   readonly isCopy: boolean;
+}
+
+/** A frame that has not arrived yet. */
+export interface FrameInFlight extends SentFrame {
+  readonly sentAtMs: number;
+  readonly dueAtMs: number;
   /** Whether a `deliver` command released the frame. It stays in flight while the receiver is paused. */
   readonly isArriving: boolean;
 }
 
 /** The outcome of a frame, and the steps in which it was sent and ended. */
-export interface FrameOutcome {
-  readonly id: number;
-  readonly frame: Frame;
-  readonly from: string;
-  readonly to: string;
+export interface FrameOutcome extends SentFrame {
   readonly sentAt: number;
   readonly endedAt: number | undefined;
   readonly state: "flying" | "arrived" | "lost" | "stopped by a wall" | "its process died";
-  readonly isCopy: boolean;
 }
 
 /** A network partition. It blocks frames from `from` to `to`, and in the other direction unless `isOneWay` is set. */
@@ -161,29 +159,17 @@ export class StageNetwork {
   }
 
   #add(flight: Flight, isCopy: boolean): void {
-    const id = ++this.#ids;
-    const { frame, delayMs } = flight;
-    const [from, to] = [flight.from.node, flight.to.node];
+    const sent = { id: ++this.#ids, frame: flight.frame, from: flight.from.node, to: flight.to.node, isCopy };
     const { nowMs } = this.#time;
-    const outcome: Mutable<FrameOutcome> = {
-      id,
-      frame,
-      from,
-      to,
-      isCopy,
-      sentAt: this.#step(),
-      endedAt: undefined,
-      state: "flying",
-    };
-    this.#outcomes.push(outcome);
     const entry: Entry = {
       flight,
-      view: { id, frame, from, to, sentAtMs: nowMs, dueAtMs: nowMs + delayMs, isCopy, isArriving: false },
-      outcome,
+      view: { ...sent, sentAtMs: nowMs, dueAtMs: nowMs + flight.delayMs, isArriving: false },
+      outcome: { ...sent, sentAt: this.#step(), endedAt: undefined, state: "flying" },
       cancel: undefined,
     };
-    this.#entries.set(id, entry);
-    if (this.#isBlocked(from, to)) this.#recordOutcome(entry, "stopped by a wall");
+    this.#outcomes.push(entry.outcome);
+    this.#entries.set(sent.id, entry);
+    if (this.#isBlocked(sent.from, sent.to)) this.#recordOutcome(entry, "stopped by a wall");
     else if (this.#mode === "flow") this.#schedule(entry);
   }
 

@@ -1,12 +1,9 @@
 import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
-import { Cluster } from "../cluster.ts";
+import { type ActorOptions, actorOf, createRun } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
 import { type CompletePlan, generatePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
-import { Trace } from "../trace.ts";
-import { VirtualTime } from "../world/virtual-time.ts";
-import { InvariantMonitor } from "../watching/invariant-monitor.ts";
 import { MembershipChanges } from "./changes.ts";
 import { Clients } from "./clients.ts";
 import { type Command, type NetworkMode, type StageOptions, stageLimits } from "./command.ts";
@@ -45,10 +42,7 @@ const hiddenEventKinds = new Set(["send", "arrive"]);
  * The same options and the same commands at the same steps always produce the same run.
  */
 export class Stage {
-  readonly #time: VirtualTime = new VirtualTime();
-  readonly #trace: Trace;
-  readonly #watch: InvariantMonitor;
-  readonly #cluster: Cluster;
+  readonly #run: ActorOptions;
   readonly #flights: StageNetwork;
   readonly #clients: Clients;
   readonly #changes: MembershipChanges;
@@ -59,21 +53,15 @@ export class Stage {
   #step = 0;
 
   private constructor(plan: CompletePlan, stream: Stream) {
-    const time = this.#time;
-    const now = () => time.nowMs;
-    this.#trace = new Trace(now, 10_000);
-    this.#watch = new InvariantMonitor(this.#trace, now);
-    this.#flights = new StageNetwork(time, () => this.#step);
-    const [trace, watch] = [this.#trace, this.#watch];
     const carry: Carry = (flight) => {
       this.#processes.set(flight.frame.from.process, flight.from.node);
       this.#flights.carry(flight);
     };
-    this.#cluster = new Cluster({ plan, time, trace, watch, stream: stream.fork("cluster"), carry });
-    const options = { plan, time, trace, watch, cluster: this.#cluster };
-    this.#clients = new Clients(options);
-    this.#changes = new MembershipChanges(options);
-    this.#viewContext = { observer: watch.witness, nodeOf: (process) => this.#processes.get(process) ?? "" };
+    this.#run = createRun(plan, stream, { carry, traceEvents: 10_000 });
+    this.#flights = new StageNetwork(this.#run.time, () => this.#step);
+    this.#clients = new Clients(this.#run);
+    this.#changes = new MembershipChanges(this.#run);
+    this.#viewContext = { observer: this.#run.watch.witness, nodeOf: (process) => this.#processes.get(process) ?? "" };
   }
 
   /** Creates a stage with a newly bootstrapped cluster, at step 0. */
@@ -90,7 +78,7 @@ export class Stage {
       ...(hasWitness && withWitness),
     };
     const stage = new Stage(plan, stream);
-    await stage.#bootstrap(plan, stream.fork("birth"));
+    await stage.#bootstrap();
     stage.#flights.setMode(mode);
     return stage;
   }
@@ -101,12 +89,12 @@ export class Stage {
   }
 
   get nowMs(): number {
-    return this.#time.nowMs;
+    return this.#run.time.nowMs;
   }
 
   /** The due time of the next event, or undefined if there is none or the step limit is reached. */
   get nextAtMs(): number | undefined {
-    return this.#step >= stageLimits.steps ? undefined : this.#time.nextAtMs;
+    return this.#step >= stageLimits.steps ? undefined : this.#run.time.nextAtMs;
   }
 
   get mode(): NetworkMode {
@@ -122,7 +110,7 @@ export class Stage {
   get isQuiet(): boolean {
     if (this.#flights.count > 0 || this.#changes.isWaiting) return false;
     if (this.#clients.operations.some(({ state }) => state === "waiting")) return false;
-    return this.#cluster.nodes.every(
+    return this.#run.cluster.nodes.every(
       (node) => !node.owner.alive || (node.replica !== undefined && node.disk.pending.length === 0),
     );
   }
@@ -131,7 +119,7 @@ export class Stage {
   async next(): Promise<boolean> {
     if (this.#step >= stageLimits.steps) return false;
     this.#step++;
-    const happened = await this.#time.next(Number.POSITIVE_INFINITY);
+    const happened = await this.#run.time.next(Number.POSITIVE_INFINITY);
     if (!happened) this.#step--;
     this.#collectTraceEvents();
     return happened;
@@ -143,20 +131,20 @@ export class Stage {
     this.#step++;
     const rejection = this.#runCommand(command);
     if (rejection !== undefined) this.#step--;
-    await this.#time.settled();
+    await this.#run.time.settled();
     this.#collectTraceEvents();
     return rejection;
   }
 
   /** Returns the current state for display. */
   view(): StageView {
-    const { links } = this.#watch.witness;
+    const { links } = this.#run.watch.witness;
     return {
       step: this.#step,
-      nowMs: this.#time.nowMs,
+      nowMs: this.#run.time.nowMs,
       mode: this.#flights.mode,
       isQuiet: this.isQuiet,
-      nodes: this.#cluster.nodes.map((node) => nodeView(node, this.#viewContext)),
+      nodes: this.#run.cluster.nodes.map((node) => nodeView(node, this.#viewContext)),
       chain: [...links.values()]
         .map(({ configuration }) => configurationView(configuration))
         .toSorted((a, b) => a.epoch - b.epoch),
@@ -166,26 +154,24 @@ export class Stage {
       operations: this.#clients.operations,
       changes: this.#changes.changes,
       feed: this.#entries.slice(-feedMax),
-      violation: this.#watch.violation,
+      violation: this.#run.watch.violation,
     };
   }
 
   /** Returns the history of all steps so far. */
   chronicle(): Chronicle {
-    const paths = this.#flights.outcomes.map(({ frame, ...fate }) => ({ ...fate, messages: this.#messagesOf(frame) }));
+    const paths = this.#flights.outcomes.map(({ frame, ...path }) => ({ ...path, messages: this.#messagesOf(frame) }));
     return { entries: [...this.#entries], paths };
   }
 
-  async #bootstrap(plan: CompletePlan, stream: Stream): Promise<void> {
-    const shared = { plan, time: this.#time, trace: this.#trace, watch: this.#watch };
+  async #bootstrap(): Promise<void> {
+    const { plan } = this.#run;
     let isBootstrapped = false;
-    const bootstrapping = bootstrapCluster({ ...shared, cluster: this.#cluster, stream }).then(
-      () => (isBootstrapped = true),
-    );
-    const ended = await this.#time.run(() => isBootstrapped && this.isQuiet, bootstrapMsMax);
+    const bootstrapping = bootstrapCluster(actorOf(this.#run, "birth")).then(() => (isBootstrapped = true));
+    const ended = await this.#run.time.run(() => isBootstrapped && this.isQuiet, bootstrapMsMax);
     if (!ended) throw new Error(`the cluster of seed ${plan.seed} did not bootstrap within ${bootstrapMsMax} ms`);
     await bootstrapping;
-    this.#trace.events.splice(0);
+    this.#run.trace.events.splice(0);
     this.#flights.clearOutcomes();
   }
 
@@ -213,30 +199,30 @@ export class Stage {
   }
 
   #runNodeCommand(command: Extract<Command, { readonly node: string }>): string | undefined {
-    const node = this.#cluster.nodes.find(({ name }) => name === command.node);
+    const node = this.#run.cluster.nodes.find(({ name }) => name === command.node);
     if (node === undefined) return `node ${command.node} does not exist`;
     const { owner, name } = node;
     if (command.kind === "start") {
       if (owner.alive) return `${name} is already running`;
-      if (command.disk === "wiped") this.#cluster.lose(node, "wiped");
-      this.#cluster.start(node);
+      if (command.disk === "wiped") this.#run.cluster.lose(node, "wiped");
+      this.#run.cluster.start(node);
       return undefined;
     }
     if (!owner.alive) return `${name} is down`;
     switch (command.kind) {
       case "kill":
-        this.#cluster.crash(node, "killed");
+        this.#run.cluster.crash(node, "killed");
         this.#flights.dropFramesToCrashed();
         return undefined;
       case "pause":
         if (owner.paused) return `${name} is already paused`;
         owner.paused = true;
-        this.#trace.note("pause", name, 0, () => "");
+        this.#run.trace.note("pause", name, 0, () => "");
         return undefined;
       case "resume":
         if (!owner.paused) return `${name} is not paused`;
-        this.#trace.note("resume", name, 0, () => `with ${owner.backlog.length} queued events`);
-        this.#time.resume(owner);
+        this.#run.trace.note("resume", name, 0, () => `with ${owner.backlog.length} queued events`);
+        this.#run.time.resume(owner);
         return undefined;
       case "operate":
         if (node.replica === undefined) return `${name} is starting`;
@@ -245,7 +231,7 @@ export class Stage {
         this.#clients.startOperation(node, command);
         return undefined;
       case "change": {
-        const names = this.#cluster.nodes.map((each) => each.name);
+        const names = this.#run.cluster.nodes.map((each) => each.name);
         const problem = node.replica === undefined ? `${name} is starting` : validateChange(names, command);
         if (problem === undefined) this.#changes.change(node, command.target, command.replace);
         return problem;
@@ -263,14 +249,16 @@ export class Stage {
   }
 
   #progress(): Progress | undefined {
-    const reports = this.#cluster.nodes.flatMap((node) => (node.owner.alive && node.replica?.status().progress) || []);
+    const reports = this.#run.cluster.nodes.flatMap(
+      (node) => (node.owner.alive && node.replica?.status().progress) || [],
+    );
     return reports.reduce<Progress | undefined>((a, b) => (a === undefined || b.epoch > a.epoch ? b : a), undefined);
   }
 
   /** Adds the events of the last step to the chronicle. */
   #collectTraceEvents(): void {
     this.#flights.dropFramesToCrashed();
-    for (const { atMs, kind, where, detail } of this.#trace.events.splice(0)) {
+    for (const { atMs, kind, where, detail } of this.#run.trace.events.splice(0)) {
       if (!hiddenEventKinds.has(kind)) this.#entries.push({ step: this.#step, atMs, kind, where, detail });
     }
   }

@@ -1,9 +1,9 @@
-import { type Configuration, isReserved } from "@quorate/replica";
+import { type Configuration, type Member, type Message, type Progress, isReserved } from "@quorate/replica";
 import { configurationKey, decodeConfiguration, decodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type Register, compareBallots, isZeroBallot } from "@quorate/synod";
-import type { Member, Message, Progress } from "@quorate/replica";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";
+import type { TraceEvent } from "../trace.ts";
 import type { Violation } from "../watching/invariant-monitor.ts";
 import { type ClusterObserver, includesStore } from "../invariants/cluster-observer.ts";
 import type { ChangeView } from "./changes.ts";
@@ -78,25 +78,14 @@ export interface MessageView {
   readonly why: string | undefined;
 }
 
-export interface FrameView {
-  readonly id: number;
-  readonly from: string;
-  readonly to: string;
-  readonly sentAtMs: number;
-  readonly dueAtMs: number;
+export interface FrameView extends Omit<FrameInFlight, "frame"> {
   readonly epoch: number;
-  readonly isCopy: boolean;
-  readonly isArriving: boolean;
   readonly messages: readonly MessageView[];
 }
 
 /** A trace event and the step in which it occurred. */
-export interface FeedEntry {
+export interface FeedEntry extends Omit<TraceEvent, "data"> {
   readonly step: number;
-  readonly atMs: number;
-  readonly kind: string;
-  readonly where: string;
-  readonly detail: string;
 }
 
 /** The complete state of a stage for display. Plain data. */
@@ -150,7 +139,7 @@ export function nodeView(node: SimNode, context: ViewContext): NodeView {
   // A disk that was wiped and not formatted yet has no store.
   const present = store?.image === disk.image ? store : undefined;
   const { latest } = observer;
-  const isNamed = latest !== undefined && [...configurationView(latest).members].includes(node.name);
+  const isNamed = latest !== undefined && configurationView(latest).members.includes(node.name);
   return {
     name: node.name,
     stage: owner.alive ? (replica?.status().stage.kind ?? "opening") : "down",

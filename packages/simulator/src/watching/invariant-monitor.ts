@@ -27,7 +27,7 @@ export class InvariantMonitor {
   readonly #now: () => number;
   #violation: Violation | undefined;
 
-  constructor(trace: Trace, now: () => number, retainedLinks?: number) {
+  constructor(trace: Trace, now: () => number, retainedLinks: number) {
     this.#invariants = allInvariants(retainedLinks);
     this.#trace = trace;
     this.#now = now;

@@ -143,10 +143,8 @@ export class DiskStore implements AcceptorStore {
   }
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
-    const { disk, time } = this.#options;
-    this.#throwIfFailed();
-    time.stir();
-    this.#maybeInjectReadError();
+    const { disk } = this.#options;
+    this.#beginRead();
     const bad = keys.find((key) => disk.badKeys.has(key));
     if (bad !== undefined) throw this.#markFailed(`the record of ${JSON.stringify(bad)} is of another key or damaged`);
     return keys.map((key) => disk.image.registers.get(key));
@@ -165,10 +163,8 @@ export class DiskStore implements AcceptorStore {
   }
 
   #listPage(registers: ReadonlyMap<string, Register>, after: string | undefined, entriesMax: number): StorePage {
-    const { disk, time } = this.#options;
-    this.#throwIfFailed();
-    time.stir();
-    this.#maybeInjectReadError();
+    const { disk } = this.#options;
+    this.#beginRead();
     if (disk.badKeys.size > 0) throw this.#markFailed("a record of the listing is damaged");
     const keys = [...registers.keys()].toSorted(compareKeys);
     const above = after === undefined ? keys : keys.filter((key) => compareKeys(key, after) > 0);
@@ -238,16 +234,14 @@ export class DiskStore implements AcceptorStore {
     });
   }
 
-  /** Injects I/O errors into reads, as into writes. */
-  #maybeInjectReadError(): void {
-    const { stream, faults, onFault } = this.#options;
+  /** Throws if the store has failed, or if an I/O error is injected into this read. */
+  #beginRead(): void {
+    const { time, stream, faults, onFault } = this.#options;
+    if (this.#error !== undefined) throw this.#error;
+    time.stir();
     if (!stream.chance(faults().eio)) return;
     onFault("eio");
     throw this.#markFailed("input/output error");
-  }
-
-  #throwIfFailed(): void {
-    if (this.#error !== undefined) throw this.#error;
   }
 
   #markFailed(detail: string): Error {

@@ -33,15 +33,13 @@ export class AgentMoves {
   readonly #requests = new Interner<ModelRequest>(keyOfRequest);
   readonly #owners: number[] = [];
   readonly #moves = new Map<string, readonly AgentMove[]>();
-  readonly #sentRequests: (readonly SentRequest[] | undefined)[][];
-  readonly #proposals: (readonly Proposal[] | undefined)[][];
+  readonly #sentRequests: (readonly SentRequest[] | undefined)[][] = [];
+  readonly #proposals: (readonly Proposal[] | undefined)[][] = [];
 
   constructor(core: Core, stores: readonly StoreId[], count: number) {
     this.#core = core;
     this.#stores = stores;
     this.#agents = Array.from({ length: count }, () => new Interner<Agent>(keyOfAgent));
-    this.#sentRequests = this.#agents.map(() => []);
-    this.#proposals = this.#agents.map(() => []);
   }
 
   number(index: number, agent: Agent): number {
@@ -69,14 +67,12 @@ export class AgentMoves {
 
   /** Returns every request that the agent has sent. */
   sentRequests(index: number, number: number): readonly SentRequest[] {
-    const known = this.#sentRequests[index];
-    return ((known ?? [])[number] ??= this.#sentBy(this.agent(index, number)));
+    return ((this.#sentRequests[index] ??= [])[number] ??= this.#sentBy(this.agent(index, number)));
   }
 
   /** Returns the accept requests for the data register that the agent has sent. */
   proposals(index: number, number: number): readonly Proposal[] {
-    const known = this.#proposals[index];
-    return ((known ?? [])[number] ??= this.agent(index, number).sent.flatMap(
+    return ((this.#proposals[index] ??= [])[number] ??= this.agent(index, number).sent.flatMap(
       (requestId) => proposalOf(requestId, this.request(requestId)) ?? [],
     ));
   }

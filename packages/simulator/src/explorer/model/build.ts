@@ -5,9 +5,8 @@ import {
   roleIn,
   featureLevels,
 } from "@quorate/membership";
-import { type Change, type Current, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
+import { type Change, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
-import { type Chosen, nothingChosen } from "./chosen.ts";
 import type { StoreState } from "./store-state.ts";
 import { type ModelRequest, dataKey } from "./request.ts";
 import { createStore } from "./store.ts";
@@ -18,6 +17,8 @@ import { currentConfiguration } from "./agent.ts";
 
 /** The epoch that models start in. */
 const firstEpoch = 1;
+/** The ballot of the initial state, which is lower than any ballot that an agent uses. */
+const initialBallot: Ballot = { epoch: firstEpoch, counter: 1, proposer: "0" as ProposerId };
 
 /** Returns the first configuration of a cluster, at format level 1 or at the level that allows roles. */
 export function initialHistory(names: string, allowsRoles: boolean = false): ConfigurationHistory {
@@ -30,20 +31,16 @@ export function initialHistory(names: string, allowsRoles: boolean = false): Con
     ...(allowsRoles ? { level: featureLevels.roles, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
     members: list,
   };
-  return [{ configuration, ballot: initialBallot("0", 1) }];
-}
-
-/** Returns a ballot for the initial state, which is lower than any ballot that an agent uses. */
-function initialBallot(proposer: string, counter: number): Ballot {
-  return { epoch: firstEpoch, counter, proposer: proposer as ProposerId };
+  return [{ configuration, ballot: initialBallot }];
 }
 
 /** The initial state of a cluster's members. */
 export interface InitialCluster {
+  /** The initial state of each store. Stores of the same kind are interchangeable and adjacent. */
   readonly storeStates: readonly StoreState[];
   readonly stores: readonly StoreId[];
+  /** The accept that wrote the stores' initial value, if they have one. */
   readonly initialAccept: ModelRequest | undefined;
-  readonly chosen: Chosen;
 }
 
 /**
@@ -56,7 +53,7 @@ export function buildInitialCluster(
   operation: OperationPlan | undefined,
 ): InitialCluster {
   const configuration = currentConfiguration(history);
-  const ballot = initialBallot("0", 1);
+  const ballot = initialBallot;
   const input = { envelope: undefined, floor: zeroBallot, ballot, origin: ballot.proposer, lastNumber: 0 };
   const { envelope } = applyOperations(operation ? [{ change: operation.change, doubt: undefined }] : [], input);
   const value = encodeEnvelope(envelope);
@@ -76,12 +73,12 @@ export function buildInitialCluster(
     round: { ground: zeroBallot, stale: false, applied: [operation.name], deletes: envelope.payload === undefined },
   };
   const stores = kinds.flatMap((names) => membersNamed(names).map(({ store }) => store));
-  return { storeStates, stores, initialAccept, chosen: nothingChosen };
+  return { storeStates, stores, initialAccept };
 }
 
 /** Returns an operation that appends its name to the value. */
 export function appendOperation(name: string): OperationPlan {
-  const change = (current: Current | undefined): ReturnType<Change<unknown>> => {
+  const change: Change<unknown> = (current) => {
     const before = current === undefined ? [] : [...current.payload];
     return { kind: "write", payload: Uint8Array.from([...before, ...bytesOf(name)]), output: undefined };
   };
@@ -90,14 +87,14 @@ export function appendOperation(name: string): OperationPlan {
 
 /** Returns an operation that writes its name if the key does not exist. */
 export function createOperation(name: string): OperationPlan {
-  const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
+  const change: Change<unknown> = (current) =>
     current === undefined ? { kind: "write", payload: bytesOf(name), output: true } : { kind: "keep", output: false };
   return { name, change };
 }
 
 /** Returns an operation that deletes the key. */
 export function deleteOperation(name: string): OperationPlan {
-  const change = (current: Current | undefined): ReturnType<Change<unknown>> =>
+  const change: Change<unknown> = (current) =>
     current === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };
   return { name, change };
 }

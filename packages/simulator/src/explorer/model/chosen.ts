@@ -21,8 +21,6 @@ export interface Chosen {
   readonly configurations: readonly Configuration[];
 }
 
-export const nothingChosen: Chosen = { proposals: [], configurations: [] };
-
 /** Returns a key that identifies a history of chosen values. */
 export function keyOfChosen({ proposals, configurations }: Chosen): string {
   const ids = configurations.map(({ id }) => id).toSorted();

@@ -25,7 +25,6 @@ import { ballotLabel, keyOfHistory } from "./text.ts";
  * then asks each to remove the key.
  */
 export interface CollectorPlan {
-  readonly kind: "collector";
   readonly name: string;
   readonly counters: Counters;
   /** Whether all members process each prepare in the step that sends it. */

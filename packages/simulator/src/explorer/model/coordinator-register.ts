@@ -38,12 +38,8 @@ function startRoundSteps(agent: Coordinator, view: View): readonly AgentStep<Coo
     const requestId = createRequest(agent, view, { kind: "prepare", key: configurationKey, ballot });
     const register = { kind: "preparing", ballot, requestId } as const;
     const label = `${plan.name} sends prepare configuration ${ballotLabel(ballot)}`;
-    return sendToDeciders(
-      { ...closeRound(agent), register, lastRegisterCounter: { epoch, counter } },
-      requestId,
-      label,
-      view,
-    );
+    const after = { ...closeRound(agent), register, lastRegisterCounter: { epoch, counter } };
+    return sendToDeciders(after, requestId, label, view);
   });
 }
 

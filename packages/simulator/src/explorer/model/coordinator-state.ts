@@ -25,7 +25,6 @@ import type { ModelRequestBody } from "./request.ts";
 
 /** The parameters of a membership change coordinator. */
 export interface CoordinatorPlan {
-  readonly kind: "coordinator";
   readonly name: string;
   /** The new members, one letter each. Undefined for a coordinator that only takes over a joint phase. */
   readonly target: string | undefined;

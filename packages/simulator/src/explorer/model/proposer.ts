@@ -29,7 +29,6 @@ export interface OperationPlan {
 
 /** The parameters of a model proposer. */
 export interface ProposerPlan {
-  readonly kind: "proposer";
   readonly name: string;
   readonly counters: Counters;
   readonly operations: readonly OperationPlan[];

@@ -17,7 +17,6 @@ import { ballotLabel, keyOfHistory } from "./text.ts";
  * inconclusive.
  */
 export interface ReaderPlan {
-  readonly kind: "reader";
   readonly name: string;
   readonly reads: number;
   /** Whether a minimal quorum processes each read in the step that sends it. */

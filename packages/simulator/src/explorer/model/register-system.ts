@@ -3,6 +3,7 @@ import { Interner } from "../interner.ts";
 import type { Emit, System, Label } from "../system.ts";
 import { type AgentMove, AgentMoves } from "./agent-moves.ts";
 import type { Agent } from "./agents.ts";
+import type { InitialCluster } from "./build.ts";
 import {
   type Chosen,
   type CheckResult,
@@ -19,19 +20,13 @@ import {
 import { type StoreTransition, type LocalStep, StoreTransitions } from "./store-transitions.ts";
 import type { StoreState } from "./store-state.ts";
 import type { Core } from "./core.ts";
-import { type ModelRequest, describeRequest } from "./request.ts";
+import { describeRequest } from "./request.ts";
 import { ballotLabel } from "./text.ts";
 
 /** A register on some stores, with the agents that use it. */
-export interface RegisterModel {
+export interface RegisterModel extends InitialCluster {
   readonly core: Core;
-  readonly stores: readonly StoreId[];
-  /** The initial state of each store. Stores of the same kind are interchangeable and adjacent. */
-  readonly storeStates: readonly StoreState[];
   readonly agents: readonly Agent[];
-  /** The accept that wrote the stores' initial value, if they have one. */
-  readonly initialAccept: ModelRequest | undefined;
-  readonly chosen: Chosen;
   /** Stores that never respond. */
   readonly dead: readonly StoreId[];
   /** Whether a sync is a separate step, before which a store may crash. */
@@ -39,7 +34,7 @@ export interface RegisterModel {
   /** Whether stores garbage-collect promise-only records into the floor. */
   readonly sweeps: boolean;
   /** Identifies goal states. One must be reachable from every state. */
-  readonly isGoal?: (agents: readonly Agent[], chosen: Chosen) => boolean;
+  readonly isGoal?: (chosen: Chosen) => boolean;
 }
 
 /** A state of the register model: the interned IDs of the stores' states, the agents' states and the chosen values. */
@@ -50,21 +45,21 @@ export type RegisterState = readonly number[];
  * step.
  */
 export function registerSystem(model: RegisterModel): System<RegisterState> {
-  const world = new RegisterTransitions(model);
+  const transitions = new RegisterTransitions(model);
   const { isGoal } = model;
   return {
-    initial: [world.initial],
-    expand: (state, emit) => world.expand(state, emit),
-    key: (state) => world.key(state),
+    initial: [transitions.initial],
+    expand: (state, emit) => transitions.expand(state, emit),
+    key: (state) => transitions.key(state),
     invariant: () => undefined,
-    ...(isGoal && { isGoal: (state: RegisterState) => isGoal(...world.decodeState(state)) }),
+    ...(isGoal && { isGoal: (state: RegisterState) => isGoal(transitions.chosenValuesOf(state)) }),
   };
 }
 
 class RegisterTransitions {
   readonly initial: RegisterState;
   readonly #model: RegisterModel;
-  readonly #storeStates: StoreTransitions;
+  readonly #stores: StoreTransitions;
   readonly #agents: AgentMoves;
   readonly #chosen = new Interner<Chosen>(keyOfChosen);
   readonly #initialProposals: readonly Proposal[];
@@ -74,7 +69,7 @@ class RegisterTransitions {
 
   constructor(model: RegisterModel) {
     this.#model = model;
-    this.#storeStates = new StoreTransitions(model.core, !model.crashes);
+    this.#stores = new StoreTransitions(model.core, !model.crashes);
     this.#agents = new AgentMoves(model.core, model.stores, model.agents.length);
     const initialProposals =
       model.initialAccept && proposalOf(this.#agents.internRequest(-1, model.initialAccept), model.initialAccept);
@@ -83,9 +78,9 @@ class RegisterTransitions {
       model.storeStates[storeIndex + 1]?.kind === kind ? [] : [storeIndex + 1],
     );
     this.initial = [
-      ...model.storeStates.map((storeState) => this.#storeStates.number(storeState)),
+      ...model.storeStates.map((storeState) => this.#stores.number(storeState)),
       ...model.agents.map((agent, index) => this.#agents.number(index, agent)),
-      this.#chosen.intern({ ...model.chosen, proposals: this.#initialProposals }),
+      this.#chosen.intern({ proposals: this.#initialProposals, configurations: [] }),
     ];
   }
 
@@ -106,13 +101,6 @@ class RegisterTransitions {
     return key;
   }
 
-  decodeState(state: RegisterState): readonly [readonly Agent[], Chosen] {
-    return [
-      this.#model.agents.map((_, index) => this.#agents.agent(index, this.#agentIdAt(state, index))),
-      this.#chosenValuesOf(state),
-    ];
-  }
-
   expand(state: RegisterState, emit: Emit<RegisterState>): void {
     for (let index = 0; index < this.#model.agents.length; index++) this.#emitDeliveries(state, index, emit);
     for (let storeIndex = 0; storeIndex < this.#model.storeStates.length; storeIndex++)
@@ -125,7 +113,7 @@ class RegisterTransitions {
       for (const storeIndex of places) {
         if (this.#isDead(storeIndex)) continue;
         const request = this.#agents.request(requestId);
-        const move = this.#storeStates.afterDelivery(state[storeIndex] ?? 0, requestId, isOpen, request);
+        const move = this.#stores.afterDelivery(state[storeIndex] ?? 0, requestId, isOpen, request);
         if (move === undefined) continue;
         const label = (): string => `${this.#model.stores[storeIndex]} takes ${describeRequest(request)}`;
         this.#emitMove(state, storeIndex, move, label, emit);
@@ -137,7 +125,7 @@ class RegisterTransitions {
     const { crashes, sweeps, stores } = this.#model;
     const number = state[storeIndex] ?? 0;
     const emitLocalStep = (kind: LocalStep, what: string): void => {
-      const move = this.#storeStates.afterLocalStep(number, kind);
+      const move = this.#stores.afterLocalStep(number, kind);
       if (move) this.#emitMove(state, storeIndex, move, `${stores[storeIndex]} ${what}`, emit);
     };
     if (crashes) emitLocalStep("sync", "syncs and answers");
@@ -148,14 +136,14 @@ class RegisterTransitions {
   #stepAgent(state: RegisterState, index: number, emit: Emit<RegisterState>): void {
     const { stores } = this.#model;
     const number = this.#agentIdAt(state, index);
-    const highest = highestChosenBallot(this.#chosenValuesOf(state));
+    const highest = highestChosenBallot(this.chosenValuesOf(state));
     const isOwn = (requestId: number): boolean => this.#agents.owner(requestId) === index;
     let viewKey = ballotLabel(highest);
     for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
-      viewKey += ` ${this.#storeStates.observableStateId(state[storeIndex] ?? 0, index, isOwn)}`;
+      viewKey += ` ${this.#stores.observableStateId(state[storeIndex] ?? 0, index, isOwn)}`;
     }
     const storeStates = (): readonly StoreState[] =>
-      stores.map((_, storeIndex) => this.#storeStates.state(state[storeIndex] ?? 0));
+      stores.map((_, storeIndex) => this.#stores.state(state[storeIndex] ?? 0));
     const moves = this.#agents.moves(index, number, viewKey, () => ({ storeStates: storeStates(), highest }));
     for (const { next: agent, label, read, broken, taken } of moves) {
       const next = state.slice();
@@ -163,25 +151,21 @@ class RegisterTransitions {
       const { open } = this.#agents.agent(index, agent);
       const isOpen = (requestId: number): boolean => !isOwn(requestId) || open.includes(requestId);
       for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
-        next[storeIndex] = this.#storeStates.pruned(next[storeIndex] ?? 0, `${index}/${agent}`, isOpen);
+        next[storeIndex] = this.#stores.pruned(next[storeIndex] ?? 0, `${index}/${agent}`, isOpen);
       }
       const judged =
-        read && this.#storeCheckResult(next, checkRead(this.#chosenValuesOf(state), read, this.#sentProposals(next)));
+        read && this.#storeCheckResult(next, checkRead(this.chosenValuesOf(state), read, this.#sentProposals(next)));
       emit(next, label, broken ?? judged ?? (taken && this.#deliverImmediately(next, taken)));
     }
   }
 
   /** Applies a request to the stores in the step that sends it. */
   #deliverImmediately(next: number[], { requestId, places }: NonNullable<AgentMove["taken"]>): string | undefined {
+    const request = this.#agents.request(requestId);
     let found: string | undefined;
     for (const storeIndex of places) {
       if (this.#isDead(storeIndex)) continue;
-      const move = this.#storeStates.afterDelivery(
-        next[storeIndex] ?? 0,
-        requestId,
-        true,
-        this.#agents.request(requestId),
-      );
+      const move = this.#stores.afterDelivery(next[storeIndex] ?? 0, requestId, true, request);
       if (move === undefined) continue;
       next[storeIndex] = move.next;
       found ??= move.broken;
@@ -209,11 +193,9 @@ class RegisterTransitions {
   /** Counts a new vote, and returns a violation if choosing its value causes one. */
   #countVote(next: number[], vote: number): string | undefined {
     const { stores, core } = this.#model;
-    const voters = stores.filter((_, storeIndex) =>
-      this.#storeStates.state(next[storeIndex] ?? 0).votes.includes(vote),
-    );
+    const voters = stores.filter((_, storeIndex) => this.#stores.state(next[storeIndex] ?? 0).votes.includes(vote));
     const request = this.#agents.request(vote);
-    const chosen = this.#chosenValuesOf(next);
+    const chosen = this.chosenValuesOf(next);
     const proposal = proposalOf(vote, request);
     if (!isChosenBy(core, request, voters)) {
       this.#dropDecidedVotes(next);
@@ -233,12 +215,12 @@ class RegisterTransitions {
   }
 
   #dropDecidedVotes(next: number[]): void {
-    this.#dropVotes(next, decidedProposals(this.#chosenValuesOf(next), this.#sentProposals(next)));
+    this.#dropVotes(next, decidedProposals(this.chosenValuesOf(next), this.#sentProposals(next)));
   }
 
   #dropVotes(next: number[], settled: readonly number[]): void {
     for (let storeIndex = 0; storeIndex < this.#model.stores.length; storeIndex++) {
-      next[storeIndex] = this.#storeStates.withoutVotes(next[storeIndex] ?? 0, settled);
+      next[storeIndex] = this.#stores.withoutVotes(next[storeIndex] ?? 0, settled);
     }
   }
 
@@ -259,7 +241,7 @@ class RegisterTransitions {
     return state[this.#model.stores.length + index] ?? 0;
   }
 
-  #chosenValuesOf(state: RegisterState): Chosen {
+  chosenValuesOf(state: RegisterState): Chosen {
     return this.#chosen.lookup(state.at(-1) ?? 0);
   }
 }

@@ -60,9 +60,8 @@ function describeBody(body: ModelRequestBody, value: (bytes: Uint8Array) => stri
       return `accept${key} ${ballotLabel(body.ballot)}${value(body.value)}${next}`;
     }
     case "confirm":
-      return `confirm ${ballotLabel(body.ballot)}`;
     case "collect":
-      return `collect ${ballotLabel(body.ballot)}`;
+      return `${body.kind} ${ballotLabel(body.ballot)}`;
     case "fill": {
       const { ballots, values } = body.copies;
       return `copy ${ballots.map(ballotLabel).join(" ")}${values.map(value).join("")}`;

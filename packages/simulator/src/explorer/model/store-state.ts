@@ -35,17 +35,19 @@ export function keyOfStoreState({ kind, durable, memory, held, responses, votes 
   return `${kind}|${keyOfStore(durable)}${stepped}|${given}|${votes.toSorted((a, b) => a - b).join(",")}`;
 }
 
+interface Delivery {
+  readonly request: ModelRequest;
+  readonly requestId: number;
+  readonly isOpen: boolean;
+}
+
 /**
  * Delivers a request. With `syncs`, the store syncs and responds in the same step; otherwise those are separate steps.
  */
 export function deliver(
   core: Core,
   state: StoreState,
-  {
-    request,
-    requestId,
-    isOpen,
-  }: { readonly request: ModelRequest; readonly requestId: number; readonly isOpen: boolean },
+  { request, requestId, isOpen }: Delivery,
   syncs: boolean,
 ): StoreState {
   const { store, answer: response } = core.stepStore(state.memory, request);

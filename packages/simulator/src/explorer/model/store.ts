@@ -42,9 +42,9 @@ export function createStore({ store }: Member, history: ConfigurationHistory, da
     configuration: undefined,
   };
   if (!isMember) return blank;
-  const transaction = transactionOn(blank);
-  const { state } = adopt(transaction, strictObservers(), blank.state, { cluster, entries: history });
-  return { ...applyTransaction(transaction, { ...blank, state }), data };
+  const batch = batchOn(blank);
+  const { state } = adopt(batch, strictObservers(), blank.state, { cluster, entries: history });
+  return { ...applyBatch(batch, { ...blank, state }), data };
 }
 
 /** Runs a request through the production epoch fence, acceptor and configuration adoption. */
@@ -68,7 +68,7 @@ export function stepFenced(
   store: Store,
   { configuration, body }: Pick<ModelRequest, "configuration" | "body">,
 ): StoreStep {
-  const transaction = transactionOn(store);
+  const batch = batchOn(store);
   switch (body.kind) {
     case "prepare":
     case "accept":
@@ -77,12 +77,12 @@ export function stepFenced(
     case "collect":
     case "fill":
     case "install": {
-      const answer = vote(transaction, strictObservers(), configuration, body);
-      return { store: applyTransaction(transaction, store), answer: successfulResponse(answer) };
+      const answer = vote(batch, strictObservers(), configuration, body);
+      return { store: applyBatch(batch, store), answer: successfulResponse(answer) };
     }
     case "adopt": {
-      const { state, answer } = adopt(transaction, strictObservers(), store.state, { cluster, entries: body.links });
-      const after = applyTransaction(transaction, { ...store, state });
+      const { state, answer } = adopt(batch, strictObservers(), store.state, { cluster, entries: body.links });
+      const after = applyBatch(batch, { ...store, state });
       return { store: after, answer: successfulResponse(answer) };
     }
     case "list":
@@ -116,7 +116,7 @@ function successfulResponse(answer: ResponseBody): ModelResponse | undefined {
   return answer.kind === "refused" || answer.kind === "page" ? undefined : answer;
 }
 
-function transactionOn({ state, data, configuration }: Store): PendingBatch {
+function batchOn({ state, data, configuration }: Store): PendingBatch {
   const registers = new Map([
     [dataKey, data],
     [configurationKey, configuration],
@@ -124,10 +124,10 @@ function transactionOn({ state, data, configuration }: Store): PendingBatch {
   return new PendingBatch(new RegisterCache(0), registers, state.floor);
 }
 
-function applyTransaction(transaction: PendingBatch, store: Store): Store {
-  const { floor } = transaction;
+function applyBatch(batch: PendingBatch, store: Store): Store {
+  const { floor } = batch;
   const state = floor === store.state.floor ? store.state : { ...store.state, floor };
-  return { state, data: transaction.get(dataKey), configuration: transaction.get(configurationKey) };
+  return { state, data: batch.get(dataKey), configuration: batch.get(configurationKey) };
 }
 
 /** A store's own ballot counter does not affect its responses. No event is expected, because nothing is forged. */

@@ -125,7 +125,7 @@ export const membershipChangeScopes: readonly Scope[] = [
         kinds: ["a", "b", "c", "de"],
         first: o,
         dead: buildInitialCluster(three, ["de"], undefined).stores,
-        isGoal: (_, chosen) => isStable(chosen),
+        isGoal: isStable,
       },
       [coordinatorAgent({ target: "bde", registerCounters: { 1: [2], 2: [2] }, atOnce: "nothing", aborts: true })],
     ),

@@ -67,14 +67,13 @@ export function writerAgent(
   operations: readonly OperationPlan[],
   overrides: Partial<ProposerPlan> = {},
 ): AgentFactory {
-  const defaults = { kind: "proposer", piggybacks: false, preparesAtOnce: true, restarts: 0 } as const;
+  const defaults = { piggybacks: false, preparesAtOnce: true, restarts: 0 } as const;
   return (history) => createProposer({ ...defaults, name, counters, operations, ...overrides }, history);
 }
 
 /** The coordinator of the change to `bcd`. By default, stores process its requests in the step that sends them. */
 export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}): AgentFactory {
   const plan: CoordinatorPlan = {
-    kind: "coordinator",
     name: "C",
     target: "bcd",
     registerCounters: { 1: [2], 2: [2, 3] },
@@ -90,12 +89,12 @@ export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}): Agen
 
 /** Returns a member that garbage-collects the key. */
 export function collectorAgent(counters: Counters, preparesAtOnce: boolean): AgentFactory {
-  return (history) => createCollector({ kind: "collector", name: "G", counters, preparesAtOnce }, history);
+  return (history) => createCollector({ name: "G", counters, preparesAtOnce }, history);
 }
 
 /** Returns a node that performs quorum reads. */
 export function readerAgent(reads: number, readsAtOnce: boolean): AgentFactory {
-  return (history) => createReader({ kind: "reader", name: "R", reads, readsAtOnce }, history);
+  return (history) => createReader({ name: "R", reads, readsAtOnce }, history);
 }
 
 /** The initial cluster for a change that replaces one of three members. */
