@@ -1,4 +1,4 @@
-import { withDeadline, backoffMs, BoundedMap, MultiMap, waitForCallback } from "@quorate/primitives";
+import { withDeadline, backoffMs, BoundedMap, MultiMap } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import { notAppliedError } from "../api/error.ts";
@@ -182,23 +182,27 @@ export class LockResolver {
   }
 
   /** Resolves with whether the local store shows the key as unlocked before `untilMs`. */
-  async #waitForLocalUnlock(key: string, isFree: Waiter["isFree"], sinceMs: number, untilMs: number): Promise<boolean> {
-    if (this.#isStopped) return true;
+  #waitForLocalUnlock(key: string, isFree: Waiter["isFree"], sinceMs: number, untilMs: number): Promise<boolean> {
+    if (this.#isStopped) return Promise.resolve(true);
     const { clock, cachedRegisterOf } = this.#options;
     const nowMs = clock.now();
-    if (untilMs <= nowMs) return false;
+    if (untilMs <= nowMs) return Promise.resolve(false);
     const seen = cachedRegisterOf(key);
     // Either the lock has been released, or the local store lags and has not seen it yet. In the second case every
     // retry ends up here, so each waits longer than the last.
     const isShownFree = seen !== undefined && isFree(storedTransactionState(seen));
     const checkAtMs = isShownFree ? nowMs + (nowMs - sinceMs) / lagShare : untilMs;
-    if (checkAtMs <= nowMs) return true;
-    const isUnlocked = await waitForCallback<true>(clock, Math.min(checkAtMs, untilMs) - nowMs, (resolve) => {
-      const waiter: Waiter = { isFree, wake: () => resolve(true) };
+    if (checkAtMs <= nowMs) return Promise.resolve(true);
+    return new Promise((resolve) => {
+      const end = (isUnlocked: boolean): void => {
+        cancel();
+        this.#waiting.delete(key, waiter);
+        resolve(isUnlocked);
+      };
+      const waiter: Waiter = { isFree, wake: () => end(true) };
+      const cancel = clock.after(Math.min(checkAtMs, untilMs) - nowMs, () => end(checkAtMs < untilMs));
       this.#waiting.add(key, waiter);
-      return () => this.#waiting.delete(key, waiter);
     });
-    return isUnlocked ?? checkAtMs < untilMs;
   }
 }
 
