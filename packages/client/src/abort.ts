@@ -5,11 +5,11 @@
 const callbacksBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
- * Invokes the callback once when the signal is aborted, unless {@link offAbort} is called first. Does nothing if the
- * signal is already aborted.
+ * Invokes the callback once when the signal is aborted, unless {@link offAbort} is called first. Does nothing if there
+ * is no signal, or if it is already aborted.
  */
-export function onAbort(signal: AbortSignal, callback: () => void): void {
-  if (signal.aborted) return;
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): void {
+  if (signal === undefined || signal.aborted) return;
   let callbacks = callbacksBySignal.get(signal);
   if (callbacks === undefined) {
     callbacks = new Set();
@@ -20,7 +20,8 @@ export function onAbort(signal: AbortSignal, callback: () => void): void {
 }
 
 /** Removes a callback, and removes the signal's listener along with its last callback. */
-export function offAbort(signal: AbortSignal, callback: () => void): void {
+export function offAbort(signal: AbortSignal | undefined, callback: () => void): void {
+  if (signal === undefined) return;
   const callbacks = callbacksBySignal.get(signal);
   if (callbacks?.delete(callback) === true && callbacks.size === 0) unregisterSignal(signal);
 }

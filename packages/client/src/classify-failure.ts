@@ -1,7 +1,6 @@
 import type { SessionFailure } from "@quorate/protos/contract";
 import type { Json } from "@quorate/machine";
-import { QuorateError } from "./error.ts";
-import type { MachineRefusal, Outcome } from "./error.ts";
+import { QuorateError, type MachineRefusal, type Outcome } from "./error.ts";
 import { status, statusName } from "./status.ts";
 
 /** Whether an operation can change data. A read is always safe to retry. */
@@ -73,14 +72,14 @@ export function classifyFailure(error: SessionFailure, kind: OperationKind, url:
   if (isUnknownOperation(error))
     return classifyTransportFailure({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
   // A read changes nothing, even if the outcome of its consensus round is unknown.
-  const certain: Outcome = kind === "read" ? "not-applied" : parseOutcome(error.outcome);
+  const outcome: Outcome = kind === "read" ? "not-applied" : parseOutcome(error.outcome);
   const transient = retryableReasons.has(reason) || (kind === "read" && reason === "OUTCOME_UNKNOWN");
-  const shouldRetry = certain === "not-applied" && transient;
-  const source = ` (from ${url}${certain === "unknown" ? "; the outcome is unknown" : ""})`;
+  const shouldRetry = outcome === "not-applied" && transient;
+  const source = ` (from ${url}${outcome === "unknown" ? "; the outcome is unknown" : ""})`;
   return {
     error: new QuorateError(userFacingReasons.has(reason) ? message : `${message}${source}`, {
       reason,
-      outcome: certain,
+      outcome,
       retryable: shouldRetry,
       code: error.code,
       metadata,
@@ -126,13 +125,13 @@ function classifyTransportFailure(error: SessionFailure, kind: OperationKind, ur
   const shouldRetry = kind === "read" && transient;
   const reason = name === "DEADLINE_EXCEEDED" ? "DEADLINE" : certain ? name : "OUTCOME_UNKNOWN";
   const shown = reason === name ? "" : `${name} `;
-  const words = certain
+  const advice = certain
     ? error.code === status.UNIMPLEMENTED
       ? "; the node may run an older release that must be updated"
       : ""
     : "; the request may have been sent, so the outcome is unknown: read the current state before retrying";
   return {
-    error: new QuorateError(`${error.message} (${shown}from ${url}${words})`, {
+    error: new QuorateError(`${error.message} (${shown}from ${url}${advice})`, {
       reason,
       outcome: certain ? "not-applied" : "unknown",
       retryable: shouldRetry,

@@ -1,6 +1,8 @@
 import type { AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine";
+import { messageOf } from "@quorate/primitives";
 import { type Autopilot, createAutopilotApi } from "./autopilot.ts";
 import { type Backup, type BackupEntry, type PutStateOptions, startBackup, putState } from "./backup/backup.ts";
+import { healthCheck, type Health } from "./connection/health.ts";
 import { type Auth, createAuthApi } from "./users/auth.ts";
 import {
   Cluster,
@@ -11,7 +13,6 @@ import {
   type Progress,
   type ReconfigurationStatus,
 } from "./cluster.ts";
-import type { Health } from "./connection/health.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import { type Failures, createFailuresApi } from "./failures.ts";
 import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
@@ -40,7 +41,7 @@ import {
   type TypedMachine,
   type UntypedMachine,
 } from "./machines.ts";
-import { Nodes, type NodeStatus } from "./nodes.ts";
+import { type NodeStatus, callNode, fetchStatus } from "./nodes.ts";
 import type { OnceOptions } from "./operations/idempotency.ts";
 import { type PendingWork, fetchPendingWork } from "./pending.ts";
 import type { Transaction } from "./transactions/run.ts";
@@ -247,12 +248,12 @@ export interface Client {
 
 /** Creates a client, which connects on first use. Throws a TypeError if an option is invalid. */
 export function connect(options: ConnectOptions): Client {
-  const { endpoints, timeoutMs, clusterId, encryption } = checkOptions(options);
+  checkOptions(options);
   const runner = new Runner(
-    endpoints,
-    clusterId,
-    timeoutMs,
-    http2Transport(encryption),
+    options.endpoints.map(requireEndpoint),
+    options.clusterId,
+    checkTimeout(options.timeoutMs),
+    http2Transport(checkTls(options.tls, options.token)),
     checkFlag("discovery", options.discovery, true),
     checkFlag("directWrites", options.directWrites, false),
   );
@@ -264,38 +265,29 @@ export function connect(options: ConnectOptions): Client {
  * everything else.
  */
 export function createClient(runner: Runner, operator: Operator, source: Source): Client {
-  const [kv, cluster, nodes] = [new KeyValue(operator), new Cluster(runner), new Nodes(runner)];
+  const [kv, cluster] = [new KeyValue(operator), new Cluster(runner)];
   const watch = createWatch(runner, source);
   const locks = new Locks(runner);
-  function machine<Machine extends AnyMachine>(definition: Machine, id: string): TypedMachine<Machine>;
-  function machine(name: string, id: string): UntypedMachine;
-  function machine(
-    machine: AnyMachine | string,
-    id: string,
-    options: unknown = {},
-  ): UntypedMachine | TypedMachine<AnyMachine> {
+  const machine = (definition: AnyMachine | string, id: string, options: unknown = {}): UntypedMachine => {
     requireOnly(options, [], []);
-    return createMachineHandle(operator, typeof machine === "string" ? machine : machine.name, id) as UntypedMachine &
-      TypedMachine<AnyMachine>;
-  }
+    return createMachineHandle(operator, nameOf(definition), id);
+  };
   return {
     get endpoints() {
-      return runner.urls();
+      return runner.pool.urls();
     },
     get: (key, options) => kv.get(key, options),
     put: (key, value, options) => kv.put(key, value, options),
     delete: (key, options) => kv.delete(key, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
-    list: createListMethod(operator),
+    list: ((what?: ListOptions, options?: ListOptions) => list(operator, what, options)) as Client["list"],
     listKeys: (options) => listKeys(operator, options),
     snapshot: (keys, options) => readKeysAtomically(operator, keys, options),
     watch,
     follow: createFollow(watch),
     machine,
-    alarms: (definition, id, options) =>
-      fetchAlarms(runner, typeof definition === "string" ? definition : definition.name, id, options),
-    pending: (definition, id, options) =>
-      fetchPendingWork(runner, typeof definition === "string" ? definition : definition.name, id, options),
+    alarms: (definition, id, options) => fetchAlarms(runner, nameOf(definition), id, options),
+    pending: (definition, id, options) => fetchPendingWork(runner, nameOf(definition), id, options),
     failures: createFailuresApi(runner),
     work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
       new PollingWorker(runner, parseWorkSettings(definition, handlers, options)),
@@ -316,33 +308,26 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     upgrade: (options) => cluster.upgrade(options),
     reconfigurationStatus: (options) => cluster.reconfigurationStatus(options),
     abortReconfiguration: (options) => cluster.abortReconfiguration(options),
-    status: (endpoint, options) => nodes.status(endpoint, options),
-    health: (endpoint, options) => nodes.health(endpoint, options),
-    inspect: (endpoint, subject, options) => inspect(nodes, endpoint, subject, options),
-    examine: (endpoint, options) => examine(nodes, endpoint, options),
+    status: (endpoint, options) => fetchStatus(runner, endpoint, options),
+    health: (endpoint, options) => callNode(runner, "health", endpoint, healthCheck, null, options),
+    inspect: (endpoint, subject, options) => inspect(runner, endpoint, subject, options),
+    examine: (endpoint, options) => examine(runner, endpoint, options),
     backup: (options) => startBackup(runner, options),
     putState: (entry, options) => putState(runner, entry, options),
     close: () => runner.close(),
   };
 }
 
-function createListMethod(operator: Operator): Client["list"] {
-  function list(options?: ListOptions): AsyncIterableIterator<ListedEntry>;
-  function list<Machine extends AnyMachine>(
-    machine: Machine,
-    options?: ListOptions,
-  ): AsyncIterableIterator<ListedState<StateOf<Machine>>>;
-  function list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
-  function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
-    const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
-    if (
-      !isMachine &&
-      findOptionsProblem(options, [], [/^(prefix|after|limit|reverse|snapshot|withttl)$/]) !== undefined
-    )
-      throw invalidArgument("list() takes a single options object: use list(options) or list(machine, options)");
-    return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
-  }
-  return list;
+function nameOf(machine: AnyMachine | string): string {
+  return typeof machine === "string" ? machine : machine.name;
+}
+
+function list(operator: Operator, what?: AnyMachine | string | ListOptions, options?: ListOptions) {
+  if (typeof what === "string" || (what !== undefined && "transitions" in what))
+    return listStates(operator, what, options);
+  if (findOptionsProblem(options, [], [/^(prefix|after|limit|reverse|snapshot|withttl)$/]) !== undefined)
+    throw invalidArgument("list() takes a single options object: use list(options) or list(machine, options)");
+  return listEntries(operator, what);
 }
 
 // `satisfies` makes the build fail if an option is missing from these lists.
@@ -360,13 +345,8 @@ const tlsOptions = Object.keys({ ca: 0, cert: 0, key: 0, insecureSkipVerify: 0, 
   0
 >);
 
-function checkOptions(options: ConnectOptions): {
-  readonly endpoints: readonly string[];
-  readonly timeoutMs: number;
-  readonly clusterId: string | undefined;
-  readonly encryption: ReloadingCredentials;
-} {
-  const { endpoints, timeoutMs, clusterId, tls, token } = options ?? {};
+function checkOptions(options: ConnectOptions): void {
+  const { endpoints, clusterId } = options ?? {};
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
     throw new TypeError(
       'endpoints must be a non-empty array, for example connect({ endpoints: ["http://127.0.0.1:4270"] })',
@@ -378,8 +358,6 @@ function checkOptions(options: ConnectOptions): {
   // Without its cluster ID, the client would accept any cluster.
   const problem = findOptionsProblem(options, connectOptions, [/^clusterid$/]);
   if (problem !== undefined) throw new TypeError(problem);
-  const urls = endpoints.map(requireEndpoint);
-  return { endpoints: urls, timeoutMs: checkTimeout(timeoutMs), clusterId, encryption: checkTls(tls, token) };
 }
 
 function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
@@ -402,7 +380,7 @@ function checkTls(tls: TlsOptions | undefined, token: string | undefined): Reloa
   try {
     return new ReloadingCredentials(tls, checked);
   } catch (error) {
-    throw new TypeError(`tls: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new TypeError(`tls: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -1,7 +1,7 @@
 import type { ChangeProgressReceived, MemberReceived, ResponseHeaderReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import type { Method } from "./connection/method.ts";
-import { QuorateError, withMessage } from "./error.ts";
+import { QuorateError, withMessage, createError, notify } from "./error.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
 import { significant } from "./input/options.ts";
@@ -15,7 +15,6 @@ import {
   requireText,
 } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
-import { status } from "./status.ts";
 
 /**
  * The role of a node. A `voter` stores the data. A `suspended` voter was failed over and has not caught up yet. A
@@ -150,7 +149,7 @@ export class Cluster {
   async members(options: CallOptions = {}): Promise<Members> {
     requireOptions(options);
     const method = services.Cluster.MemberList;
-    const response = await this.runner.unary({ name: "members", kind: "read", method, request: {} }, options);
+    const response = await this.runner.unary("members", "read", method, {}, options);
     const { header, members, joining, joint, standbys, failuresTolerated, unreachable, diskFull, usesRoles } = response;
     return {
       ...headerOf(header),
@@ -168,10 +167,7 @@ export class Cluster {
   async reconfigurationStatus(options: CallOptions = {}): Promise<ReconfigurationStatus> {
     requireOptions(options);
     const method = services.Cluster.ReconfigurationStatus;
-    const response = await this.runner.unary(
-      { name: "reconfigurationStatus", kind: "read", method, request: {} },
-      options,
-    );
+    const response = await this.runner.unary("reconfigurationStatus", "read", method, {}, options);
     return {
       ...headerOf(response.header),
       inProgress: response.inProgress,
@@ -185,10 +181,7 @@ export class Cluster {
   async abortReconfiguration(options: CallOptions = {}): Promise<Omit<Members, "joint" | "joining">> {
     requireOptionsOf(significant.condition, options);
     const method = services.Cluster.Abort;
-    const { header, members } = await this.runner.unary(
-      { name: "abortReconfiguration", kind: "write", method, request: {} },
-      options,
-    );
+    const { header, members } = await this.runner.unary("abortReconfiguration", "write", method, {}, options);
     return { ...headerOf(header), members: members.map(memberOf) };
   }
 
@@ -262,9 +255,9 @@ export class Cluster {
     };
     const seen: { last?: ChangeProgressReceived } = {};
     try {
-      await this.runner.runChange({ name, method, request: fullRequest }, options, (message) => {
+      await this.runner.runChange(name, method, fullRequest, options, (message) => {
         seen.last = message;
-        if (onProgress !== undefined) notifyProgress(onProgress, progressOf(message));
+        if (onProgress !== undefined) notify(onProgress, progressOf(message));
       });
     } catch (error) {
       // After DONE the change is complete, so a broken stream does not matter.
@@ -299,17 +292,6 @@ function requireRole(role: unknown): "voter" | "witness" {
   throw invalidArgument(`\`role\` must be "voter" or "witness", got ${describeValue(role)}${hint}`);
 }
 
-/** Rethrows an exception from the callback as an uncaught exception, so that it does not end the stream. */
-function notifyProgress(onProgress: (progress: Progress) => void, progress: Progress): void {
-  try {
-    onProgress(progress);
-  } catch (error) {
-    queueMicrotask(() => {
-      throw error;
-    });
-  }
-}
-
 /** A change that has started continues after its caller disconnects. */
 function withInProgressHint(error: QuorateError): QuorateError {
   return withMessage(error, `${error.message}; the membership change may still be in progress`);
@@ -317,24 +299,10 @@ function withInProgressHint(error: QuorateError): QuorateError {
 
 function unfinishedChangeError(last: ChangeProgressReceived | undefined): QuorateError {
   if (last?.phase === "ABORTED") {
-    return new QuorateError("the membership change was aborted; the old member set remains in effect", {
-      reason: "RECONFIG_ABORTED",
-      outcome: "not-applied",
-      retryable: true,
-      code: status.FAILED_PRECONDITION,
-    });
+    return createError("RECONFIG_ABORTED", "the membership change was aborted; the old member set remains in effect");
   }
-  return withInProgressHint(
-    new QuorateError(
-      `the node stopped reporting progress before the membership change finished (last phase: ${last?.phase ?? "none"})`,
-      {
-        reason: "OUTCOME_UNKNOWN",
-        outcome: "unknown",
-        retryable: false,
-        code: status.UNKNOWN,
-      },
-    ),
-  );
+  const message = `the node stopped reporting progress before the membership change finished (last phase: ${last?.phase ?? "none"})`;
+  return withInProgressHint(createError("OUTCOME_UNKNOWN", message, { outcome: "unknown" }));
 }
 
 function headerOf(header: ResponseHeaderReceived | null): { readonly clusterId: string; readonly epoch: number } {

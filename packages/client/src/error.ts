@@ -81,19 +81,43 @@ export function withMessage(error: QuorateError, message: string): QuorateError 
   return new QuorateError(message, { reason, outcome, retryable, code, metadata, cause });
 }
 
-/** Creates the error for a timeout that expired before anything was applied. */
-export function deadlineError(message: string): QuorateError {
-  const code = status.DEADLINE_EXCEEDED;
-  return new QuorateError(message, { reason: "DEADLINE", outcome: "not-applied", retryable: true, code });
+/** The reasons that the client itself reports, with their status codes and whether a retry can succeed by default. */
+const factsByReason = {
+  CANCELLED: { statusName: "CANCELLED", retryable: false },
+  CLIENT_CLOSED: { statusName: "CANCELLED", retryable: false },
+  CLUSTER_ID_MISMATCH: { statusName: "FAILED_PRECONDITION", retryable: false },
+  DEADLINE: { statusName: "DEADLINE_EXCEEDED", retryable: true },
+  INTERNAL: { statusName: "INTERNAL", retryable: false },
+  INVALID_ARGUMENT: { statusName: "INVALID_ARGUMENT", retryable: false },
+  KEY_EXISTS: { statusName: "ALREADY_EXISTS", retryable: false },
+  LEASE_LOST: { statusName: "ABORTED", retryable: false },
+  LOCKED: { statusName: "ABORTED", retryable: true },
+  OUTCOME_UNKNOWN: { statusName: "UNKNOWN", retryable: false },
+  OVERLOADED: { statusName: "RESOURCE_EXHAUSTED", retryable: true },
+  RECONFIG_ABORTED: { statusName: "FAILED_PRECONDITION", retryable: true },
+  REVISION_MISMATCH: { statusName: "FAILED_PRECONDITION", retryable: false },
+  UNIMPLEMENTED: { statusName: "UNIMPLEMENTED", retryable: false },
+  UNREACHABLE: { statusName: "UNAVAILABLE", retryable: true },
+  VALUE_TOO_LARGE: { statusName: "INVALID_ARGUMENT", retryable: false },
+} as const;
+
+/** Creates an error that originates in the client. The outcome is `not-applied` unless `facts` says otherwise. */
+export function createError(
+  reason: keyof typeof factsByReason,
+  message: string,
+  facts?: Partial<Omit<ErrorFacts, "reason" | "code">>,
+): QuorateError {
+  const { statusName, retryable } = factsByReason[reason];
+  return new QuorateError(message, { reason, code: status[statusName], outcome: "not-applied", retryable, ...facts });
 }
 
-/** Creates the error for a cancelled read. */
-export function cancelledError(message: string, cause?: unknown): QuorateError {
-  const code = status.CANCELLED;
-  return new QuorateError(message, { reason: "CANCELLED", outcome: "not-applied", retryable: false, code, cause });
-}
-
-/** Creates the error for a response that the client cannot interpret. */
-export function badResponseError(message: string, outcome: Outcome, cause?: unknown): QuorateError {
-  return new QuorateError(message, { reason: "INTERNAL", outcome, retryable: false, code: status.INTERNAL, cause });
+/** Calls a user's callback. An exception is rethrown as uncaught, so that it does not end the calling stream. */
+export function notify<Value>(callback: (value: Value) => void, value: Value): void {
+  try {
+    callback(value);
+  } catch (error) {
+    queueMicrotask(() => {
+      throw error;
+    });
+  }
 }

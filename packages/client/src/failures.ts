@@ -2,7 +2,8 @@ import type { AnyMachine, Json } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
 import type { ListedFailureReceived } from "@quorate/protos/contract";
 import { parseUint64 } from "./input/integer.ts";
-import { describeValue, invalidArgument, requireOptions, requireText } from "./input/validate.ts";
+import { describeValue, invalidArgument, requireOptions, requireText, requireLimit } from "./input/validate.ts";
+import { pageMax } from "./limits.ts";
 import { decodeInput } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
@@ -65,8 +66,6 @@ export interface Failures {
   discard(failureId: string, options?: CallOptions): Promise<boolean>;
 }
 
-const pageMax = 10_000;
-
 export function createFailuresApi(runner: Runner): Failures {
   const resolve = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
     requireOptions(options);
@@ -75,7 +74,7 @@ export function createFailuresApi(runner: Runner): Failures {
       throw invalidArgument(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
     }
     const [name, method] = [`failures.${rpc.toLowerCase()}`, services.Failure[rpc]];
-    return (await runner.unary({ name, kind: "write", method, request: { failureId } }, options)).found;
+    return (await runner.unary(name, "write", method, { failureId }, options)).found;
   };
   return {
     list: (options) => listFailures(runner, options),
@@ -87,9 +86,7 @@ export function createFailuresApi(runner: Runner): Failures {
 async function* listFailures(runner: Runner, options: ListFailuresOptions = {}): AsyncGenerator<Failure, void> {
   requireOptions(options, "machine", "id", "kind", "limit");
   const { machine, id, kind, limit = Number.POSITIVE_INFINITY } = options;
-  if (limit !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(limit) && limit >= 0)) {
-    throw invalidArgument(`limit must be a non-negative integer, got ${describeValue(limit)}`);
-  }
+  requireLimit(limit);
   const optional = (what: string, text: unknown): string => (text === undefined ? "" : requireText(what, text));
   const filter = {
     machine:
@@ -99,8 +96,7 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
   };
   for (let left = limit, after = ""; left > 0; ) {
     const request = { ...filter, after, limit: left < pageMax ? left : 0 };
-    const call = { name: "failures.list", kind: "read", method: services.Failure.List, request } as const;
-    const { failures, next } = await runner.unary(call, options);
+    const { failures, next } = await runner.unary("failures.list", "read", services.Failure.List, request, options);
     yield* failures.map(decodeFailure);
     if (next === "") return;
     left -= failures.length;

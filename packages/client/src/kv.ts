@@ -1,7 +1,7 @@
 import type { ExpectedContent } from "@quorate/protos/calls";
 import { type Life, requireExpiry } from "./leases/leases.ts";
 import type { CallOptions, Operator } from "./operations/runner.ts";
-import { type OnceOptions, deleteOnce, runStepAsTxn, withIdempotencyKey } from "./operations/idempotency.ts";
+import { type OnceOptions, runDelete, runStepAsTxn, withIdempotencyKey } from "./operations/idempotency.ts";
 import { significant, warnOnce } from "./input/options.ts";
 import {
   invalidArgument,
@@ -85,16 +85,8 @@ export class KeyValue {
   /** See `Client.delete`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number }> {
     requireOptionsOf(significant.delete, options, "ifRevision", "idempotencyKey");
-    const { ifRevision } = options;
-    const operation = {
-      kind: "delete",
-      key: requireText("key", key),
-      ifRevision: ifRevision === undefined ? undefined : requireText("ifRevision", ifRevision),
-    } as const;
-    const { deleted } =
-      options.idempotencyKey === undefined
-        ? await this.operator.operate("delete", "write", operation, options)
-        : await deleteOnce(this.operator, operation, options);
+    const operation = { kind: "delete", key: requireText("key", key), ifRevision: options.ifRevision } as const;
+    const { deleted } = await runDelete(this.operator, operation, options);
     return { deleted };
   }
 

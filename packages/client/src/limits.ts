@@ -63,6 +63,9 @@ export const discoveryTimeoutMs = 2_000;
 /** The maximum number of discovered endpoints. */
 export const endpointsMax = 64;
 
+/** The maximum number of entries that a node returns in one page. */
+export const pageMax = 10_000;
+
 /** The maximum size of a key or name, in bytes of UTF-8. */
 export const keyBytesMax = 1024;
 

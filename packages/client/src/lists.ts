@@ -1,5 +1,6 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
+import { createError, QuorateError } from "./error.ts";
 import { significant } from "./input/options.ts";
 import {
   describeValue,
@@ -9,12 +10,12 @@ import {
   requireOptionsOf,
   requireText,
   typeName,
+  requireLimit,
 } from "./input/validate.ts";
 import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
+import { pageMax } from "./limits.ts";
 import type { ResponseTo, CallOptions, Operator } from "./operations/runner.ts";
-import { QuorateError } from "./error.ts";
-import { status } from "./status.ts";
 
 /** Options for a listing. `timeoutMs` applies to each page, not to the whole listing. */
 export interface ListOptions extends CallOptions {
@@ -53,9 +54,6 @@ export interface ListedState<State> {
   readonly version: number;
 }
 
-/** The maximum number of entries that a node returns in one page. */
-const pageMax = 10_000;
-
 const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot"];
 
 /** The maximum number of attempts to read a multi-page snapshot. */
@@ -66,9 +64,8 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
   requireOptionsOf(significant.selection, options, ...pageOptions, "withTtl");
   const { withTtl = false, ...paging } = options;
   requireFlags({ withTtl });
-  for await (const entries of iteratePages(paging, (page) =>
-    fetchKeysPage(operator, { ...page, withTtl }, false, options),
-  )) {
+  const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
+  for await (const entries of pages) {
     for (const { key, value, revision, version, ttlMs } of entries) {
       if (withTtl && ttlMs === undefined) throw ttlUnsupportedError();
       // Copy the value: a view would keep the whole received frame in memory. Each copy has its own ArrayBuffer, so
@@ -81,12 +78,7 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
 
 /** An older node ignores the unknown request field, which would make every key look permanent. */
 function ttlUnsupportedError(): QuorateError {
-  return new QuorateError("the node cannot list TTLs; withTtl requires a release later than 0.2.0", {
-    reason: "UNIMPLEMENTED",
-    outcome: "not-applied",
-    retryable: false,
-    code: status.UNIMPLEMENTED,
-  });
+  return createError("UNIMPLEMENTED", "the node cannot list TTLs; withTtl requires a release later than 0.2.0");
 }
 
 /** Lists keys without their values. */
@@ -164,9 +156,7 @@ async function* iteratePages<Listed>(
     if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${describeValue(flag)}`);
   }
   for (const [name, text] of Object.entries({ prefix, after })) if (text !== "") requireText(name, text);
-  if (limit !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(limit) && limit >= 0)) {
-    throw invalidArgument(`limit must be a non-negative integer, got ${describeValue(limit)}`);
-  }
+  requireLimit(limit);
   if (snapshot) {
     if (after !== "" || options.limit !== undefined)
       throw invalidArgument("`snapshot` cannot be combined with `after` or `limit`");

@@ -1,12 +1,12 @@
 import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
-import type { PendingAlarmReceived } from "@quorate/protos/contract";
+import type { PendingAlarmReceived, SessionAnswer } from "@quorate/protos/contract";
 import { decodeJson, encodeInput } from "./input/json.ts";
+import { requireInstance, requireOptions, requireOptionsOf, requireText } from "./input/validate.ts";
 import { type DeleteOptions, revisionCondition } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { significant } from "./input/options.ts";
-import { requireOptions, requireOptionsOf, requireText } from "./input/validate.ts";
-import { type OnceOptions, deleteOnce, runStepAsTxn } from "./operations/idempotency.ts";
+import { type OnceOptions, runDelete, runStepAsTxn } from "./operations/idempotency.ts";
 
 /** Options for a transition. */
 export interface ExecuteOptions extends CallOptions, OnceOptions {
@@ -86,15 +86,27 @@ export async function fetchAlarms(
   options: CallOptions = {},
 ): Promise<readonly PendingAlarm[]> {
   requireOptions(options);
-  const request = { machine: requireText("machine name", machine), id: requireText("instance id", id) };
-  const method = services.Machine.Alarms;
-  const { alarms } = await runner.unary({ name: "alarms", kind: "read", method, request }, options);
+  const { alarms } = await runner.unary(
+    "alarms",
+    "read",
+    services.Machine.Alarms,
+    requireInstance(machine, id),
+    options,
+  );
   return alarms.map(decodeAlarm);
 }
 
 /** Converts an alarm from its wire form. */
 export function decodeAlarm({ name, atMs, transition, inputJson }: PendingAlarmReceived): PendingAlarm {
   return { name, at: new Date(Number(atMs)), transition, input: decodeInput(inputJson) };
+}
+
+type StateResponse = Extract<SessionAnswer, { readonly kind: "readState" }>;
+
+/** Converts the state of an instance from its wire form. */
+export function decodeState({ stateJson, revision, version }: StateResponse): MachineState<Json> {
+  const state = decodeJson(stateJson, "not-applied") as Json;
+  return { state, revision: revision === "" ? undefined : revision, version };
 }
 
 /** Parses a stored input. The empty string means that there is none. */
@@ -128,23 +140,12 @@ export function createMachineHandle(operator: Operator, name: string, id: string
         machine: requireText("machine name", name),
         id: requireText("instance id", id),
       } as const;
-      const { stateJson, revision, version } = await operator.operate("get", "read", operation, options);
-      const state = decodeJson(stateJson, "not-applied") as Json;
-      return { state, revision: revision === "" ? undefined : revision, version };
+      return decodeState(await operator.operate("get", "read", operation, options));
     },
     async delete(options = {}) {
       requireOptionsOf(significant.delete, options, "ifRevision", "idempotencyKey");
-      const { ifRevision } = options;
-      const operation = {
-        kind: "deleteState",
-        machine: requireText("machine name", name),
-        id: requireText("instance id", id),
-        ifRevision: ifRevision === undefined ? undefined : requireText("ifRevision", ifRevision),
-      } as const;
-      const { deleted } =
-        options.idempotencyKey === undefined
-          ? await operator.operate("delete", "write", operation, options)
-          : await deleteOnce(operator, operation, options);
+      const operation = { kind: "deleteState", ...requireInstance(name, id), ifRevision: options.ifRevision } as const;
+      const { deleted } = await runDelete(operator, operation, options);
       return { deleted };
     },
   };

@@ -2,14 +2,12 @@ import { type ResponseHeaderReceived, services } from "@quorate/protos/calls";
 import { type MemberRole, placementOf } from "./cluster.ts";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
-import { QuorateError } from "./error.ts";
+import { type QuorateError, createError } from "./error.ts";
 import { classifyFailure } from "./classify-failure.ts";
-import { type Health, healthCheck } from "./connection/health.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
 import { requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
-import { status as codes } from "./status.ts";
 
 /** The status of tombstone garbage collection on one node. */
 export interface CollectionStatus {
@@ -86,93 +84,77 @@ export interface NodeStatus {
   readonly degraded?: true;
 }
 
-/** Requests to one specific node. They need no quorum and do not fail over. */
-export class Nodes {
-  private readonly runner: Runner;
+/** Requests the status of one node. */
+export async function fetchStatus(runner: Runner, endpoint: string, options?: CallOptions): Promise<NodeStatus> {
+  const { header, ...rest } = await callNode(runner, "status", endpoint, services.Maintenance.Status, {}, options);
+  return {
+    ...responderOf(header),
+    version: rest.version,
+    storeId: rest.storeId,
+    stage: rest.stage,
+    joint: rest.joint,
+    level: parseUint64(rest.level),
+    storeLevel: parseUint64(rest.storeLevel),
+    members: parseUint64(rest.members),
+    registers: parseUint64(rest.registers),
+    durableSequence: parseUint64(rest.durableSequence),
+    pendingOperations: parseUint64(rest.pendingOperations),
+    collection: {
+      waiting: parseUint64(rest.collection?.waiting ?? "0"),
+      blockedBy: rest.collection?.blockedBy ?? [],
+      collected: parseUint64(rest.collection?.collected ?? "0"),
+    },
+    standings: rest.standings.map(({ name, storeId, state, missing, comparedMs }) => ({
+      name,
+      storeId,
+      state,
+      missing: parseUint64(missing),
+      comparedMs: comparedMs === undefined ? undefined : parseUint64(comparedMs),
+    })),
+    insecure: rest.insecure,
+    machines: rest.machines,
+    ...placementOf(rest),
+    ...(rest.failuresTolerated === undefined ? {} : { failuresTolerated: rest.failuresTolerated }),
+    ...(rest.degraded ? { degraded: true } : {}),
+  };
+}
 
-  constructor(runner: Runner) {
-    this.runner = runner;
-  }
+/** Makes a unary call to one specific node. It needs no quorum and does not fail over. */
+export async function callNode<Request, Response>(
+  runner: Runner,
+  name: string,
+  endpoint: string,
+  method: Method<Request, Response>,
+  request: Request,
+  options: CallOptions = {},
+): Promise<Response> {
+  requireOptions(options);
+  const url = requireUrlArgument(endpoint);
+  return runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
+    if (stop.aborted) throw interruption("not-applied");
+    const known = runner.pool.find(url);
+    const node = known ?? new Endpoint(url, runner.pool.transport);
+    try {
+      const deadline = runner.platform.now() + timeoutMs;
+      const connection = await node.connected(timeoutMs, stop);
+      if (connection === "stopped") throw interruption("not-applied");
+      if (connection !== "ready") throw await noResponseError(runner, url, connection === "failed");
+      const result = await node.unary(method, request, deadline - runner.platform.now(), stop);
+      if (result.kind === "answered") return result.response;
+      if (result.kind === "refused") throw classifyFailure(result.error, "read", url).error;
+      throw result.kind === "stopped"
+        ? interruption("not-applied")
+        : await noResponseError(runner, url, result.kind === "unsent");
+    } finally {
+      if (known === undefined) node.retire();
+    }
+  });
+}
 
-  async status(endpoint: string, options: CallOptions = {}): Promise<NodeStatus> {
-    const { header, ...rest } = await this.request("status", endpoint, services.Maintenance.Status, {}, options);
-    return {
-      ...responderOf(header),
-      version: rest.version,
-      storeId: rest.storeId,
-      stage: rest.stage,
-      joint: rest.joint,
-      level: parseUint64(rest.level),
-      storeLevel: parseUint64(rest.storeLevel),
-      members: parseUint64(rest.members),
-      registers: parseUint64(rest.registers),
-      durableSequence: parseUint64(rest.durableSequence),
-      pendingOperations: parseUint64(rest.pendingOperations),
-      collection: {
-        waiting: parseUint64(rest.collection?.waiting ?? "0"),
-        blockedBy: rest.collection?.blockedBy ?? [],
-        collected: parseUint64(rest.collection?.collected ?? "0"),
-      },
-      standings: rest.standings.map(({ name, storeId, state, missing, comparedMs }) => ({
-        name,
-        storeId,
-        state,
-        missing: parseUint64(missing),
-        comparedMs: comparedMs === undefined ? undefined : parseUint64(comparedMs),
-      })),
-      insecure: rest.insecure,
-      machines: rest.machines,
-      ...placementOf(rest),
-      ...(rest.failuresTolerated === undefined ? {} : { failuresTolerated: rest.failuresTolerated }),
-      ...(rest.degraded ? { degraded: true } : {}),
-    };
-  }
-
-  async health(endpoint: string, options: CallOptions = {}): Promise<Health> {
-    return this.request("health", endpoint, healthCheck, null, options);
-  }
-
-  async request<Request, Response>(
-    name: string,
-    endpoint: string,
-    method: Method<Request, Response>,
-    request: Request,
-    options: CallOptions,
-  ): Promise<Response> {
-    requireOptions(options);
-    const url = requireUrlArgument(endpoint);
-    return this.runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
-      if (stop.aborted) throw interruption("not-applied");
-      const known = this.runner.find(url);
-      const node = known ?? new Endpoint(url, this.runner.transport);
-      try {
-        const deadline = this.runner.platform.now() + timeoutMs;
-        const connection = await node.connected(timeoutMs, stop);
-        if (connection === "stopped") throw interruption("not-applied");
-        if (connection !== "ready") throw await this.noResponseError(url, connection === "failed");
-        const result = await node.unary(method, request, deadline - this.runner.platform.now(), stop);
-        if (result.kind === "answered") return result.response;
-        if (result.kind === "refused") throw classifyFailure(result.error, "read", url).error;
-        throw result.kind === "stopped"
-          ? interruption("not-applied")
-          : await this.noResponseError(url, result.kind === "unsent");
-      } finally {
-        if (known === undefined) node.retire();
-      }
-    });
-  }
-
-  private async noResponseError(url: string, unreachable: boolean): Promise<QuorateError> {
-    const why = unreachable ? "is unreachable" : "did not respond before the timeout";
-    const diagnosis = unreachable ? await this.runner.transport.diagnose([url]) : "";
-    return new QuorateError(`${url} ${why}${diagnosis}`, {
-      reason: unreachable ? "UNREACHABLE" : "DEADLINE",
-      outcome: "not-applied",
-      retryable: true,
-      code: unreachable ? codes.UNAVAILABLE : codes.DEADLINE_EXCEEDED,
-      metadata: { endpoint: url },
-    });
-  }
+async function noResponseError({ pool }: Runner, url: string, isUnreachable: boolean): Promise<QuorateError> {
+  const facts = { metadata: { endpoint: url } };
+  if (!isUnreachable) return createError("DEADLINE", `${url} did not respond before the timeout`, facts);
+  return createError("UNREACHABLE", `${url} is unreachable${await pool.transport.diagnose([url])}`, facts);
 }
 
 /** The fields of a response header, which identify the responding node. */

@@ -1,6 +1,6 @@
 import type { Json } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
-import { requireOptions, requireText } from "./input/validate.ts";
+import { requireOptions, requireInstance } from "./input/validate.ts";
 import { type PendingAlarm, decodeAlarm, decodeInput } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
@@ -49,9 +49,14 @@ export async function fetchPendingWork(
   options: CallOptions = {},
 ): Promise<PendingWork> {
   requireOptions(options);
-  const request = { machine: requireText("machine name", machine), id: requireText("instance id", id) };
-  const method = services.Machine.Pending;
-  const { alarms, messages, effects } = await runner.unary({ name: "pending", kind: "read", method, request }, options);
+  const request = requireInstance(machine, id);
+  const { alarms, messages, effects } = await runner.unary(
+    "pending",
+    "read",
+    services.Machine.Pending,
+    request,
+    options,
+  );
   return {
     alarms: alarms.map(decodeAlarm),
     messages: messages.map(({ inputJson, sentAtMs, ...others }) => ({

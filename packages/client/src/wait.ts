@@ -12,13 +12,10 @@ export function waitWithTimeout<Value>(
   platform: Platform,
   promise: Promise<Value>,
   limitMs: number,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<WaitResult<Value>> {
   return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve({ kind: "stopped" });
-      return;
-    }
+    if (signal?.aborted === true) return resolve({ kind: "stopped" });
     const finish = (waited: WaitResult<Value>): void => {
       platform.clear(timer);
       offAbort(signal, stop);
@@ -32,6 +29,6 @@ export function waitWithTimeout<Value>(
 }
 
 /** Sleeps for the given time, or until the signal is aborted. */
-export async function sleep(platform: Platform, ms: number, signal: AbortSignal): Promise<void> {
+export async function sleep(platform: Platform, ms: number, signal: AbortSignal | undefined): Promise<void> {
   await waitWithTimeout(platform, new Promise<never>(() => {}), ms, signal);
 }

@@ -4,8 +4,8 @@ import { offAbort, onAbort } from "../abort.ts";
 import { type Call, createFailure } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
-import { headerOf } from "../connection/unary-call.ts";
-import { type QuorateError, cancelledError } from "../error.ts";
+import { headerOf, bufferOf } from "../connection/unary-call.ts";
+import { type QuorateError, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
 import { invalidArgument, requireOptions, requireOptionsOf } from "../input/validate.ts";
@@ -71,25 +71,16 @@ export async function putState(
   const [namespace, machine = "", ...id] = key.split("/");
   if (namespace !== "machine")
     throw invalidArgument(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
-  const precondition = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };
-  const state = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   const request = {
     machine,
     id: id.join("/"),
-    state,
+    state: bufferOf(value),
     ...(tag === undefined ? {} : { tag }),
     ...(pendingWork && { pendingWork }),
+    ...(expected && (expected.revision === undefined ? { absent: {} } : { revision: expected.revision })),
   };
   const method = services.Maintenance.PutState;
-  const { revision, version } = await runner.unary(
-    {
-      name: "putState",
-      kind: "write",
-      method,
-      request: expected === undefined ? request : { ...request, ...precondition },
-    },
-    options,
-  );
+  const { revision, version } = await runner.unary("putState", "write", method, request, options);
   return { revision, version: parseUint64(version) };
 }
 
@@ -116,7 +107,7 @@ export async function startBackup(runner: Runner, options: CallOptions = {}): Pr
   const end = entries.return.bind(entries);
   // A generator that has not started, or is awaiting a part, does not run its `finally` block on return().
   entries.return = async (value) => {
-    stream.cancel();
+    stream.close();
     return await end(value);
   };
   return {
@@ -143,13 +134,14 @@ async function startWithRetries(
   const { timeoutMs, signal } = runner.resolveOptions("backup", options);
   const deadline = platform.now() + timeoutMs;
   for (let round = 0, leftMs = timeoutMs; ; round++) {
-    const stream = await openStream(runner, { timeoutMs: leftMs, signal });
+    const stream = await runner.openStream("backup", { timeoutMs: leftMs, signal }, BackupStream.open);
+    stream.closeOnAbort(signal);
     let part = await stream.next();
     while (!("kind" in part)) {
       if (part.begin !== null) return { stream, begin: part.begin };
       part = await stream.next();
     }
-    stream.cancel();
+    stream.close();
     const { error, shouldRetry } = runner.classifyNodeError(stream.endpoint, part);
     if (!shouldRetry && !transientReasons.has(error.reason)) throw error;
     await runner.runCancellable("backup", { signal }, (_, stop) => sleepWithBackoff(platform, round, deadline, stop));
@@ -157,22 +149,6 @@ async function startWithRetries(
     // A last attempt without time to connect would replace this error with a timeout.
     if (leftMs < backoffMsMax) throw error;
   }
-}
-
-async function openStream(runner: Runner, options: CallOptions): Promise<BackupStream> {
-  let opened: BackupStream | undefined;
-  const attempt: typeof BackupStream.open = async (...where) => {
-    const result = await BackupStream.open(...where);
-    if (result.kind === "answered") opened = result.response;
-    return result;
-  };
-  const stream = await runner.open("backup", options, attempt).catch((error: unknown) => {
-    // The stream is already open if it was rejected because its header names a different cluster.
-    opened?.cancel();
-    throw error;
-  });
-  stream.cancelOnAbort(options.signal);
-  return stream;
 }
 
 async function* readEntries(
@@ -190,7 +166,7 @@ async function* readEntries(
       });
     }
   } finally {
-    stream.cancel();
+    stream.close();
   }
 }
 
@@ -213,24 +189,15 @@ class BackupStream {
 
   /** Resolves with the stream when its first message arrives. */
   static open(this: void, endpoint: Endpoint, limitMs: number, signal: AbortSignal): Promise<CallResult<BackupStream>> {
-    return new Promise((resolve) => {
-      const stream = new BackupStream(endpoint);
-      let isOpen = false;
-      const settle = (result: CallResult<BackupStream>): void => {
-        endpoint.platform.clear(timer);
-        offAbort(signal, stop);
-        isOpen = result.kind === "answered";
-        if (!isOpen) stream.cancel();
-        resolve(result);
-      };
-      const stop = (): void => settle({ kind: "stopped", sent: true });
-      const timer = endpoint.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
-      onAbort(signal, stop);
+    const stream = new BackupStream(endpoint);
+    let isOpen = false;
+    return endpoint.waitUntilOpen(stream, limitMs, signal, (settle) => {
       stream.call = endpoint.startBidiCall(path, {
         message: (bytes) => {
           const part = responseDeserialize(bytes);
           if (isOpen) return stream.enqueue(part);
           stream.header = headerOf(part.header);
+          isOpen = true;
           settle({ kind: "answered", response: stream });
         },
         ended: (how) => {
@@ -248,11 +215,11 @@ class BackupStream {
     });
   }
 
-  /** Cancels the stream when this signal is aborted. */
-  cancelOnAbort(signal: AbortSignal | undefined): void {
+  /** Closes the stream when this signal is aborted. */
+  closeOnAbort(signal: AbortSignal | undefined): void {
     this.signal = signal;
     if (signal?.aborted === true) this.stop();
-    else if (signal !== undefined) onAbort(signal, this.stop);
+    else onAbort(signal, this.stop);
   }
 
   /** Rejects if the signal has cancelled the stream. */
@@ -263,7 +230,7 @@ class BackupStream {
           this.buffered.push(
             createFailure(status.UNAVAILABLE, `the node sent no backup data for ${idleTimeoutMs / 1_000} s`),
           );
-          this.cancel();
+          this.close();
           resolve();
         }, idleTimeoutMs);
         this.wake = () => {
@@ -278,14 +245,16 @@ class BackupStream {
     return next;
   }
 
-  cancel(): void {
-    if (this.signal !== undefined) offAbort(this.signal, this.stop);
+  close(): void {
+    offAbort(this.signal, this.stop);
     this.call?.cancel();
   }
 
   private readonly stop = (): void => {
-    this.stopped = cancelledError("the backup was cancelled by its AbortSignal", this.signal?.reason);
-    this.cancel();
+    this.stopped = createError("CANCELLED", "the backup was cancelled by its AbortSignal", {
+      cause: this.signal?.reason,
+    });
+    this.close();
     this.wake();
   };
 

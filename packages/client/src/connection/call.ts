@@ -1,4 +1,5 @@
 import type { SessionFailure } from "@quorate/protos/contract";
+import { responseMarginMs } from "../limits.ts";
 
 /** How a call ended: with status OK, before the server started it, or with an error from the server or the connection. */
 export type Ended = { readonly kind: "ok" } | { readonly kind: "unsent" } | SessionFailure;
@@ -30,4 +31,9 @@ export interface Call {
 /** Creates a failure that comes from the client or the connection, so it has no reason code and no outcome. */
 export function createFailure(code: number, message: string): SessionFailure {
   return { kind: "error", code, message, reason: "", outcome: "", metadata: {} };
+}
+
+/** The timeout to send to a node: slightly shorter than the client's, so that the node's error arrives in time. */
+export function nodeTimeoutMs(limitMs: number): number {
+  return Math.max(1, Math.floor(limitMs - Math.min(responseMarginMs, limitMs / 4)));
 }

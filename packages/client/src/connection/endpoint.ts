@@ -2,11 +2,11 @@ import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { OperationKind } from "../classify-failure.ts";
-import { responseMarginMs, avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } from "../limits.ts";
+import { avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";
 import { waitWithTimeout } from "../wait.ts";
-import { type Call, type CallEvents, createFailure } from "./call.ts";
+import { type Call, type CallEvents, createFailure, nodeTimeoutMs } from "./call.ts";
 import type { CallResult, Method } from "./method.ts";
 import { type CallFailure, SessionCall } from "./session-call.ts";
 import { Session } from "./session.ts";
@@ -89,9 +89,14 @@ export class Endpoint {
     return waited.value === undefined || this.retired ? "failed" : "ready";
   }
 
+  /** Whether the node belongs to this cluster and has responded recently, so that a write needs no liveness check. */
+  isRecentlyVerified(time: number): boolean {
+    return this.isClusterVerified && time - this.lastMessageAt < livenessValidMs;
+  }
+
   /** Returns the open session if an operation may be sent without a liveness check first. */
   readySession(kind: OperationKind, time: number): Session | undefined {
-    if (kind === "write" && !(this.isClusterVerified && time - this.lastMessageAt < livenessValidMs)) return undefined;
+    if (kind === "write" && !this.isRecentlyVerified(time)) return undefined;
     return this.session?.isOpen === true ? this.session : undefined;
   }
 
@@ -116,14 +121,7 @@ export class Endpoint {
     if (connection === undefined || this.retired || signal.aborted) return { kind: "unsent" };
     const deadline = this.platform.now() + limitMs;
     if (this.sessionSupports(operation)) {
-      const session = this.getOrOpenSession(connection);
-      const answer = await runSessionCall(
-        operation,
-        kind,
-        signal,
-        (call) => session.send(call, limitMs),
-        (call) => session.stop(call),
-      );
+      const answer = await runSessionCall(this.getOrOpenSession(connection), operation, kind, limitMs, signal);
       if (answer.kind !== "unsupported") return answer;
     }
     return callUnary(this, operation, deadline - this.platform.now(), signal);
@@ -160,8 +158,6 @@ export class Endpoint {
         offAbort(signal, stop);
         resolve(answer);
       };
-      // The node gets a slightly shorter deadline, so that its error, which states the outcome, arrives in time.
-      const nodeMs = Math.max(1, Math.floor(limitMs - Math.min(responseMarginMs, limitMs / 4)));
       const events: CallEvents = {
         message: (bytes) => {
           this.lastMessageAt = this.platform.now();
@@ -172,7 +168,7 @@ export class Endpoint {
           else finish(how.kind === "unsent" ? how : { kind: "refused", error: how });
         },
       };
-      const call = connection.call(path, nodeMs, events, traceHeadersOf(request));
+      const call = connection.call(path, nodeTimeoutMs(limitMs), events, traceHeadersOf(request));
       const end = (kind: "late" | "stopped"): void => {
         finish(kind === "late" ? { kind } : { kind, sent: true });
         call.cancel();
@@ -182,6 +178,30 @@ export class Endpoint {
       onAbort(signal, stop);
       call.write(requestSerialize(request));
       call.end();
+    });
+  }
+
+  /**
+   * Waits for a stream to open. `start` begins the call, and calls `settle` when its first message arrives or it ends.
+   * The stream is closed unless it opens in time.
+   */
+  waitUntilOpen<Stream extends { close(): void }>(
+    stream: Stream,
+    limitMs: number,
+    signal: AbortSignal,
+    start: (settle: (result: CallResult<Stream>) => void) => void,
+  ): Promise<CallResult<Stream>> {
+    return new Promise((resolve) => {
+      const settle = (result: CallResult<Stream>): void => {
+        this.platform.clear(timer);
+        offAbort(signal, stop);
+        if (result.kind !== "answered") stream.close();
+        resolve(result);
+      };
+      const stop = (): void => settle({ kind: "stopped", sent: true });
+      const timer = this.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
+      onAbort(signal, stop);
+      start(settle);
     });
   }
 
@@ -300,33 +320,31 @@ export class Endpoint {
   }
 }
 
+type SessionCallResult = CallResult<OperationResponse> | CallFailure;
+
 /** Wraps a session call in a promise. */
 function runSessionCall(
+  session: Session,
   operation: SessionOperation,
   kind: OperationKind,
+  limitMs: number,
   signal: AbortSignal,
-  begin: (call: SessionCall) => void,
-  stop: (call: SessionCall) => void,
-): Promise<CallResult<OperationResponse> | CallFailure> {
+): Promise<SessionCallResult> {
   return new Promise((resolve) => {
     const call = new PromisedCall(operation, kind, (answer) => {
       offAbort(signal, abort);
       resolve(answer);
     });
-    const abort = (): void => stop(call);
+    const abort = (): void => session.stop(call);
     onAbort(signal, abort);
-    begin(call);
+    session.send(call, limitMs);
   });
 }
 
 class PromisedCall extends SessionCall {
-  private readonly finish: (answer: CallResult<OperationResponse> | CallFailure) => void;
+  private readonly finish: (answer: SessionCallResult) => void;
 
-  constructor(
-    operation: SessionOperation,
-    kind: OperationKind,
-    finish: (answer: CallResult<OperationResponse> | CallFailure) => void,
-  ) {
+  constructor(operation: SessionOperation, kind: OperationKind, finish: (answer: SessionCallResult) => void) {
     super(operation, kind);
     this.finish = finish;
   }

@@ -1,11 +1,16 @@
-import { constants } from "node:http2";
-import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
+import {
+  constants,
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  type IncomingHttpHeaders,
+  type OutgoingHttpHeaders,
+} from "node:http2";
+import { toError } from "@quorate/primitives";
 import { decodeErrorDetails, errorDetailsKey } from "@quorate/protos/calls";
 import { type Call, type CallEvents, type Ended, createFailure } from "./call.ts";
 import { FrameReader, encodeFrame } from "./frames.ts";
 import { unsentBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
-import type { TraceHeaders } from "./tracing.ts";
 
 /** The callbacks of a call over HTTP/2. */
 interface Http2CallEvents extends CallEvents {
@@ -35,17 +40,10 @@ export class Http2Call implements Call {
   private trailers: IncomingHttpHeaders | undefined;
   private fault: Error | undefined;
 
-  constructor(
-    connection: ClientHttp2Session,
-    path: string,
-    timeoutMs: number | undefined,
-    events: Http2CallEvents,
-    token: string | undefined,
-    trace: TraceHeaders | undefined,
-  ) {
+  constructor(connection: ClientHttp2Session, headers: OutgoingHttpHeaders, events: Http2CallEvents) {
     this.connection = connection;
     this.events = events;
-    this.stream = this.openStream(path, timeoutMs, token, trace);
+    this.stream = this.openStream(headers);
     if (this.stream === undefined) queueMicrotask(() => events.ended({ kind: "unsent" }));
   }
 
@@ -72,24 +70,10 @@ export class Http2Call implements Call {
   }
 
   /** Opens the stream. Returns undefined if the connection has been closed. */
-  private openStream(
-    path: string,
-    timeoutMs: number | undefined,
-    token: string | undefined,
-    trace: TraceHeaders | undefined,
-  ): ClientHttp2Stream | undefined {
+  private openStream(requestHeaders: OutgoingHttpHeaders): ClientHttp2Stream | undefined {
     let stream: ClientHttp2Stream;
     try {
-      stream = this.connection.request({
-        ":method": "POST",
-        ":path": path,
-        "content-type": "application/grpc",
-        te: "trailers",
-        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-        // The gRPC protocol allows at most eight digits.
-        ...(timeoutMs === undefined ? {} : { "grpc-timeout": `${Math.min(timeoutMs, 99_999_999)}m` }),
-        ...trace,
-      });
+      stream = this.connection.request(requestHeaders);
     } catch {
       return undefined;
     }
@@ -117,7 +101,7 @@ export class Http2Call implements Call {
     try {
       for (const message of this.frames.push(chunk)) this.events.message(message);
     } catch (error) {
-      this.fault = error instanceof Error ? error : new Error(String(error));
+      this.fault = toError(error);
       this.cancel();
     }
   }

@@ -1,10 +1,4 @@
-import { connect } from "node:http2";
-import type {
-  ClientHttp2Session,
-  ClientSessionOptions,
-  IncomingHttpHeaders,
-  SecureClientSessionOptions,
-} from "node:http2";
+import { connect, type ClientHttp2Session, type ClientSessionOptions, type IncomingHttpHeaders } from "node:http2";
 import type { Call, CallEvents, Ended } from "./call.ts";
 import { Http2Call } from "./http2-call.ts";
 import { hostAndPortOf } from "../input/url.ts";
@@ -74,7 +68,7 @@ export class Http2Connection implements Connection {
   private static openSession(
     url: string,
     identity: Pick<Encryption, "token">,
-    options: ClientSessionOptions | SecureClientSessionOptions = {},
+    options: ClientSessionOptions = {},
   ): Http2Attempt {
     const session = connect(url, {
       ...options,
@@ -112,7 +106,18 @@ export class Http2Connection implements Connection {
     const responded = ({ server, via }: IncomingHttpHeaders): void => {
       this.isProxied ||= server !== undefined || via !== undefined;
     };
-    return new Http2Call(this.session, path, timeoutMs, { ...events, responded, ended }, this.identity.token, trace);
+    const { token } = this.identity;
+    const headers = {
+      ":method": "POST",
+      ":path": path,
+      "content-type": "application/grpc",
+      te: "trailers",
+      ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+      // The gRPC protocol allows at most eight digits.
+      ...(timeoutMs === undefined ? {} : { "grpc-timeout": `${Math.min(timeoutMs, 99_999_999)}m` }),
+      ...trace,
+    };
+    return new Http2Call(this.session, headers, { ...events, responded, ended });
   }
 
   ping(onAlive: () => void): void {

@@ -9,12 +9,10 @@ import {
 } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import type { Platform, Timer } from "../platform.ts";
-import { createFailure } from "./call.ts";
-import type { Call, Ended } from "./call.ts";
+import { createFailure, type Call, type Ended, nodeTimeoutMs } from "./call.ts";
 import type { Connection } from "./transport.ts";
 import { isUnknownOperation } from "../classify-failure.ts";
 import {
-  responseMarginMs,
   pingAfterMs,
   proxiedStreamBytesMax,
   requestBytesMax,
@@ -142,8 +140,8 @@ export class Session {
     const time = this.platform.now();
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
-      const answered = (handleResponse: SessionAnswer, header: SessionHeader | null): void => {
-        if (this.drop(call)) call.onResponse(handleResponse, header);
+      const answered = (answer: SessionAnswer, header: SessionHeader | null): void => {
+        if (this.drop(call)) call.onResponse(answer, header);
       };
       other.send(new HedgedCall(call, answered), call.deadline - time);
     }
@@ -198,8 +196,7 @@ export class Session {
       if (call === undefined || call.isAbandoned) continue;
       const { operation } = call;
       const [start, elements] = [writer.length, elementsOf(operation)];
-      const left = call.deadline - time;
-      const nodeMs = Math.max(1, Math.floor(left - Math.min(responseMarginMs, left / 4)));
+      const nodeMs = nodeTimeoutMs(call.deadline - time);
       const trace = traceHeadersOf(operation);
       writeRequest(writer, call.id, nodeMs, operation, trace?.traceparent, trace?.tracestate);
       this.elements += elements;

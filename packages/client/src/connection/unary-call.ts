@@ -46,10 +46,9 @@ export function callUnary(
         return { kind: "put", revision, version: parseUint64(version), created };
       });
     case "delete":
-      return send(KV.Delete, deleteRequest(operation), ({ deleted }) => ({
-        kind: "delete",
-        deleted: parseUint64(deleted),
-      }));
+      return send(KV.Delete, { key: operation.key, ...ifRevisionOf(operation) }, ({ deleted }) => {
+        return { kind: "delete", deleted: parseUint64(deleted) };
+      });
     case "compareAndSet":
       return send(KV.CompareAndSet, compareRequest(operation), ({ revision, version }) => {
         return { kind: "compareAndSet", revision, version: parseUint64(version) };
@@ -65,10 +64,10 @@ export function callUnary(
       return send(Machine.Get, operation, ({ stateJson, revision, version }) => {
         return { kind: "readState", stateJson, revision, version: parseUint64(version) };
       });
-    case "deleteState":
-      return send(Machine.Delete, deleteStateRequest(operation), ({ deleted }) => {
-        return { kind: "deleteState", deleted: parseUint64(deleted) };
-      });
+    case "deleteState": {
+      const request = { machine: operation.machine, id: operation.id, ...ifRevisionOf(operation) };
+      return send(Machine.Delete, request, ({ deleted }) => ({ kind: "deleteState", deleted: parseUint64(deleted) }));
+    }
     case "list":
       return send(KV.List, { ...operation, withTtl: operation.withTtl === true, keys: [...operation.keys] }, (page) => {
         const entries = page.entries.map(({ ttlMs, ...entry }) =>
@@ -113,31 +112,16 @@ function withNumericVersion<Listed extends { readonly version: string }>(
   return { ...listed, version: parseUint64(listed.version) };
 }
 
-function deleteRequest({ key, ifRevision }: SessionOperation & { readonly kind: "delete" }): {
-  key: string;
-  ifRevision?: string;
-} {
-  return ifRevision === undefined ? { key } : { key, ifRevision };
+function ifRevisionOf({ ifRevision }: { readonly ifRevision: string | undefined }): { ifRevision?: string } {
+  return ifRevision === undefined ? {} : { ifRevision };
 }
 
-function deleteStateRequest({ machine, id, ifRevision }: SessionOperation & { readonly kind: "deleteState" }): {
-  machine: string;
-  id: string;
-  ifRevision?: string;
-} {
-  return ifRevision === undefined ? { machine, id } : { machine, id, ifRevision };
-}
-
-function compareRequest({ key, expected, value }: SessionOperation & { readonly kind: "compareAndSet" }): {
-  key: string;
-  value: Buffer;
-  revision?: string;
-  absent?: object;
-} {
+function compareRequest({ key, expected, value }: SessionOperation & { readonly kind: "compareAndSet" }): WriteRequest {
   const request = { key, value: bufferOf(value) };
   return expected?.kind === "revision" ? { ...request, revision: expected.revision } : { ...request, absent: {} };
 }
 
-function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+/** Views the bytes as a Buffer, without copying them. */
+export function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }

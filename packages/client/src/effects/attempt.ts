@@ -137,10 +137,10 @@ export class EffectRun {
   async #sendOutcome(outcome: Outcome): Promise<void> {
     const { runner, settings, ended: signal } = this.#owner;
     const { id, effectId, claim } = this.effect;
-    const call = { name: "effect result", kind: "idempotent" } as const;
+    const name = "effect result";
     const request = { ...outcome, machine: settings.machine, version: settings.version, id, effectId, claim };
-    if (outcome.kind === "done") await runner.unary({ ...call, method: services.Effect.Complete, request }, { signal });
-    else await runner.unary({ ...call, method: services.Effect.Fail, request }, { signal });
+    if (outcome.kind === "done") await runner.unary(name, "idempotent", services.Effect.Complete, request, { signal });
+    else await runner.unary(name, "idempotent", services.Effect.Fail, request, { signal });
   }
 
   #warn(error: unknown): void {

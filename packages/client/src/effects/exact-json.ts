@@ -1,3 +1,4 @@
+import { isPlain } from "../input/json.ts";
 import { describeValue, invalidArgument } from "../input/validate.ts";
 
 /**
@@ -22,9 +23,6 @@ function isScalar(value: unknown): boolean {
   return value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
 }
 
-/** Checks the shape of the prototype chain, so that plain objects from another realm also count. */
 function isContainer(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+  return typeof value === "object" && value !== null && (Array.isArray(value) || isPlain(value));
 }

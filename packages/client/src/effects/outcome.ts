@@ -48,24 +48,22 @@ export function undeliverableOutcome(error: unknown): Outcome {
   return { kind: "done", outputJson: JSON.stringify([report]), isPlaceholder: true };
 }
 
+const failed = { kind: "failed", code: "", dataJson: "", permanent: false } as const;
+
 /** The outcome of an attempt that exceeded its timeout. */
 export function timeoutOutcome(timeoutMs: number): Failed {
-  const message = `the attempt timed out after ${timeoutMs} ms`;
-  return { kind: "failed", message, code: "EFFECT_TIMEOUT", dataJson: "", permanent: false };
+  return { ...failed, message: `the attempt timed out after ${timeoutMs} ms`, code: "EFFECT_TIMEOUT" };
 }
 
 /** The outcome of an attempt whose worker could not renew its lease. */
 export const claimLost: Failed = {
-  kind: "failed",
+  ...failed,
   message: "the worker lost its claim: it was cut off, or its event loop was blocked",
   code: "WORKER_LOST",
-  dataJson: "",
-  permanent: false,
 };
 
 /** The outcome of a handler that threw. It never throws, whatever the value is. */
 export function errorOutcome(thrown: unknown): Failed {
-  const failed = { kind: "failed", code: "", dataJson: "", permanent: false } as const;
   try {
     const { message, code, kind } = Object(thrown) as Readonly<Record<string, unknown>>;
     const isError = thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";

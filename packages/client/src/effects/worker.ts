@@ -1,3 +1,4 @@
+import { backoffMs } from "@quorate/primitives";
 import { type ClaimedEffectReceived, services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
 import { QuorateError } from "../error.ts";
@@ -72,7 +73,7 @@ export class PollingWorker implements Worker {
     this.#owner = { runner, settings, ended: this.#ended.signal };
     this.#unregisterFromClient = runner.untilClosed("worker", () => this.#end("the client was closed"));
     if (settings.signal?.aborted === true) this.#end("the worker was closed");
-    else if (settings.signal !== undefined) onAbort(settings.signal, this.#onAbort);
+    else onAbort(settings.signal, this.#onAbort);
     if (!this.#ended.signal.aborted) openWorkers.set(runner, (openWorkers.get(runner) ?? new Set<Worker>()).add(this));
     this.#polling = this.#pollUntilEnded();
   }
@@ -107,14 +108,9 @@ export class PollingWorker implements Worker {
     this.#end("the worker was closed");
     await this.#polling;
     // A poll that lists no claims releases them all. If it fails, the lease expires instead.
-    const buildPollRequest = { ...this.#buildPollRequest(0), running: [], waitMs: 0 };
-    const release = {
-      name: "worker shutdown",
-      kind: "read",
-      method: services.Effect.Poll,
-      request: buildPollRequest,
-    } as const;
-    await this.#runner.unary(release, { timeoutMs: closingMs }).catch(() => undefined);
+    const release = { ...this.#buildPollRequest(0), running: [], waitMs: 0 };
+    const options = { timeoutMs: closingMs };
+    await this.#runner.unary("worker shutdown", "read", services.Effect.Poll, release, options).catch(() => undefined);
   }
 
   #end(why: string): void {
@@ -124,7 +120,7 @@ export class PollingWorker implements Worker {
     this.#runner.platform.clear(this.#expiry);
     for (const { attempt } of this.#attempts.values()) attempt.abort(why);
     this.#unregisterFromClient();
-    if (this.#settings.signal !== undefined) offAbort(this.#settings.signal, this.#onAbort);
+    offAbort(this.#settings.signal, this.#onAbort);
   }
 
   async #pollUntilEnded(): Promise<void> {
@@ -139,8 +135,8 @@ export class PollingWorker implements Worker {
         if (error instanceof QuorateError && error.reason === "CLIENT_CLOSED")
           return this.#end("the client was closed");
         this.#settings.report(error);
-        const backoffMs = Math.min(pauseMsMin * 2 ** failures++, this.#claimed.size > 0 ? slotWaitMs : pauseMsMax);
-        await sleep(platform, backoffMs * (1 - platform.random() / 2), signal);
+        const pauseMs = backoffMs(pauseMsMin, failures++, this.#claimed.size > 0 ? slotWaitMs : pauseMsMax);
+        await sleep(platform, pauseMs * (1 - platform.random() / 2), signal);
       }
     }
   }

@@ -1,5 +1,6 @@
+import { messageOf } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
-import { QuorateError, badResponseError } from "../error.ts";
+import { QuorateError, createError } from "../error.ts";
 import { invalidArgument, requireSize } from "./validate.ts";
 
 /**
@@ -13,7 +14,7 @@ export function encodeInput(input: unknown): string {
     text = JSON.stringify(input, rejectLossyValue) ?? "";
   } catch (cause) {
     if (cause instanceof QuorateError) throw cause;
-    throw invalidArgument(`input must be JSON-serializable: ${cause instanceof Error ? cause.message : String(cause)}`);
+    throw invalidArgument(`input must be JSON-serializable: ${messageOf(cause)}`);
   }
   requireSize("input", Buffer.byteLength(text));
   return text;
@@ -27,7 +28,7 @@ export function decodeJson(text: string, outcome: "applied" | "not-applied"): un
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw badResponseError(`the node returned invalid JSON: ${cutText(text, 100)}`, outcome, cause);
+    throw createError("INTERNAL", `the node returned invalid JSON: ${cutText(text, 100)}`, { outcome, cause });
   }
 }
 
@@ -54,7 +55,7 @@ function isLossy(given: unknown, value: unknown): boolean {
 }
 
 /** Checks the shape of the prototype chain, so that plain objects from another realm also count. */
-function isPlain(value: object): boolean {
+export function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

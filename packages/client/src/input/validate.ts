@@ -1,6 +1,5 @@
-import { QuorateError } from "../error.ts";
+import { type QuorateError, createError } from "../error.ts";
 import { keyBytesMax, timeoutMsMax, valueBytesMax } from "../limits.ts";
-import { status } from "../status.ts";
 import { type Significant, findOptionsProblem, significant } from "./options.ts";
 
 /** Validates a key, name or ID: a string of 1 to 1024 bytes of UTF-8. `what` names the argument in the error. */
@@ -11,6 +10,11 @@ export function requireText(what: string, text: unknown): string {
   const bytes = Buffer.byteLength(text);
   if (bytes > keyBytesMax) throw invalidArgument(`${what} must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
   return text;
+}
+
+/** Validates the machine name and the ID that identify a state machine instance. */
+export function requireInstance(machine: unknown, id: unknown): { readonly machine: string; readonly id: string } {
+  return { machine: requireText("machine name", machine), id: requireText("instance id", id) };
 }
 
 /** Validates a value and copies it, so that the caller can reuse its buffer immediately. */
@@ -28,11 +32,8 @@ export function requireValue(value: unknown): Buffer {
 /** Rejects a value above the highest size limit that a node can be configured with. */
 export function requireSize(what: string, bytes: number): void {
   if (bytes <= valueBytesMax) return;
-  throw new QuorateError(`${what} must be at most ${valueBytesMax} bytes, got ${bytes}`, {
-    ...invalidArgumentFacts,
-    reason: "VALUE_TOO_LARGE",
-    metadata: { limit: String(valueBytesMax), actual: String(bytes) },
-  });
+  const metadata = { limit: String(valueBytesMax), actual: String(bytes) };
+  throw createError("VALUE_TOO_LARGE", `${what} must be at most ${valueBytesMax} bytes, got ${bytes}`, { metadata });
 }
 
 /** The requirement on `timeoutMs`, for error messages. */
@@ -96,6 +97,12 @@ export function requireFlags(flags: Readonly<Record<string, unknown>>): void {
   }
 }
 
+/** Validates the `limit` of a listing. Infinity means no limit. */
+export function requireLimit(limit: number): void {
+  if (limit === Number.POSITIVE_INFINITY || (Number.isSafeInteger(limit) && limit >= 0)) return;
+  throw invalidArgument(`limit must be a non-negative integer, got ${describeValue(limit)}`);
+}
+
 /** Validates the optional `expectedEpoch`. */
 export function requireEpoch(epoch: unknown): number | undefined {
   if (epoch === undefined || (typeof epoch === "number" && Number.isSafeInteger(epoch) && epoch >= 0)) return epoch;
@@ -104,15 +111,8 @@ export function requireEpoch(epoch: unknown): number | undefined {
 
 /** Creates the INVALID_ARGUMENT error for an argument that is rejected before anything is sent. */
 export function invalidArgument(message: string): QuorateError {
-  return new QuorateError(message, invalidArgumentFacts);
+  return createError("INVALID_ARGUMENT", message);
 }
-
-const invalidArgumentFacts = {
-  reason: "INVALID_ARGUMENT",
-  outcome: "not-applied",
-  retryable: false,
-  code: status.INVALID_ARGUMENT,
-} as const;
 
 /** Describes a received value for an error message. Do not use it for secrets. */
 export function describeValue(value: unknown): string {

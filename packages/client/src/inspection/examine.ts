@@ -2,8 +2,8 @@ import type { HostFactsReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { type Nodes, responderOf } from "../nodes.ts";
-import type { CallOptions } from "../operations/runner.ts";
+import { callNode, responderOf } from "../nodes.ts";
+import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** The resources that the host provides to a node. */
 export interface HostFacts {
@@ -87,8 +87,8 @@ export interface Examined {
 }
 
 /** Requests diagnostics from one node. */
-export async function examine(nodes: Nodes, endpoint: string, options: CallOptions = {}): Promise<Examined> {
-  const response = await nodes.request("examine", endpoint, services.Maintenance.Examine, {}, options);
+export async function examine(runner: Runner, endpoint: string, options: CallOptions = {}): Promise<Examined> {
+  const response = await callNode(runner, "examine", endpoint, services.Maintenance.Examine, {}, options);
   const { header, host, wallMs, tookMs, certificates, ...rest } = response;
   return {
     ...responderOf(header),

@@ -2,10 +2,10 @@ import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { requireOnly, requireOptionsOf, requireText } from "../input/validate.ts";
+import { requireOnly, requireOptionsOf, requireText, requireInstance } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
-import { type Nodes, responderOf } from "../nodes.ts";
-import type { CallOptions } from "../operations/runner.ts";
+import { callNode, responderOf } from "../nodes.ts";
+import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** The target of `inspect`: a key or a state machine instance. */
 export type Inspectable = { readonly key: string } | { readonly machine: string; readonly id: string };
@@ -72,7 +72,7 @@ export interface Inspected {
 
 /** Reads a register from one node's local store. */
 export async function inspect(
-  nodes: Nodes,
+  runner: Runner,
   endpoint: string,
   subject: Inspectable,
   given: InspectOptions = {},
@@ -81,14 +81,9 @@ export async function inspect(
   requireOnly(subject, "key" in subject ? ["key"] : ["machine", "id"], [/^withval/]);
   const { withValue = false, ...options } = given;
   const named =
-    "key" in subject
-      ? { key: requireText("key", subject.key) }
-      : {
-          machine: requireText("machine name", subject.machine),
-          id: requireText("instance id", subject.id),
-        };
+    "key" in subject ? { key: requireText("key", subject.key) } : requireInstance(subject.machine, subject.id);
   const request = { ...named, withValue };
-  const response = await nodes.request("inspect", endpoint, services.Maintenance.Inspect, request, options);
+  const response = await callNode(runner, "inspect", endpoint, services.Maintenance.Inspect, request, options);
   const { header, storeId, stage, process, joint, members, joining, register } = response;
   return {
     ...responderOf(header),

@@ -1,11 +1,10 @@
 import { services } from "@quorate/protos/calls";
-import { QuorateError } from "../error.ts";
+import { QuorateError, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
 import { describeValue, invalidArgument, rejectBareTtl, requireOptionsOf } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Platform, Timer } from "../platform.ts";
-import { status } from "../status.ts";
 
 /** A lease that the client renews automatically until it is ended or lost. */
 export interface Lease extends AsyncDisposable {
@@ -62,7 +61,7 @@ export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}
   const sentAt = currentTimestamp(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.
   const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
-  const granted = await runner.unary({ name: "lease", kind: "read", method: services.Lease.Grant, request }, options);
+  const granted = await runner.unary("lease", "read", services.Lease.Grant, request, options);
   return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt);
 }
 
@@ -120,45 +119,38 @@ export class RenewedLease implements Lease {
     await this.end();
   }
 
+  /** The time since the last acknowledged renewal was sent. */
+  private get ageMs(): number {
+    return elapsedMs(this.runner.platform, this.sentAt);
+  }
+
   private get isExpired(): boolean {
-    return elapsedMs(this.runner.platform, this.sentAt) >= safeTtlFraction * this.ttlMs;
+    return this.ageMs >= safeTtlFraction * this.ttlMs;
   }
 
   private async revoke(): Promise<void> {
     const isLost = this.signal.aborted && !this.isEnding;
     this.isEnding = true;
     this.markLost("it was revoked by its holder");
-    const operation = {
-      name: "lease revocation",
-      kind: "idempotent",
-      method: services.Lease.Revoke,
-      request: { id: this.id },
-    } as const;
+    const options = isLost ? { timeoutMs: revokeLostTimeoutMs } : {};
+    const method = services.Lease.Revoke;
+    const revoked = this.runner.unary("lease revocation", "idempotent", method, { id: this.id }, options);
     // A lost lease expires on its own, so the caller should neither wait long nor get an error.
-    if (isLost) await this.runner.unary(operation, { timeoutMs: revokeLostTimeoutMs }).catch(() => undefined);
-    else await this.runner.unary(operation, {});
+    await (isLost ? revoked.catch(() => undefined) : revoked);
   }
 
   private checkAndRenew(): void {
     if (this.isExpired) this.markLost("it could not be renewed in time");
-    else if (!this.isRenewing && elapsedMs(this.runner.platform, this.sentAt) >= renewTtlFraction * this.ttlMs)
-      void this.renew();
+    else if (!this.isRenewing && this.ageMs >= renewTtlFraction * this.ttlMs) void this.renew();
   }
 
   private async renew(): Promise<void> {
     this.isRenewing = true;
     const sentAt = currentTimestamp(this.runner.platform);
-    const timeoutMs = Math.max(
-      1,
-      Math.floor(safeTtlFraction * this.ttlMs - elapsedMs(this.runner.platform, this.sentAt)),
-    );
-    const request = { id: this.id };
+    const timeoutMs = Math.max(1, Math.floor(safeTtlFraction * this.ttlMs - this.ageMs));
+    const options = { timeoutMs, signal: this.loss.signal };
     try {
-      const method = services.Lease.KeepAlive;
-      await this.runner.unary(
-        { name: "renewal", kind: "read", method, request },
-        { timeoutMs, signal: this.loss.signal },
-      );
+      await this.runner.unary("renewal", "read", services.Lease.KeepAlive, { id: this.id }, options);
       if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {
       // Any other failure is retried until the lease expires.
@@ -174,14 +166,6 @@ export class RenewedLease implements Lease {
     this.runner.platform.clear(this.timer);
     this.runner.renewedLeases.delete(this.id);
     this.unregisterFromClient();
-    this.loss.abort(
-      new QuorateError(`lease ${this.id} is no longer valid: ${why}`, {
-        reason: "LEASE_LOST",
-        outcome: "not-applied",
-        retryable: false,
-        code: status.ABORTED,
-        cause,
-      }),
-    );
+    this.loss.abort(createError("LEASE_LOST", `lease ${this.id} is no longer valid: ${why}`, { cause }));
   }
 }

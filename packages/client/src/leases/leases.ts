@@ -48,38 +48,33 @@ export function createLeasesApi(runner: Runner): Leases {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
       const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
-      const { id, ...granted } = await runner.unary(
-        { name: "grant", kind: "idempotent", method: Grant, request },
-        options,
-      );
+      const { id, ...granted } = await runner.unary("grant", "idempotent", Grant, request, options);
       return { id, ttlMs: parseUint64(granted.ttlMs) };
     },
     async keepAlive(id, options = {}) {
       requireOptions(options);
-      const operation = { name: "renewal", kind: "idempotent", method: KeepAlive, request: leaseRequest(id) } as const;
-      return parseUint64((await runner.unary(operation, options)).ttlMs);
+      return parseUint64((await runner.unary("renewal", "idempotent", KeepAlive, leaseRequest(id), options)).ttlMs);
     },
     async revoke(id, options = {}) {
       requireOptions(options);
-      const operation = { name: "revocation", kind: "idempotent", method: Revoke, request: leaseRequest(id) } as const;
-      return (await runner.unary(operation, options)).revoked;
+      return (await runner.unary("revocation", "idempotent", Revoke, leaseRequest(id), options)).revoked;
     },
     async status(id, options = {}) {
       requireOptions(options);
-      const operation = {
-        name: "lease status request",
-        kind: "read",
-        method: TimeToLive,
-        request: leaseRequest(id),
-      } as const;
-      const { ttlMs, remainingMs, keys } = await runner.unary(operation, options);
+      const request = leaseRequest(id);
+      const { ttlMs, remainingMs, keys } = await runner.unary(
+        "lease status request",
+        "read",
+        TimeToLive,
+        request,
+        options,
+      );
       return { ttlMs: parseUint64(ttlMs), remainingMs: parseUint64(remainingMs), keys };
     },
     async *list(options = {}) {
       requireOptionsOf([/^prefix$/], options);
       for (let after = ""; ; ) {
-        const request = { after };
-        const { ids, next } = await runner.unary({ name: "leases", kind: "read", method: List, request }, options);
+        const { ids, next } = await runner.unary("leases", "read", List, { after }, options);
         yield* ids;
         if (next === "") return;
         after = next;

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { QuorateError } from "../error.ts";
 import { nodePlatform } from "../platform.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 
@@ -33,5 +34,37 @@ describe("JoinLimiter", () => {
     const { started, finishAll } = startJoins([...Array.from({ length: 100 }, () => "busy"), "other"]);
     await finishAll();
     expect(started.findIndex(({ name }) => name === "other")).toBe(32);
+  });
+
+  it("admits 32 joins at a time in order, and admits a call early on timeout, cancellation or outage", async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const limiter = new JoinLimiter(nodePlatform);
+    const started = new Map<unknown, PromiseWithResolvers<void>>();
+    const run = async (id: unknown, limitMs = Number.POSITIVE_INFINITY, signal?: AbortSignal, name = "a") => {
+      const result = Promise.withResolvers<void>();
+      await limiter.run(name, limitMs, signal, () => (started.set(id, result), result.promise)).catch(() => undefined);
+    };
+    const startedAfter = async (ms: number) => {
+      await vi.advanceTimersByTimeAsync(ms);
+      return [...started.keys()].slice(32);
+    };
+    for (let index = 0; index < 100; index++) void run(index);
+    started.get(0)?.resolve();
+    expect(await startedAfter(0)).toEqual([32]);
+    const stop = new AbortController();
+    void Promise.all([run("try", 0), run("other", undefined, undefined, "b"), run("timed", 500)]);
+    void run("cancelled", undefined, stop.signal);
+    stop.abort();
+    expect(await startedAfter(500)).toEqual([32, "try", "other", "cancelled", "timed"]);
+    const facts = { reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 } as const;
+    started.get(1)?.reject(new QuorateError("no node", facts));
+    // Call 0 succeeded while call 1 ran, so the cluster was only slow.
+    expect(await startedAfter(0)).toHaveLength(5);
+    started.get("try")?.reject(new QuorateError("no node", facts));
+    // The delayed calls now wait only for the limit that all locks share, which the next failure lifts.
+    expect(await startedAfter(0)).toHaveLength(11);
+    started.get("other")?.reject(new QuorateError("no node", facts));
+    expect(await startedAfter(0)).toHaveLength(72);
   });
 });

@@ -93,6 +93,6 @@ async function waitForAdmission(
     };
   });
   joins.delayed.add(start);
-  await waitWithTimeout(platform, started, Math.min(limitMs, timeoutMsMax), signal ?? new AbortController().signal);
+  await waitWithTimeout(platform, started, Math.min(limitMs, timeoutMsMax), signal);
   start();
 }

@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { http2Transport } from "../connection/http2-transport.ts";
 import { QuorateError } from "../error.ts";
-import type { CallOptions } from "../operations/runner.ts";
-import { Runner } from "../operations/runner.ts";
+import { type CallOptions, Runner } from "../operations/runner.ts";
 import { sleep } from "../wait.ts";
 import { nodePlatform } from "../platform.ts";
 import { createElection } from "./election.ts";
@@ -30,7 +29,7 @@ let calls: Call[] = [];
 class ScriptedRunner extends Runner {
   override async open(name: string, options: CallOptions, open: Parameters<Runner["open"]>[2]): Promise<never> {
     const unary = (_: unknown, request: object) =>
-      this.unary({ name, request } as never, options).then(
+      this.unary(name, "read", null, request, options).then(
         (response: object) => ({ kind: "answered", response: { ...response, header: null } }),
         (error: unknown) => ({ kind: "refused", error }),
       );
@@ -40,8 +39,14 @@ class ScriptedRunner extends Runner {
     return answer.response as never;
   }
 
-  override async unary({ name, request }: never, { timeoutMs = 10_000, signal }: CallOptions): Promise<never> {
-    calls.push({ name, request });
+  override async unary(
+    name: string,
+    _kind: string,
+    _method: unknown,
+    request: unknown,
+    { timeoutMs = 10_000, signal }: CallOptions,
+  ): Promise<never> {
+    calls.push({ name, request: request as Call["request"] });
     const { afterMs = 1, reason, isFinal = false, answer } = plans[name]?.shift() ?? {};
     const stop = signal ?? new AbortController().signal;
     await sleep(nodePlatform, Math.min(afterMs, timeoutMs), stop);

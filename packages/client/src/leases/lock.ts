@@ -1,5 +1,5 @@
 import { services } from "@quorate/protos/calls";
-import { QuorateError, isTransient } from "../error.ts";
+import { QuorateError, isTransient, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
 import {
@@ -11,7 +11,6 @@ import {
   typeName,
 } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { status } from "../status.ts";
 import type { Platform } from "../platform.ts";
 import { sleep } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
@@ -86,31 +85,25 @@ export class Locks {
     if (typeof timeoutMs !== "number" || Number.isNaN(timeoutMs)) {
       throw invalidArgument(`timeoutMs must be a number of milliseconds, got ${String(timeoutMs)}`);
     }
-    const endsAt = this.runner.platform.now() + timeoutMs;
+    const { platform } = this.runner;
+    const endsAt = platform.now() + timeoutMs;
     const { timeoutMs: callMs } = this.runner.resolveOptions("lock", { signal });
     // A single attempt does not wait for the lock, but needs as much time as any other call.
-    const leftMs = (): number =>
-      timeoutMs === 0 ? callMs : Math.max(0, endsAt - this.runner.platform.now()) + responseMarginMs;
+    const leftMs = (): number => (timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs);
     const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, leftMs()), signal });
     for (let outlastsOutage = waitsForCluster; ; ) {
       let entry: QueueEntry | undefined;
       try {
         const leaseRef = await this.leases.borrow(ttlMs, call());
         entry = new QueueEntry(this.runner, this.joins, name, leaseRef);
-        const fence = await waitUntilAcquired(this.runner.platform, entry, name, { value, timeoutMs, endsAt, call });
+        const fence = await waitUntilAcquired(platform, entry, name, { value, timeoutMs, endsAt, call });
         return createLockHandle(name, fence, leaseRef.lease, entry.leave.bind(entry, {}));
       } catch (error) {
         await entry?.leave({ timeoutMs: responseMarginMs }).catch(() => undefined);
         outlastsOutage ||= entry?.wasQueued === true;
         // A waiter that has lost its lease starts again at the end of the queue.
-        if (this.runner.platform.now() >= endsAt || !(isLeaseLost(error) || (outlastsOutage && isTransient(error))))
-          throw error;
-        if (!isLeaseLost(error))
-          await sleep(
-            this.runner.platform,
-            Math.min(retryMs, endsAt - this.runner.platform.now()),
-            signal ?? new AbortController().signal,
-          );
+        if (platform.now() >= endsAt || !(isLeaseLost(error) || (outlastsOutage && isTransient(error)))) throw error;
+        if (!isLeaseLost(error)) await sleep(platform, Math.min(retryMs, endsAt - platform.now()), signal);
       }
     }
   }
@@ -193,13 +186,7 @@ function lockedError(name: string, ahead: number, timeoutMs: number): QuorateErr
   const state = timeoutMs === 0 ? "is already held" : `could not be acquired within ${timeoutMs} ms`;
   // `ahead` includes the holder.
   const waiting = ahead > 1 ? `; other clients waiting: ${ahead - 1}` : "";
-  return new QuorateError(`the lock ${name} ${state}${waiting}`, {
-    reason: "LOCKED",
-    outcome: "not-applied",
-    retryable: true,
-    code: status.ABORTED,
-    metadata: { ahead: String(ahead) },
-  });
+  return createError("LOCKED", `the lock ${name} ${state}${waiting}`, { metadata: { ahead: String(ahead) } });
 }
 
 /** Returns the holder of a lock, or undefined if the lock is free. */
@@ -209,7 +196,8 @@ export async function fetchHolder(
   options: CallOptions = {},
 ): Promise<Holder | undefined> {
   requireOptions(options);
-  return decodeHolder(await requestHolder(runner, { name: requireText("name", name) }, options));
+  const request = { name: requireText("name", name) };
+  return decodeHolder(await runner.unary("holder", "read", services.Lock.Holder, request, options));
 }
 
 /** Yields the holder of a lock and then each change of holder. Yields undefined when the lock is free. */
@@ -225,7 +213,7 @@ export async function* watchHolder(
     const method = services.Lock.Holder;
     const response: Promise<{ readonly fence: string; readonly value: string }> =
       last === undefined
-        ? requestHolder(runner, request, { signal })
+        ? runner.unary("holder", "read", method, request, { signal })
         : longPoll(runner, { name: "holder", method, request: { ...request, otherThan: last } }, { signal });
     // After the first response, keep retrying through outages.
     const holder = await ignoreTransientError(response, () => last !== undefined);
@@ -233,10 +221,6 @@ export async function* watchHolder(
     last = holder.fence;
     yield decodeHolder(holder);
   }
-}
-
-function requestHolder(runner: Runner, request: { readonly name: string }, options: CallOptions) {
-  return runner.unary({ name: "holder", kind: "read", method: services.Lock.Holder, request }, options);
 }
 
 function decodeHolder({ fence, value }: { readonly fence: string; readonly value: string }): Holder | undefined {

@@ -67,10 +67,9 @@ async function pollOnce<Request, Response>(
     isLate = isSilent;
     if (isSilent || runner.isDraining) cancel();
   });
-  const signals = until === undefined ? [stop] : [stop, until];
-  for (const signal of signals) onAbort(signal, cancel);
+  for (const signal of [stop, until]) onAbort(signal, cancel);
   const result = await endpoint.unary(method, { ...request, waitMs }, waitMs + limitMs, call.signal);
-  for (const signal of signals) offAbort(signal, cancel);
+  for (const signal of [stop, until]) offAbort(signal, cancel);
   stopMonitoring();
   return isLate && result.kind === "stopped" ? { kind: "late" } : result;
 }

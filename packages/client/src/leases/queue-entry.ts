@@ -81,8 +81,7 @@ export class QueueEntry {
     const sentAt = this.runner.platform.now();
     let isAnswered = false;
     try {
-      const method = services.Lock.Acquire;
-      const response = await this.runner.unary({ name: "lock", kind: "read", method, request }, options);
+      const response = await this.runner.unary("lock", "read", services.Lock.Acquire, request, options);
       isAnswered = this.runner.platform.now() - sentAt < readAttemptMs;
       this.fence = response.fence;
       return response;
@@ -115,14 +114,8 @@ export class QueueEntry {
     const { signal } = this.leaseRef.lease;
     // The end of a lease removes all of its queue entries.
     if (signal.aborted) return;
-    const operation = {
-      name: "release",
-      kind: "idempotent",
-      method: services.Lock.Release,
-      request: this.request,
-    } as const;
     try {
-      await this.runner.unary(operation, { ...options, signal });
+      await this.runner.unary("release", "idempotent", services.Lock.Release, this.request, { ...options, signal });
     } catch (error) {
       if (!signal.aborted) throw error;
     }

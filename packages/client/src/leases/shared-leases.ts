@@ -1,4 +1,4 @@
-import { type QuorateError, deadlineError } from "../error.ts";
+import { createError } from "../error.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { Timer } from "../platform.ts";
 import { waitWithTimeout } from "../wait.ts";
@@ -46,9 +46,7 @@ export class SharedLeases {
       shared.users--;
       this.revokeWhenIdle(ttlMs, shared);
     };
-    const retire = (): void => {
-      if (this.all.get(ttlMs) === shared) this.all.delete(ttlMs);
-    };
+    const retire = (): void => this.retire(ttlMs, shared);
     try {
       const lease = await this.waitForGrant(shared, options);
       if (!lease.signal.aborted) {
@@ -64,11 +62,16 @@ export class SharedLeases {
     return await this.borrow(ttlMs, options);
   }
 
+  /** Stops sharing a lease with new locks. */
+  private retire(ttlMs: number, shared: SharedLease): void {
+    if (this.all.get(ttlMs) === shared) this.all.delete(ttlMs);
+  }
+
   private grant(ttlMs: number): SharedLease {
     const lease = grantRenewedLease(this.runner, { ttlMs }).then(
       (lease) => ({ lease }),
       (error: unknown) => {
-        if (this.all.get(ttlMs) === shared) this.all.delete(ttlMs);
+        this.retire(ttlMs, shared);
         return { error };
       },
     );
@@ -82,7 +85,8 @@ export class SharedLeases {
     return this.runner.runCancellable("lock", options, async (timeoutMs, stop, interruption) => {
       const waited = await waitWithTimeout(this.runner.platform, lease, timeoutMs, stop);
       if (waited.kind === "stopped") throw interruption("not-applied");
-      if (waited.kind === "late") throw grantTimeoutError(timeoutMs);
+      if (waited.kind === "late")
+        throw createError("DEADLINE", `could not obtain a lease for the lock within ${Math.round(timeoutMs)} ms`);
       if ("error" in waited.value) throw waited.value.error;
       return waited.value.lease;
     });
@@ -92,7 +96,7 @@ export class SharedLeases {
   private revokeWhenIdle(ttlMs: number, shared: SharedLease): void {
     if (shared.users > 0) return;
     const end = (): void => {
-      if (this.all.get(ttlMs) === shared) this.all.delete(ttlMs);
+      this.retire(ttlMs, shared);
       whenGranted(shared, (lease) => lease.end());
     };
     if (this.all.get(ttlMs) !== shared) return end();
@@ -104,8 +108,4 @@ export class SharedLeases {
 
 function whenGranted({ lease }: SharedLease, use: (lease: RenewedLease) => Promise<void>): void {
   void lease.then((begun) => ("lease" in begun ? use(begun.lease) : undefined)).catch(() => undefined);
-}
-
-function grantTimeoutError(timeoutMs: number): QuorateError {
-  return deadlineError(`could not obtain a lease for the lock within ${Math.round(timeoutMs)} ms`);
 }

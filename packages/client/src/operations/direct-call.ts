@@ -7,20 +7,14 @@ import type { Session } from "../connection/session.ts";
 import type { OperationResponse } from "../connection/unary-call.ts";
 import type { OperationKind } from "../classify-failure.ts";
 
-/** The endpoint and result of an attempt. `answer` is undefined if nothing could be sent. */
-export interface AttemptResult {
-  readonly endpoint: Endpoint;
-  readonly answer: CallResult<OperationResponse> | undefined;
-}
-
 /** The callbacks through which a {@link DirectCall} reports its result. */
 export interface DirectCallOwner {
   /** Records the response header. Returns false if the node belongs to another cluster. */
   verifyCluster(endpoint: Endpoint, header: SessionHeader | null): boolean;
   /** Completes the operation with its response. */
   complete(call: DirectCall, answer: SessionAnswer): void;
-  /** Continues with the general retry loop after a failed or inconclusive attempt. */
-  continueWithRetries(call: DirectCall, attempt: AttemptResult): void;
+  /** Continues with the general retry loop after a failed attempt. `answer` is undefined if nothing could be sent. */
+  continueWithRetries(call: DirectCall, endpoint: Endpoint, answer: CallResult<OperationResponse> | undefined): void;
 }
 
 /** The name and validated options of an operation. */
@@ -74,19 +68,15 @@ export class DirectCall extends SessionCall {
     this.removeAbortListener();
     const { owner, endpoint } = this;
     if (owner.verifyCluster(endpoint, header)) owner.complete(this, answer);
-    else owner.continueWithRetries(this, { endpoint, answer: { kind: "answered", response: { answer, header } } });
+    else owner.continueWithRetries(this, endpoint, { kind: "answered", response: { answer, header } });
   }
 
   onFailure(why: CallFailure): void {
     this.removeAbortListener();
-    this.owner.continueWithRetries(this, {
-      endpoint: this.endpoint,
-      answer: why.kind === "unsupported" ? undefined : why,
-    });
+    this.owner.continueWithRetries(this, this.endpoint, why.kind === "unsupported" ? undefined : why);
   }
 
   private removeAbortListener(): void {
-    const { signal } = this.options;
-    if (signal !== undefined && this.abort !== undefined) offAbort(signal, this.abort);
+    if (this.abort !== undefined) offAbort(this.options.signal, this.abort);
   }
 }

@@ -1,13 +1,11 @@
 import { safeInteger, services } from "@quorate/protos/calls";
 import type { MemberReceived, SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
-import { QuorateError } from "../error.ts";
-import { isFromServer } from "../classify-failure.ts";
-import type { OperationKind } from "../classify-failure.ts";
+import { type QuorateError, createError } from "../error.ts";
+import { isFromServer, type OperationKind } from "../classify-failure.ts";
 import { healthCheck } from "../connection/health.ts";
 import { connectMs, discoveryIntervalMs, discoveryTimeoutMs, livenessCheckTimeoutMs } from "../limits.ts";
 import type { EndpointPool } from "./pool.ts";
-import { status } from "../status.ts";
 import { parseEndpoint } from "../input/url.ts";
 import { headerOf } from "../connection/unary-call.ts";
 
@@ -115,16 +113,8 @@ function urlsOf(members: readonly MemberReceived[]): readonly string[] {
 }
 
 function clusterMismatchError(url: string, found: string, expected: string, kind: OperationKind): QuorateError {
-  return new QuorateError(
-    `${url} belongs to cluster ${found}, expected cluster ${expected}; check the client's endpoints`,
-    {
-      reason: "CLUSTER_ID_MISMATCH",
-      // The cluster ID is checked before a write is sent. If another cluster still responds, it may have applied the
-      // write.
-      outcome: kind === "read" ? "not-applied" : "unknown",
-      retryable: false,
-      code: status.FAILED_PRECONDITION,
-      metadata: { expected, found, endpoint: url },
-    },
-  );
+  const message = `${url} belongs to cluster ${found}, expected cluster ${expected}; check the client's endpoints`;
+  // The cluster ID is checked before a write is sent. If another cluster still responds, it may have applied the write.
+  const outcome = kind === "read" ? "not-applied" : "unknown";
+  return createError("CLUSTER_ID_MISMATCH", message, { outcome, metadata: { expected, found, endpoint: url } });
 }

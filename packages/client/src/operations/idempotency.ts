@@ -1,9 +1,8 @@
 import type { Txn, TxnStep, TxnStepAnswer } from "@quorate/protos/calls";
 import type { ExpectedContent, TxnComparison } from "@quorate/protos/contract";
-import { QuorateError } from "../error.ts";
+import { type QuorateError, createError } from "../error.ts";
 import { requireText } from "../input/validate.ts";
 import type { CallOptions, Operator } from "./runner.ts";
-import { status } from "../status.ts";
 
 /** The option that makes a write safe to retry. */
 export interface OnceOptions {
@@ -44,12 +43,15 @@ export async function runStepAsTxn<Kind extends Write["kind"]>(
   return results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
 }
 
-/** Runs a delete at most once. In a transaction its condition has to be a comparison. */
-export function deleteOnce(
+/** Deletes a key or an instance. With an idempotency key it runs as a transaction, whose condition is a comparison. */
+export function runDelete(
   operator: Operator,
-  { ifRevision, ...step }: Write & { readonly kind: "delete" | "deleteState" },
+  operation: Write & { readonly kind: "delete" | "deleteState" },
   options: CallOptions & OnceOptions,
 ): Promise<{ readonly deleted: number }> {
+  if (operation.ifRevision !== undefined) requireText("ifRevision", operation.ifRevision);
+  if (options.idempotencyKey === undefined) return operator.operate("delete", "write", operation, options);
+  const { ifRevision, ...step } = operation;
   const expected = ifRevision === undefined ? undefined : ({ kind: "revision", revision: ifRevision } as const);
   return runStepAsTxn(operator, "delete", { ...step, ifRevision: undefined }, options, expected);
 }
@@ -60,9 +62,7 @@ function subjectOf(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {
 
 function preconditionError(step: Write, expected: ExpectedContent): QuorateError {
   const subject = "key" in step ? `key ${JSON.stringify(step.key)}` : `${step.machine} ${JSON.stringify(step.id)}`;
-  const [found, reason, code] =
-    expected.kind === "absent"
-      ? ["already existed", "KEY_EXISTS", status.ALREADY_EXISTS]
-      : [`did not have revision ${expected.revision}`, "REVISION_MISMATCH", status.FAILED_PRECONDITION];
-  return new QuorateError(`${subject} ${found}`, { reason, outcome: "not-applied", retryable: false, code });
+  return expected.kind === "absent"
+    ? createError("KEY_EXISTS", `${subject} already existed`)
+    : createError("REVISION_MISMATCH", `${subject} did not have revision ${expected.revision}`);
 }

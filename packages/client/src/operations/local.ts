@@ -3,15 +3,8 @@ import { offAbort, onAbort } from "../abort.ts";
 import { isIdempotent } from "../connection/session-call.ts";
 import { QuorateError } from "../error.ts";
 import { type OperationKind, classifyFailure } from "../classify-failure.ts";
-import { reserveMs, sleepWithBackoff } from "./operation.ts";
-import {
-  type ResponseTo,
-  type CallOptions,
-  type Interruption,
-  type Operator,
-  type Runner,
-  wrongResponseKindError,
-} from "./runner.ts";
+import { reserveMs, sleepWithBackoff, type Interruption } from "./operation.ts";
+import { type ResponseTo, type CallOptions, type Operator, type Runner, wrongResponseKindError } from "./runner.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
 /** The interface through which a client calls an embedded node. */

@@ -1,26 +1,18 @@
+import { backoffMs, withJitter } from "@quorate/primitives";
 import type { SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
-import { QuorateError, withMessage } from "../error.ts";
+import { type QuorateError, withMessage, createError } from "../error.ts";
 import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { parseMembers } from "../input/url.ts";
-import {
-  connectMs,
-  backoffMsMax,
-  backoffMsMin,
-  readAttemptMs,
-  silenceMs,
-  livenessValidMs,
-  writeReserveMs,
-} from "../limits.ts";
+import { connectMs, backoffMsMax, backoffMsMin, readAttemptMs, silenceMs, writeReserveMs } from "../limits.ts";
 import type { Platform, Timer } from "../platform.ts";
-import { status } from "../status.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
 import type { Discovery } from "./discovery.ts";
 import type { EndpointPool } from "./pool.ts";
 
 /** An operation that is retried across endpoints. */
-export interface Operation<Response> {
+export interface RetriedOperation<Response> {
   readonly kind: OperationKind;
   /** It is retried like a read, but must not reach a node of another cluster. */
   readonly isIdempotentWrite?: boolean;
@@ -31,6 +23,9 @@ export interface Operation<Response> {
   readonly call: (endpoint: Endpoint, limitMs: number) => Promise<CallResult<Response>>;
   readonly header: (response: Response) => SessionHeader | null;
 }
+
+/** Creates the error for a cancelled operation, given its outcome. */
+export type Interruption = (outcome: "not-applied" | "unknown") => QuorateError;
 
 /** The state that all operations of a client share. */
 export interface Network {
@@ -65,9 +60,9 @@ type AttemptOutcome<Response> =
  */
 export async function runWithFailover<Response>(
   network: Network,
-  operation: Operation<Response>,
+  operation: RetriedOperation<Response>,
   stop: AbortSignal,
-  interruption: (outcome: "not-applied" | "unknown") => QuorateError,
+  interruption: Interruption,
   firstAttempt?: FirstAttempt<Response>,
 ): Promise<Response> {
   const { platform } = network.pool;
@@ -96,15 +91,10 @@ export async function runWithFailover<Response>(
       tried.add(endpoint);
       attempts++;
       const attemptedAt = first === undefined ? platform.now() : startedAt;
+      const context = { startBy, deadline, doublings: Math.max(round, timeouts), stop, interruption };
       const last =
         first === undefined
-          ? await tryEndpoint(network, operation, endpoint, {
-              startBy,
-              deadline,
-              doublings: Math.max(round, timeouts),
-              stop,
-              interruption,
-            })
+          ? await tryEndpoint(network, operation, endpoint, context)
           : classifyResult(network, operation, endpoint, first.answer, interruption);
       first = undefined;
       if (last.kind === "done") {
@@ -158,12 +148,12 @@ interface AttemptContext {
   /** How often the timeout of a read attempt has doubled. */
   readonly doublings: number;
   readonly stop: AbortSignal;
-  readonly interruption: (outcome: "not-applied" | "unknown") => QuorateError;
+  readonly interruption: Interruption;
 }
 
 async function tryEndpoint<Response>(
   network: Network,
-  operation: Operation<Response>,
+  operation: RetriedOperation<Response>,
   endpoint: Endpoint,
   context: AttemptContext,
 ): Promise<AttemptOutcome<Response>> {
@@ -193,17 +183,12 @@ async function tryEndpoint<Response>(
 async function checkBeforeWrite(
   network: Network,
   endpoint: Endpoint,
-  context: AttemptContext,
+  { startBy, stop, interruption }: AttemptContext,
 ): Promise<AttemptOutcome<never> | undefined> {
-  if (endpoint.isClusterVerified && endpoint.platform.now() - endpoint.lastMessageAt < livenessValidMs)
-    return undefined;
-  const { startBy, stop, interruption } = context;
-  const waited = await waitWithTimeout(
-    endpoint.platform,
-    network.directory.checkLiveness(endpoint),
-    startBy - endpoint.platform.now(),
-    stop,
-  );
+  const { platform } = endpoint;
+  if (endpoint.isRecentlyVerified(platform.now())) return undefined;
+  const check = network.directory.checkLiveness(endpoint);
+  const waited = await waitWithTimeout(platform, check, startBy - platform.now(), stop);
   if (waited.kind === "stopped") return { kind: "over", error: interruption("not-applied") };
   if (waited.kind === "late") return { kind: "silent" };
   const liveness = waited.value;
@@ -220,7 +205,7 @@ async function checkBeforeWrite(
 
 async function send<Response>(
   network: Network,
-  operation: Operation<Response>,
+  operation: RetriedOperation<Response>,
   endpoint: Endpoint,
   { deadline, doublings, interruption }: AttemptContext,
 ): Promise<AttemptOutcome<Response>> {
@@ -236,10 +221,10 @@ async function send<Response>(
 /** Classifies the result of a call and updates the endpoint's health. */
 function classifyResult<Response>(
   network: Network,
-  { kind, timeoutMs, header }: Operation<Response>,
+  { kind, timeoutMs, header }: RetriedOperation<Response>,
   endpoint: Endpoint,
   answer: CallResult<Response>,
-  interruption: AttemptContext["interruption"],
+  interruption: Interruption,
 ): AttemptOutcome<Response> {
   switch (answer.kind) {
     case "answered": {
@@ -290,18 +275,16 @@ export async function sleepWithBackoff(
   startBy: number,
   stop: AbortSignal,
 ): Promise<void> {
-  const most = Math.min(backoffMsMax, backoffMsMin * 2 ** Math.min(round, 10));
-  const chosen = most / 2 + (platform.random() * most) / 2;
-  await sleep(platform, Math.min(chosen, startBy - platform.now()), stop);
+  const delayMs = withJitter(backoffMs(backoffMsMin, round, backoffMsMax), 1 / 2, platform.random());
+  await sleep(platform, Math.min(delayMs, startBy - platform.now()), stop);
 }
 
 function writeTimeoutError(timeoutMs: number, endpoint: Endpoint): QuorateError {
   const advice = "the outcome is unknown: read the current state before retrying";
-  return new QuorateError(`${endpoint.url} did not respond within ${timeoutMs} ms; ${advice}`, {
-    reason: "DEADLINE",
+  const message = `${endpoint.url} did not respond within ${timeoutMs} ms; ${advice}`;
+  return createError("DEADLINE", message, {
     outcome: "unknown",
     retryable: false,
-    code: status.DEADLINE_EXCEEDED,
     metadata: { endpoint: endpoint.url },
   });
 }
@@ -322,12 +305,7 @@ function retriesExhaustedError(
     const { error } = rejection;
     return withMessage(error, `${error.message}; gave up after ${effort}`);
   }
-  const unreachable = onlyUnreachable && attempts > 0;
-  const why = unreachable ? "no endpoint accepts connections" : "no endpoint responded before the timeout";
-  return new QuorateError(`${why} (${effort}); nothing was applied${unreachable ? diagnosis : ""}`, {
-    reason: unreachable ? "UNREACHABLE" : "DEADLINE",
-    outcome: "not-applied",
-    retryable: true,
-    code: unreachable ? status.UNAVAILABLE : status.DEADLINE_EXCEEDED,
-  });
+  return onlyUnreachable && attempts > 0
+    ? createError("UNREACHABLE", `no endpoint accepts connections (${effort}); nothing was applied${diagnosis}`)
+    : createError("DEADLINE", `no endpoint responded before the timeout (${effort}); nothing was applied`);
 }

@@ -12,20 +12,20 @@ import type { CallResult, Method } from "../connection/method.ts";
 import { isIdempotent, sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
 import { type OperationResponse, headerOf } from "../connection/unary-call.ts";
-import { QuorateError, badResponseError } from "../error.ts";
+import { QuorateError, createError } from "../error.ts";
 import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
 import type { Platform } from "../platform.ts";
-import { status } from "../status.ts";
-import { type ResolvedOptions, type AttemptResult, type DirectCallOwner, DirectCall } from "./direct-call.ts";
+import { type ResolvedOptions, type DirectCallOwner, DirectCall } from "./direct-call.ts";
 import { Discovery } from "./discovery.ts";
 import {
   type FirstAttempt,
+  type Interruption,
   type Network,
-  type Operation as Performed,
-  runWithFailover,
+  type RetriedOperation,
   recordNodeError,
+  runWithFailover,
 } from "./operation.ts";
 import { OwnerRoute } from "./owner-route.ts";
 import { EndpointPool } from "./pool.ts";
@@ -39,13 +39,23 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** An operation that is one unary RPC. */
-export interface Unary<Request, Response> {
-  readonly name: string;
-  /** `idempotent` is a write that is always safe to retry. */
-  readonly kind: OperationKind | "idempotent";
-  readonly method: Method<Request, Response>;
-  readonly request: Request;
+/** `idempotent` is a write that is always safe to retry. */
+export type CallKind = OperationKind | "idempotent";
+
+/** Makes one attempt on an endpoint. */
+export type Attempt<Response> = (
+  endpoint: Endpoint,
+  limitMs: number,
+  stop: AbortSignal,
+) => Promise<CallResult<Response>>;
+
+/** A call that is retried across endpoints. */
+interface RetriedCall<Response> {
+  readonly kind: CallKind;
+  readonly attempt: Attempt<Response>;
+  readonly header: (response: Response) => SessionHeader | null;
+  /** Limits the time for finding an endpoint, if that is less than the timeout. */
+  readonly startMsMax?: number;
 }
 
 /** The response type of an operation. */
@@ -68,6 +78,7 @@ export interface Operator {
 /** Runs a client's operations and ends them all when the client is closed. */
 export class Runner implements DirectCallOwner, Operator {
   readonly platform: Platform;
+  readonly pool: EndpointPool;
   /** The IDs of the leases that this client renews automatically. */
   readonly renewedLeases: Set<string> = new Set();
   private readonly network: Network;
@@ -96,10 +107,9 @@ export class Runner implements DirectCallOwner, Operator {
     discovery = true,
     directWrites = false,
   ) {
-    const pool = new EndpointPool(endpoints, transport, discovery);
-    const directory = new Discovery(pool, clusterId, this.closing.signal);
-    this.platform = pool.platform;
-    this.network = { pool, directory };
+    this.pool = new EndpointPool(endpoints, transport, discovery);
+    this.platform = this.pool.platform;
+    this.network = { pool: this.pool, directory: new Discovery(this.pool, clusterId, this.closing.signal) };
     this.route = directWrites ? new OwnerRoute(this.network, this.closing.signal) : undefined;
     this.timeoutMs = timeoutMs;
   }
@@ -110,9 +120,9 @@ export class Runner implements DirectCallOwner, Operator {
    */
   untilClosed(name: string, closed: (error: QuorateError | undefined) => void): () => void {
     const { signal } = this.closing;
-    if (signal.aborted || this.drained !== undefined) throw this.cancellationError(name, "not-applied", undefined);
+    if (signal.aborted || this.drained !== undefined) throw this.cancellationError(name, "not-applied");
     const callback = (): void =>
-      closed(this.failure === undefined ? undefined : this.cancellationError(name, "not-applied", undefined));
+      closed(this.failure === undefined ? undefined : this.cancellationError(name, "not-applied"));
     onAbort(signal, callback);
     return () => offAbort(signal, callback);
   }
@@ -120,28 +130,13 @@ export class Runner implements DirectCallOwner, Operator {
   /** Classifies an error from a node and updates the endpoint's health. */
   classifyNodeError(endpoint: Endpoint, error: SessionFailure): FailureClassification {
     const classification = classifyFailure(error, "read", endpoint.url);
-    recordNodeError(this.network.pool, endpoint, classification);
+    recordNodeError(this.pool, endpoint, classification);
     return classification;
   }
 
   /** Whether the client accepts no new operations, and waits for those in flight. */
   get isDraining(): boolean {
     return this.drained !== undefined;
-  }
-
-  /** The URLs currently in use. */
-  urls(): readonly string[] {
-    return this.network.pool.urls();
-  }
-
-  /** The transport that opens all connections of this client. */
-  get transport(): Transport {
-    return this.network.pool.transport;
-  }
-
-  /** The pool's endpoint with this URL. */
-  find(url: string): Endpoint | undefined {
-    return this.network.pool.find(url);
   }
 
   /**
@@ -167,7 +162,7 @@ export class Runner implements DirectCallOwner, Operator {
     const resolved = this.resolveOptions(name, options);
     this.admit(operation);
     const time = this.platform.now();
-    const endpoint = this.route?.endpointFor(operation, time) ?? this.network.pool.preferredIfHealthy(time);
+    const endpoint = this.route?.endpointFor(operation, time) ?? this.pool.preferredIfHealthy(time);
     const session = endpoint?.sessionSupports(operation) === true ? endpoint.readySession(kind, time) : undefined;
     if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
@@ -183,7 +178,7 @@ export class Runner implements DirectCallOwner, Operator {
     if (header === this.lastCheckedHeader && header !== null) return true;
     if (this.network.directory.recordResponse(endpoint, header, "read") !== undefined) return false;
     this.lastCheckedHeader = header ?? undefined;
-    this.network.pool.recordSuccess(endpoint);
+    this.pool.recordSuccess(endpoint);
     if (endpoint.ownerUrl !== undefined) this.route?.handleHint(endpoint, endpoint.ownerUrl);
     endpoint.ownerUrl = undefined;
     return true;
@@ -195,11 +190,9 @@ export class Runner implements DirectCallOwner, Operator {
     else reject(wrongResponseKindError(operation, kind, answer));
   }
 
-  continueWithRetries(
-    { operation, kind, options: resolveOptions, beganAt, resolve, reject }: DirectCall,
-    attempted: AttemptResult,
-  ): void {
-    this.runWithRetries(operation, kind, resolveOptions, { startedAt: beganAt, ...attempted }).then(resolve, reject);
+  continueWithRetries(call: DirectCall, endpoint: Endpoint, answer: CallResult<OperationResponse> | undefined): void {
+    const { operation, kind, options, beganAt: startedAt, resolve, reject } = call;
+    this.runWithRetries(operation, kind, options, { startedAt, endpoint, answer }).then(resolve, reject);
   }
 
   /** Counts an operation as in flight until it is released. Throws OVERLOADED at the limit. */
@@ -220,23 +213,17 @@ export class Runner implements DirectCallOwner, Operator {
   private async runWithRetries(
     operation: SessionOperation,
     kind: OperationKind,
-    { name, timeoutMs, signal }: ResolvedOptions,
+    options: ResolvedOptions,
     firstAttempt?: FirstAttempt<OperationResponse>,
   ): Promise<SessionAnswer> {
+    const call: RetriedCall<OperationResponse> = {
+      kind: isIdempotent(operation) ? "idempotent" : kind,
+      // A session treats an idempotent write as a write: it must not send duplicates that the retry loop cannot count.
+      attempt: (endpoint, limitMs, stop) => endpoint.operate(operation, kind, limitMs, stop),
+      header: (response) => response.header,
+    };
     try {
-      const { answer } = await this.runCancellable(name, { timeoutMs, signal }, (timeoutMs, stop, interruption) => {
-        const runWithRetries: Performed<OperationResponse> = {
-          kind,
-          timeoutMs,
-          startMs: timeoutMs,
-          // A session treats an idempotent write as a write: it must not send duplicates that the retry loop cannot count.
-          call: (endpoint, limitMs) => endpoint.operate(operation, kind, limitMs, stop),
-          header: (response) => response.header,
-        };
-        return isIdempotent(operation)
-          ? this.runIdempotent(name, runWithRetries, stop, interruption, firstAttempt)
-          : runWithFailover(this.network, runWithRetries, stop, interruption, firstAttempt);
-      });
+      const { answer } = await this.runCall(options.name, options, call, firstAttempt);
       if (answer.kind !== operation.kind) throw wrongResponseKindError(operation, kind, answer);
       return answer;
     } finally {
@@ -251,69 +238,87 @@ export class Runner implements DirectCallOwner, Operator {
 
   /** Runs a unary RPC, with failover. */
   unary<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
-    operation: Unary<Request, Response>,
+    name: string,
+    kind: CallKind,
+    method: Method<Request, Response>,
+    request: Request,
     options: CallOptions,
   ): Promise<Response> {
-    const { name, kind, method, request } = operation;
     const run = (): Promise<Response> =>
-      this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
-        const runWithRetries: Performed<Response> = {
-          kind: kind === "idempotent" ? "write" : kind,
-          timeoutMs,
-          startMs: timeoutMs,
-          call: (endpoint, limitMs) => endpoint.unary(method, request, limitMs, stop),
-          header: (response) => headerOf(response.header),
-        };
-        return kind === "idempotent"
-          ? this.runIdempotent(name, runWithRetries, stop, interruption)
-          : runWithFailover(this.network, runWithRetries, stop, interruption);
+      this.runCall<Response>(name, options, {
+        kind,
+        attempt: (endpoint, limitMs, stop) => endpoint.unary(method, request, limitMs, stop),
+        header: (response) => headerOf(response.header),
       });
     return isTraced() ? runInSpan(name, request as object, run) : run();
+  }
+
+  /** Runs a call with failover, until it ends or is cancelled. */
+  private runCall<Response>(
+    name: string,
+    options: CallOptions,
+    { kind, attempt, header, startMsMax = Number.POSITIVE_INFINITY }: RetriedCall<Response>,
+    firstAttempt?: FirstAttempt<Response>,
+  ): Promise<Response> {
+    return this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
+      const call = (endpoint: Endpoint, limitMs: number) => attempt(endpoint, limitMs, stop);
+      const operation = { timeoutMs, startMs: Math.min(timeoutMs, startMsMax), call, header };
+      return kind === "idempotent"
+        ? this.runIdempotent(name, operation, stop, interruption, firstAttempt)
+        : runWithFailover(this.network, { ...operation, kind }, stop, interruption, firstAttempt);
+    });
   }
 
   /** Retries a write like a read, and derives its outcome from all its attempts (R16). */
   private async runIdempotent<Response>(
     name: string,
-    write: Performed<Response>,
+    write: Omit<RetriedOperation<Response>, "kind">,
     stop: AbortSignal,
     interruption: Interruption,
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
     const sent = new SentAttempts();
     if (firstAttempt?.answer !== undefined) sent.add(firstAttempt.answer);
-    const call: Performed<Response>["call"] = async (endpoint, limitMs) => {
+    const call: RetriedOperation<Response>["call"] = async (endpoint, limitMs) => {
       const answer = await write.call(endpoint, limitMs);
       sent.add(answer);
       return answer;
     };
-    const runWithRetries = { ...write, kind: "read", isIdempotentWrite: true, call } as const;
+    const asRead = { ...write, kind: "read", isIdempotentWrite: true, call } as const;
     try {
-      return await runWithFailover(this.network, runWithRetries, stop, interruption, firstAttempt);
+      return await runWithFailover(this.network, asRead, stop, interruption, firstAttempt);
     } catch (error) {
       throw error instanceof QuorateError ? sent.finalError(name, error) : error;
     }
   }
 
-  /** Opens a long-lived stream, with failover. The stream counts as open when its first message arrives. */
+  /** Runs a read whose attempts the caller makes, such as a long poll, with failover. */
   open<Opened extends { readonly header: SessionHeader | null }>(
     name: string,
     options: CallOptions,
-    open: (endpoint: Endpoint, limitMs: number, stop: AbortSignal) => Promise<CallResult<Opened>>,
+    attempt: Attempt<Opened>,
   ): Promise<Opened> {
-    return this.runCancellable(name, options, (timeoutMs, stop, interruption) =>
-      runWithFailover(
-        this.network,
-        {
-          kind: "read",
-          timeoutMs,
-          startMs: timeoutMs,
-          call: (endpoint, limitMs) => open(endpoint, limitMs, stop),
-          header: ({ header }) => header,
-        },
-        stop,
-        interruption,
-      ),
-    );
+    return this.runCall(name, options, { kind: "read", attempt, header: ({ header }) => header });
+  }
+
+  /** Opens a long-lived stream, with failover. The stream counts as open when its first message arrives. */
+  async openStream<Stream extends { readonly header: SessionHeader | null; close(): void }>(
+    name: string,
+    options: CallOptions,
+    attempt: Attempt<Stream>,
+  ): Promise<Stream> {
+    let opened: Stream | undefined;
+    try {
+      return await this.open(name, options, async (endpoint, limitMs, stop) => {
+        const result = await attempt(endpoint, limitMs, stop);
+        if (result.kind === "answered") opened = result.response;
+        return result;
+      });
+    } catch (error) {
+      // The stream is already open if it was rejected because its header names a different cluster.
+      opened?.close();
+      throw error;
+    }
   }
 
   /**
@@ -321,26 +326,19 @@ export class Runner implements DirectCallOwner, Operator {
    * endpoint, and a longer one to the change itself.
    */
   runChange<Request, Response>(
-    operation: { readonly name: string; readonly method: Method<Request, Response>; readonly request: Request },
+    name: string,
+    method: Method<Request, Response>,
+    request: Request,
     options: CallOptions,
     onMessage: (message: Response) => void,
   ): Promise<void> {
-    const { name, method, request } = operation;
     const withTimeout = { ...options, timeoutMs: options.timeoutMs ?? changeTimeoutMsDefault };
-    return this.runCancellable(name, withTimeout, (timeoutMs, stop, interruption) =>
-      runWithFailover(
-        this.network,
-        {
-          kind: "write",
-          timeoutMs,
-          startMs: Math.min(timeoutMs, this.timeoutMs),
-          call: (endpoint, limitMs) => endpoint.stream(method, request, limitMs, stop, onMessage),
-          header: () => null,
-        },
-        stop,
-        interruption,
-      ),
-    );
+    return this.runCall(name, withTimeout, {
+      kind: "write",
+      attempt: (endpoint, limitMs, stop) => endpoint.stream(method, request, limitMs, stop, onMessage),
+      header: () => null,
+      startMsMax: this.timeoutMs,
+    });
   }
 
   /** Runs a task that is cancelled by the caller's signal or by closing the client. */
@@ -353,14 +351,14 @@ export class Runner implements DirectCallOwner, Operator {
     const stop = new AbortController();
     const cancel = (): void => stop.abort();
     if (signal?.aborted === true || this.closing.signal.aborted || this.drained !== undefined) stop.abort();
-    if (signal !== undefined) onAbort(signal, cancel);
+    onAbort(signal, cancel);
     this.running.add(stop);
     try {
       return await run(timeoutMs, stop.signal, (outcome) => this.cancellationError(name, outcome, signal));
     } finally {
       this.running.delete(stop);
       if (this.running.size === 0) this.onIdle();
-      if (signal !== undefined) offAbort(signal, cancel);
+      offAbort(signal, cancel);
     }
   }
 
@@ -378,47 +376,24 @@ export class Runner implements DirectCallOwner, Operator {
     this.failure ??= failure;
     this.closing.abort();
     for (const stop of this.running) stop.abort();
-    this.network.pool.close();
+    this.pool.close();
   }
 
-  private cancellationError(
-    name: string,
-    outcome: "not-applied" | "unknown",
-    signal: AbortSignal | undefined,
-  ): QuorateError {
-    const { failure } = this;
-    const cancelled = signal?.aborted === true;
-    const words =
-      outcome === "unknown" ? "after it was sent, so its outcome is unknown" : "before anything was applied";
-    const closed = failure === undefined ? "the client was closed" : "the embedded node failed";
-    return new QuorateError(
-      `the ${name} was cancelled ${words}: ${cancelled ? "its AbortSignal was aborted" : closed}`,
-      {
-        reason: cancelled ? "CANCELLED" : "CLIENT_CLOSED",
-        outcome,
-        retryable: false,
-        code: status.CANCELLED,
-        cause: cancelled ? signal.reason : failure,
-      },
-    );
+  private cancellationError(name: string, outcome: "not-applied" | "unknown", signal?: AbortSignal): QuorateError {
+    const when = outcome === "unknown" ? "after it was sent, so its outcome is unknown" : "before anything was applied";
+    const what = `the ${name} was cancelled ${when}`;
+    if (signal?.aborted === true)
+      return createError("CANCELLED", `${what}: its AbortSignal was aborted`, { outcome, cause: signal.reason });
+    const why = this.failure === undefined ? "the client was closed" : "the embedded node failed";
+    return createError("CLIENT_CLOSED", `${what}: ${why}`, { outcome, cause: this.failure });
   }
 }
 
-/** Creates the error for a cancelled operation, given its outcome. */
-export type Interruption = (outcome: "not-applied" | "unknown") => QuorateError;
-
 function overloadedError(): QuorateError {
   const limits = `${operationsMax} operations or ${operationBytesMax} bytes`;
-  return new QuorateError(
-    `the client has reached its limit of ${limits} in flight; wait for some to complete before starting more`,
-    {
-      reason: "OVERLOADED",
-      outcome: "not-applied",
-      retryable: true,
-      code: status.RESOURCE_EXHAUSTED,
-      metadata: { operations: String(operationsMax), bytes: String(operationBytesMax) },
-    },
-  );
+  const message = `the client has reached its limit of ${limits} in flight; wait for some to complete before starting more`;
+  const metadata = { operations: String(operationsMax), bytes: String(operationBytesMax) };
+  return createError("OVERLOADED", message, { metadata });
 }
 
 /** Creates the error for a response whose kind does not match its request. */
@@ -427,8 +402,6 @@ export function wrongResponseKindError(
   kind: OperationKind,
   answer: SessionAnswer,
 ): QuorateError {
-  return badResponseError(
-    `internal error: expected a ${operation.kind} response from the node, got ${answer.kind}`,
-    kind === "read" ? "not-applied" : "unknown",
-  );
+  const message = `internal error: expected a ${operation.kind} response from the node, got ${answer.kind}`;
+  return createError("INTERNAL", message, { outcome: kind === "read" ? "not-applied" : "unknown" });
 }

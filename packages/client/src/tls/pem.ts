@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { messageOf } from "@quorate/primitives";
 import { brandError } from "@quorate/protos/calls";
 
 /** A problem with a certificate, a private key or a TLS handshake. The message is addressed to the operator. */
@@ -32,8 +33,7 @@ export function readPem(source: string | Uint8Array, option: string): Pem {
     return { text: normalizePem(readFileSync(source), source), origin: source };
   } catch (error) {
     if (error instanceof TlsError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
-    throw new TlsError(`${option} ${source} cannot be read: ${why}`, { cause: error });
+    throw new TlsError(`${option} ${source} cannot be read: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { QuorateError, deadlineError } from "../error.ts";
+import { QuorateError, createError } from "../error.ts";
 import { significant } from "../input/options.ts";
 import { invalidArgument, requireOptionsOf } from "../input/validate.ts";
 import { reserveMs } from "../operations/operation.ts";
@@ -27,7 +27,7 @@ export type RunResult<Result> =
 /** Applies the deadline and the signal that all runs of a function share. */
 export interface RunContext {
   /** Runs the caller's function. Rejects only on a timeout or cancellation, even if the function is still running. */
-  runCallback<Result>(runCallback: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
+  runCallback<Result>(callback: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
   /** Runs an operation with the remaining time as its timeout. */
   runOperation<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
 }
@@ -51,7 +51,8 @@ export async function retryOnConflict<Result>(
     );
   }
   return await runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
-    const deadline = runner.platform.now() + timeoutMs;
+    const { platform } = runner;
+    const deadline = platform.now() + timeoutMs;
     // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
     // unknown one.
     const startBy = deadline - reserveMs({ kind: "write", startMs: timeoutMs });
@@ -61,19 +62,14 @@ export async function retryOnConflict<Result>(
       async runCallback(act) {
         const mark = { operator, isOver: false };
         const acting = currentRun.run(mark, async () => act());
-        const waited = await waitWithTimeout(
-          runner.platform,
-          Promise.allSettled([acting]),
-          startBy - runner.platform.now(),
-          stop,
-        );
+        const waited = await waitWithTimeout(platform, Promise.allSettled([acting]), startBy - platform.now(), stop);
         mark.isOver = true;
         if (waited.kind === "value") return waited.value[0];
         throw waited.kind === "stopped" ? interruption("not-applied") : timeoutError();
       },
       async runOperation(operate) {
         try {
-          return await operate({ timeoutMs: Math.max(1, deadline - runner.platform.now()), signal: stop });
+          return await operate({ timeoutMs: Math.max(1, deadline - platform.now()), signal: stop });
         } catch (error) {
           // The inner operation cannot tell whether the caller's signal or client.close() cancelled it.
           const isStopped =
@@ -83,14 +79,14 @@ export async function retryOnConflict<Result>(
       },
     };
     for (;;) {
-      const beganAt = runner.platform.now();
+      const beganAt = platform.now();
       const ended = await runOnce(attempt);
       if (ended.kind === "done") return ended.result;
-      const most = Math.min(backoffMsMax, (runner.platform.now() - beganAt) / ++conflicts);
+      const most = Math.min(backoffMsMax, (platform.now() - beganAt) / ++conflicts);
       if (ended.isRefreshed !== true)
-        await sleep(runner.platform, Math.min(runner.platform.random() * most, startBy - runner.platform.now()), stop);
+        await sleep(platform, Math.min(platform.random() * most, startBy - platform.now()), stop);
       if (stop.aborted) throw interruption("not-applied");
-      if (runner.platform.now() >= startBy) throw timeoutError();
+      if (platform.now() >= startBy) throw timeoutError();
     }
   });
 }
@@ -100,13 +96,10 @@ export async function retryOnConflict<Result>(
  * conflicts if there were any.
  */
 function transactionTimeoutError(name: string, timeoutMs: number, conflicts: number): QuorateError {
-  if (conflicts === 0) {
-    return deadlineError(
-      `the ${name} timed out after ${timeoutMs} ms: its function did not return; nothing was applied`,
-    );
-  }
   const attempts = conflicts === 1 ? "1 attempt" : `${conflicts} attempts`;
-  return deadlineError(
-    `the ${name} timed out after ${timeoutMs} ms: ${attempts} conflicted with concurrent writes; nothing was applied. Shorten the function, read fewer busy keys or increase timeoutMs`,
-  );
+  const why =
+    conflicts === 0
+      ? "its function did not return; nothing was applied"
+      : `${attempts} conflicted with concurrent writes; nothing was applied. Shorten the function, read fewer busy keys or increase timeoutMs`;
+  return createError("DEADLINE", `the ${name} timed out after ${timeoutMs} ms: ${why}`);
 }

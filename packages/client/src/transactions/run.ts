@@ -1,13 +1,12 @@
 import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } from "@quorate/machine";
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
-import { QuorateError, badResponseError } from "../error.ts";
+import { type QuorateError, createError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { type Significant, significant } from "../input/options.ts";
 import { invalidArgument, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
 import { type Life, requireExpiry } from "../leases/leases.ts";
-import type { Executed, MachineState } from "../machines.ts";
-import { status } from "../status.ts";
+import { type Executed, type MachineState, decodeState } from "../machines.ts";
 
 /**
  * The argument of a transaction function. Its writes are committed atomically when the function returns, or not at all.
@@ -107,8 +106,8 @@ export class TransactionRun implements Transaction {
   /** Whether every value that the run read belongs to the atomic read with which it started. */
   get isSnapshot(): boolean {
     return this.readSet.every(({ name, readRevision }) => {
-      const cache = this.cache.get(cacheKeyOf(name));
-      return cache !== undefined && "revision" in cache && cache.revision === readRevision;
+      const cached = this.cache.get(cacheKeyOf(name));
+      return cached !== undefined && "revision" in cached && cached.revision === readRevision;
     });
   }
 
@@ -139,11 +138,11 @@ export class TransactionRun implements Transaction {
 
   get(key: string, options?: unknown): Promise<Entry | undefined> {
     return this.startOperation(options, [], async () => {
-      const getOrCreateAccess = this.accessToKey(key);
-      const last = getOrCreateAccess.steps.at(-1);
+      const access = this.accessToKey(key);
+      const last = access.steps.at(-1);
       if (last !== undefined)
         return "value" in last ? { value: new Uint8Array(last.value), revision: "", version: 0 } : undefined;
-      const found = await this.readOnce(getOrCreateAccess);
+      const found = await this.readOnce(access);
       if (found.kind !== "get" || found.value === undefined) return undefined;
       return { value: new Uint8Array(found.value), revision: found.revision, version: found.version };
     });
@@ -153,13 +152,11 @@ export class TransactionRun implements Transaction {
     return this.startOperation(undefined, [], async () => {
       rejectBareTtl(options);
       requireOnly(options, ["ttlMs", "lease"], significant.write);
-      const [getOrCreateAccess, put, expiry] = [
-        this.accessToKey(key),
-        { key, value: requireValue(value) },
-        requireExpiry(options ?? {}),
-      ];
+      const access = this.accessToKey(key);
+      const put = { key, value: requireValue(value) };
+      const expiry = requireExpiry(options ?? {});
       this.bufferWrite(
-        getOrCreateAccess,
+        access,
         expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry },
       );
     });
@@ -192,11 +189,11 @@ export class TransactionRun implements Transaction {
   }
 
   private async execute(machine: string, id: string, transition: string, input: unknown): Promise<Executed<Json>> {
-    const getOrCreateAccess = this.accessToInstance(machine, id);
+    const access = this.accessToInstance(machine, id);
     const named = { machine, id, transition: requireText("transition", transition) };
     const step: Execute = { kind: "execute", ...named, inputJson: encodeInput(input) };
-    this.bufferWrite(getOrCreateAccess, step);
-    const result = await this.dryRun(getOrCreateAccess, getOrCreateAccess.steps);
+    this.bufferWrite(access, step);
+    const result = await this.dryRun(access, access.steps);
     if (result?.kind !== "execute") throw mismatchedResponseError();
     // The commit must use the same time and random numbers as the dry run whose output the function saw.
     if (result.moment !== undefined) step.moment = result.moment;
@@ -208,46 +205,37 @@ export class TransactionRun implements Transaction {
   }
 
   private async readState(machine: string, id: string): Promise<MachineState<Json>> {
-    const getOrCreateAccess = this.accessToInstance(machine, id);
-    const { steps, readStep } = getOrCreateAccess;
-    const result =
-      steps.length === 0
-        ? await this.readOnce(getOrCreateAccess)
-        : await this.dryRun(getOrCreateAccess, [...steps, readStep]);
+    const access = this.accessToInstance(machine, id);
+    const { steps, readStep } = access;
+    const result = steps.length === 0 ? await this.readOnce(access) : await this.dryRun(access, [...steps, readStep]);
     if (result?.kind !== "readState") throw mismatchedResponseError();
-    const { stateJson, revision, version } = result;
-    return {
-      state: decodeJson(stateJson, "not-applied") as Json,
-      revision: revision === "" ? undefined : revision,
-      version,
-    };
+    return decodeState(result);
   }
 
   /** Repeatable read: every read returns the result of the first. */
-  private readOnce(getOrCreateAccess: RegisterAccess): Promise<TxnStepAnswer> {
-    const cache =
-      getOrCreateAccess.readRevision === undefined ? this.cache.get(cacheKeyOf(getOrCreateAccess.name)) : undefined;
-    if (cache !== undefined && "revision" in cache) {
-      getOrCreateAccess.readRevision = cache.revision;
-      getOrCreateAccess.found = Promise.resolve(cache);
+  private readOnce(access: RegisterAccess): Promise<TxnStepAnswer> {
+    const cached = access.readRevision === undefined ? this.cache.get(cacheKeyOf(access.name)) : undefined;
+    if (cached !== undefined && "revision" in cached) {
+      access.readRevision = cached.revision;
+      access.found = Promise.resolve(cached);
     }
-    getOrCreateAccess.found ??= this.dryRun(getOrCreateAccess, []);
-    return getOrCreateAccess.found;
+    access.found ??= this.dryRun(access, []);
+    return access.found;
   }
 
   /** Dry-runs the steps and returns the result of the last. Without steps, returns the current value. */
-  private async dryRun(getOrCreateAccess: RegisterAccess, steps: readonly TxnStep[]): Promise<TxnStepAnswer> {
-    const results = await this.preview([getOrCreateAccess.readStep, ...steps]);
+  private async dryRun(access: RegisterAccess, steps: readonly TxnStep[]): Promise<TxnStepAnswer> {
+    const results = await this.preview([access.readStep, ...steps]);
     const [found, last] = [results[0], results.at(-1)];
     if (found === undefined || last === undefined || !("revision" in found)) throw mismatchedResponseError();
-    getOrCreateAccess.readRevision ??= found.revision;
-    if (getOrCreateAccess.readRevision === found.revision) return last;
+    access.readRevision ??= found.revision;
+    if (access.readRevision === found.revision) return last;
     this.isStale = true;
     throw readChangedError();
   }
 
-  private bufferWrite(getOrCreateAccess: RegisterAccess, step: TxnStep): void {
-    getOrCreateAccess.steps.push(step);
+  private bufferWrite(access: RegisterAccess, step: TxnStep): void {
+    access.steps.push(step);
     this.steps.push(step);
   }
 
@@ -264,26 +252,20 @@ export class TransactionRun implements Transaction {
 
   private getOrCreateAccess(name: RegisterAccess["name"], readStep: RegisterAccess["readStep"]): RegisterAccess {
     const text = cacheKeyOf(name);
-    const cache = this.subjects.get(text);
-    if (cache !== undefined) return cache;
-    const getOrCreateAccess = { name, readStep, readRevision: undefined, found: undefined, steps: [] };
-    this.subjects.set(text, getOrCreateAccess);
-    return getOrCreateAccess;
+    const access = this.subjects.get(text) ?? { name, readStep, readRevision: undefined, found: undefined, steps: [] };
+    this.subjects.set(text, access);
+    return access;
   }
 
   /**
    * Starts an operation immediately, so that operations keep the caller's order whether or not each is awaited. It
    * takes no options; `rejected` matches those that must not be ignored, such as `ifRevision`.
    */
-  private startOperation<Result>(
-    options: unknown,
-    rejected: Significant,
-    startOperation: () => Promise<Result>,
-  ): Promise<Result> {
+  private startOperation<Result>(options: unknown, rejected: Significant, run: () => Promise<Result>): Promise<Result> {
     if (this.isOver) return Promise.reject(transactionEndedError());
     const result = this.recordFirstFailure(() => {
       requireOnly(options, [], rejected);
-      return startOperation();
+      return run();
     });
     this.pending.add(result);
     // If the function does not await the operation, the transaction itself reports the error.
@@ -291,10 +273,10 @@ export class TransactionRun implements Transaction {
     return result;
   }
 
-  private async recordFirstFailure<Result>(startOperation: () => Promise<Result>): Promise<Result> {
+  private async recordFirstFailure<Result>(run: () => Promise<Result>): Promise<Result> {
     if (this.failure !== undefined) throw this.failure;
     try {
-      return await startOperation();
+      return await run();
     } catch (error) {
       this.failure ??= error as Error;
       throw error;
@@ -311,17 +293,11 @@ function transactionEndedError(): QuorateError {
 }
 
 function readChangedError(): QuorateError {
-  return new QuorateError("a value that the transaction read has changed; the transaction will be retried", {
-    reason: "REVISION_MISMATCH",
-    outcome: "not-applied",
-    retryable: true,
-    code: status.FAILED_PRECONDITION,
-  });
+  const message = "a value that the transaction read has changed; the transaction will be retried";
+  return createError("REVISION_MISMATCH", message, { retryable: true });
 }
 
 function mismatchedResponseError(): QuorateError {
-  return badResponseError(
-    "internal error: the node's response does not match the operations of the transaction",
-    "not-applied",
-  );
+  const message = "internal error: the node's response does not match the operations of the transaction";
+  return createError("INTERNAL", message);
 }

@@ -80,19 +80,16 @@ export function createAuthApi(runner: Runner): Auth {
   return {
     async isEnabled(options = {}) {
       requireOptions(options);
-      return (await runner.unary({ name: "isEnabled", kind: "read", method: Status, request: {} }, options)).enabled;
+      return (await runner.unary("isEnabled", "read", Status, {}, options)).enabled;
     },
     async whoAmI(options = {}) {
       requireOptions(options);
-      const { enabled, user, roles, permissions } = await runner.unary(
-        { name: "whoAmI", kind: "read", method: WhoAmI, request: {} },
-        options,
-      );
+      const { enabled, user, roles, permissions } = await runner.unary("whoAmI", "read", WhoAmI, {}, options);
       return { enabled, user: user === "" ? undefined : user, roles, permissions };
     },
     async list(options = {}) {
       requireOptions(options);
-      const response = await runner.unary({ name: "list", kind: "read", method: List, request: {} }, options);
+      const response = await runner.unary("list", "read", List, {}, options);
       const users = response.users.map(({ name, roles, tokens }) => {
         return { name, roles, tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs: parseUint64(createdMs) })) };
       });
@@ -101,10 +98,7 @@ export function createAuthApi(runner: Runner): Auth {
     async change(change, options = {}) {
       requireOptions(options);
       const request = requireChange(change);
-      const { token, tokenId, warning } = await runner.unary(
-        { name: "change", kind: "write", method: Change, request },
-        options,
-      );
+      const { token, tokenId, warning } = await runner.unary("change", "write", Change, request, options);
       return { token: token || undefined, tokenId: tokenId || undefined, ...(warning && { warning }) };
     },
   };

@@ -1,5 +1,5 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
-import { type QuorateError, cancelledError } from "../error.ts";
+import { type QuorateError, createError, notify } from "../error.ts";
 import type { Entry } from "../kv.ts";
 import type { ListedState } from "../lists.ts";
 import type { CallOptions } from "../operations/runner.ts";
@@ -129,7 +129,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     const changes = group.filter((change) => change.type === "put" || this.delete(nameOf(change)));
     for (const change of changes) if (change.type === "put") this.set(nameOf(change), mapValueOf(change));
     for (const [index, change] of changes.entries()) {
-      for (const listener of this.listeners) notifyListener(listener, withMore(change, index < changes.length - 1));
+      for (const listener of this.listeners) notify(listener, withMore(change, index < changes.length - 1));
     }
   }
 }
@@ -149,17 +149,6 @@ function mapValueOf(change: Change & { readonly type: "put" }): Entry | Followed
   return "id" in change ? { state: change.state, revision, version } : { value: change.value, revision, version };
 }
 
-/** Rethrows an exception from the listener as an uncaught exception, so that it does not end the watch. */
-function notifyListener(listener: (change: Change) => void, change: Change): void {
-  try {
-    listener(change);
-  } catch (error) {
-    queueMicrotask(() => {
-      throw error;
-    });
-  }
-}
-
 function closedBeforeReadyError(): QuorateError {
-  return cancelledError("the map returned by follow() was closed before its initial contents were loaded");
+  return createError("CANCELLED", "the map returned by follow() was closed before its initial contents were loaded");
 }

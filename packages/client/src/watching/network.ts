@@ -123,18 +123,11 @@ export class NetworkSource implements Source, StreamEvents {
       waiting.length === 0
         ? undefined
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
-    let opened: WatchStream | undefined;
     try {
-      const stream = await this.runner.open("watch", { timeoutMs, signal }, async (endpoint, limitMs, stop) => {
-        const result = await this.openAt(endpoint, limitMs, stop);
-        if (result.kind === "answered") opened = result.response;
-        return result;
-      });
+      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, this.openAt.bind(this));
       if (stream.header?.clusterId) this.foreign = undefined;
       return stream;
     } catch (error) {
-      // The stream is already open if it was rejected because its header names a different cluster.
-      opened?.close();
       if (signal.aborted) return undefined;
       if (!(error instanceof QuorateError)) throw error;
       const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isClusterReplaced(error) : !error.retryable;
@@ -156,7 +149,7 @@ export class NetworkSource implements Source, StreamEvents {
     const { since, urls } = this.foreign;
     urls.add(metadata["endpoint"]);
     return (
-      this.runner.platform.now() - since >= otherClusterGraceMs || this.runner.urls().every((url) => urls.has(url))
+      this.runner.platform.now() - since >= otherClusterGraceMs || this.runner.pool.urls().every((url) => urls.has(url))
     );
   }
 
@@ -166,7 +159,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (result.kind !== "refused" || result.error.code !== status.UNIMPLEMENTED) return result;
     this.unsupportedUrls.add(endpoint.url);
     // During a rolling upgrade, other nodes may support watches.
-    const isLast = this.runner.urls().every((url) => this.unsupportedUrls.has(url));
+    const isLast = this.runner.pool.urls().every((url) => this.unsupportedUrls.has(url));
     const message = "the node runs an older release that does not support watches; upgrade it";
     const reason = isLast ? "UNIMPLEMENTED" : "NOT_READY";
     return { kind: "refused", error: { ...result.error, message, reason, outcome: "not-applied" } };

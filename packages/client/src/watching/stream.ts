@@ -4,7 +4,6 @@ import type { Call } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
-import { offAbort, onAbort } from "../abort.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { heartbeatMs, missedHeartbeatsMax } from "../limits.ts";
 import type { Timer } from "../platform.ts";
@@ -29,6 +28,8 @@ export class WatchStream {
   readonly endpoint: Endpoint;
   /** The header of the last message. */
   header: SessionHeader | null = null;
+  /** Whether the stream can still deliver events. */
+  isOpen = true;
   private readonly events: StreamEvents;
   private hasBegun = false;
   private call: Call | undefined;
@@ -37,7 +38,6 @@ export class WatchStream {
   private nextId = 1;
   private missedHeartbeats = 0;
   private timer: Timer | undefined;
-  private isOver = false;
 
   private constructor(endpoint: Endpoint, events: StreamEvents) {
     this.endpoint = endpoint;
@@ -51,17 +51,8 @@ export class WatchStream {
     signal: AbortSignal,
     events: StreamEvents,
   ): Promise<CallResult<WatchStream>> {
-    return new Promise((resolve) => {
-      const stream = new WatchStream(endpoint, events);
-      const settle = (result: CallResult<WatchStream>): void => {
-        endpoint.platform.clear(timer);
-        offAbort(signal, stop);
-        if (result.kind !== "answered") stream.close();
-        resolve(result);
-      };
-      const stop = (): void => settle({ kind: "stopped", sent: true });
-      const timer = endpoint.platform.setTimeout(() => settle({ kind: "late" }), Math.max(0, limitMs));
-      onAbort(signal, stop);
+    const stream = new WatchStream(endpoint, events);
+    return endpoint.waitUntilOpen(stream, limitMs, signal, (settle) => {
       stream.call = endpoint.startBidiCall(path, {
         message: (bytes) => {
           stream.receive(bytes);
@@ -102,21 +93,16 @@ export class WatchStream {
     this.call?.write(requestSerialize({ cancel: id }));
   }
 
-  /** Whether the stream can still deliver events. */
-  get isOpen(): boolean {
-    return !this.isOver;
-  }
-
   /** Closes the stream without invoking `onEnded`. */
   close(): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (!this.isOpen) return;
+    this.isOpen = false;
     this.endpoint.platform.clear(this.timer);
     this.call?.cancel();
   }
 
   private receive(bytes: Buffer): void {
-    if (this.isOver) return;
+    if (!this.isOpen) return;
     this.missedHeartbeats = 0;
     this.timer ??= this.endpoint.platform.setInterval(() => this.checkHeartbeat(), heartbeatMs).unref();
     this.endpoint.lastMessageAt = this.endpoint.platform.now();
@@ -125,7 +111,7 @@ export class WatchStream {
     this.header = headerOf(header);
     if (this.hasBegun && (this.header?.epoch !== epoch || this.header?.clusterId !== clusterId))
       this.events.onHeaderChanged(this);
-    if (this.isOver) return;
+    if (!this.isOpen) return;
     for (const { id, events, error } of watches) {
       const listener = this.listeners.get(id);
       // The watch was cancelled.
@@ -150,7 +136,7 @@ export class WatchStream {
   }
 
   private end(why: "draining" | "broken"): void {
-    if (this.isOver) return;
+    if (!this.isOpen) return;
     this.close();
     this.events.onEnded(this, why);
   }

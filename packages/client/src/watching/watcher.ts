@@ -1,5 +1,5 @@
 import { offAbort, onAbort } from "../abort.ts";
-import { type QuorateError, cancelledError, deadlineError } from "../error.ts";
+import { type QuorateError, createError } from "../error.ts";
 import { queuedBytesMax } from "../limits.ts";
 import type { Platform, Timer } from "../platform.ts";
 import { EventDeduplicator, type DeliverableEvent } from "./deduplication.ts";
@@ -50,7 +50,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private readonly options: WatcherOptions<Event>;
   private readonly deduplicator = new EventDeduplicator();
   private readonly queue = new WatchEventQueue();
-  private readonly pendingReads: ((dequeue: NextResult<Event> | Promise<NextResult<Event>>) => void)[] = [];
+  private readonly pendingReads: ((result: NextResult<Event> | Promise<NextResult<Event>>) => void)[] = [];
   /** Called when the buffer has space again. */
   private spaceWaiters: (() => void)[] = [];
   private isOver = false;
@@ -71,7 +71,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     );
     if (signal?.aborted === true) this.abort();
     else {
-      if (signal !== undefined) onAbort(signal, this.abort);
+      onAbort(signal, this.abort);
       source.add(this);
     }
   }
@@ -110,7 +110,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.isOver = true;
     this.error = error;
     this.options.platform.clear(this.startTimer);
-    if (this.options.signal !== undefined) offAbort(this.options.signal, this.abort);
+    offAbort(this.options.signal, this.abort);
     this.source.remove(this);
     this.options.onEnd();
     this.notifySpaceWaiters();
@@ -159,7 +159,8 @@ export class Watcher<Event> implements Watching<Event>, Listener {
 
   private readonly abort = (): void => {
     this.queue.clear();
-    this.end(cancelledError("the watch was cancelled by its AbortSignal", this.options.signal?.reason));
+    const cause: unknown = this.options.signal?.reason;
+    this.end(createError("CANCELLED", "the watch was cancelled by its AbortSignal", { cause }));
   };
 }
 
@@ -185,5 +186,8 @@ export function createFailedWatch(error: unknown): Watching<never> {
 }
 
 function startTimeoutError(timeoutMs: number): QuorateError {
-  return deadlineError(`the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`);
+  return createError(
+    "DEADLINE",
+    `the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`,
+  );
 }
