@@ -1,5 +1,5 @@
 import type { CallOptions } from "@quorate/client";
-import { createError } from "./error.ts";
+import { invalidArgument } from "./error.ts";
 
 /** The same default timeout as the client's. */
 const timeoutMsDefault = 10_000;
@@ -14,10 +14,7 @@ export interface Deadline {
 /** Returns the timeout of an operation. Throws if it is invalid. */
 export function timeoutOf({ timeoutMs = timeoutMsDefault }: CallOptions): number {
   if (timeoutMs >= 1 && timeoutMs <= timeoutMsMax) return timeoutMs;
-  throw createError(
-    "INVALID_ARGUMENT",
-    `timeoutMs must be a number between 1 and ${timeoutMsMax}, got ${String(timeoutMs)}`,
-  );
+  throw invalidArgument(`timeoutMs must be a number between 1 and ${timeoutMsMax}, got ${String(timeoutMs)}`);
 }
 
 /** Creates the deadline of an operation that starts now. */

@@ -33,6 +33,11 @@ export function reasonAndOutcomeOf(error: unknown): { readonly reason: string; r
   return { reason, outcome };
 }
 
+/** Creates the error for an argument that is rejected before anything is sent. */
+export function invalidArgument(message: string): QuorateError {
+  return createError("INVALID_ARGUMENT", message);
+}
+
 /** Creates the error for a read before the start of a trimmed log. */
 export function logTrimmedError(name: string, begin: number): QuorateError {
   const position = String(positionOf(begin));

@@ -140,10 +140,8 @@ export class Fold {
     let cached = this.cached ?? (await this.loadSnapshot(deadline));
     for (;;) {
       try {
-        for await (const { number, events, machineVersion = 1 } of this.journal.readBatches(
-          cached.next,
-          deadline.remainingOptions(),
-        )) {
+        const batches = this.journal.readBatches(cached.next, deadline.remainingOptions());
+        for await (const { number, events, machineVersion = 1 } of batches) {
           this.requireVersion(machineVersion);
           let { state, version } = cached;
           for (const event of events) state = this.replayEvent(state, event as unknown as Transition, ++version);

@@ -72,10 +72,10 @@ export class Journal {
   }
 
   async readBounds(options: CallOptions): Promise<Bounds> {
-    const readBounds = parseBounds((await this.client.get(this.boundsKey, options))?.value);
-    this.knownBegin = Math.max(this.knownBegin, readBounds.begin);
+    const bounds = parseBounds((await this.client.get(this.boundsKey, options))?.value);
+    this.knownBegin = Math.max(this.knownBegin, bounds.begin);
     this.activeAt = performance.now();
-    return readBounds;
+    return bounds;
   }
 
   /**
@@ -140,16 +140,15 @@ export class Journal {
   /** Returns the number of the next batch, which a concurrent writer may take first. */
   async findEnd(options: CallOptions): Promise<number> {
     const { begin, reached } = await this.readBounds(options);
-    let findEnd = Math.max(begin, reached);
-    for await (const key of this.client.listKeys(this.listOptionsFrom(findEnd, options)))
-      findEnd = this.numberOf(key) + 1;
+    let end = Math.max(begin, reached);
+    for await (const key of this.client.listKeys(this.listOptionsFrom(end, options))) end = this.numberOf(key) + 1;
     this.activeAt = performance.now();
-    return findEnd;
+    return end;
   }
 
   /** Yields all batches from this one to the end. Rejects with LOG_TRIMMED if they are trimmed meanwhile. */
-  async *readBatches(listOptionsFrom: number, options: CallOptions): AsyncGenerator<Batch, void> {
-    let next = listOptionsFrom;
+  async *readBatches(from: number, options: CallOptions): AsyncGenerator<Batch, void> {
+    let next = from;
     for (let attempts = 1; ; attempts++) {
       const before = next;
       let isContiguous = true;
@@ -175,15 +174,15 @@ export class Journal {
   /** Resolves when this batch exists or has been trimmed. */
   async waitForBatch(number: number, options: CallOptions): Promise<void> {
     const entry = this.client.watch({ key: this.keyOf(number) }, options);
-    const readBounds = this.client.watch({ key: this.boundsKey }, options);
+    const bounds = this.client.watch({ key: this.boundsKey }, options);
     try {
       await Promise.race([
         waitForPut(entry, () => true),
-        waitForPut(readBounds, ({ value }) => parseBounds(value).begin > number),
+        waitForPut(bounds, ({ value }) => parseBounds(value).begin > number),
       ]);
     } finally {
       entry.close();
-      readBounds.close();
+      bounds.close();
     }
   }
 
@@ -207,22 +206,20 @@ export class Journal {
   private async recordLostRace(deadline: Deadline): Promise<"taken"> {
     if (++this.losses % lossesMax !== 0) return "taken";
     // The append was not applied, regardless of the outcome of this update.
-    const readBounds = await this.advanceBounds({ late: 1 }, deadline.remainingOptions()).catch(() => undefined);
-    this.lastSeenLate = readBounds?.late ?? this.lastSeenLate;
+    const bounds = await this.advanceBounds({ late: 1 }, deadline.remainingOptions()).catch(() => undefined);
+    this.lastSeenLate = bounds?.late ?? this.lastSeenLate;
     return "taken";
   }
 
   /** The ids of the last batches before this one. */
-  private async readIdsBefore(findEnd: number, options: CallOptions): Promise<Record<number, string>> {
+  private async readIdsBefore(end: number, options: CallOptions): Promise<Record<number, string>> {
     const ids: Record<number, string> = {};
-    const first = Math.max(this.knownBegin, findEnd - trimmedIdsMax);
-    if (first >= findEnd) return ids;
-    for await (const { key, value } of this.client.list({
-      ...this.listOptionsFrom(first, options),
-      limit: findEnd - first,
-    })) {
+    const first = Math.max(this.knownBegin, end - trimmedIdsMax);
+    if (first >= end) return ids;
+    const range = { ...this.listOptionsFrom(first, options), limit: end - first };
+    for await (const { key, value } of this.client.list(range)) {
       const [number, id] = [this.numberOf(key), parseBatchId(value)];
-      if (number < findEnd && id !== undefined) ids[number] = id;
+      if (number < end && id !== undefined) ids[number] = id;
     }
     return ids;
   }
@@ -246,9 +243,9 @@ export class Journal {
   }
 
   /** Always yields at least one chunk. The last chunk may be empty. */
-  private async *readChunks(listOptionsFrom: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
+  private async *readChunks(from: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
     let [chunk, bytes]: [Batch[], number] = [[], 0];
-    for await (const { key, value } of this.client.list(this.listOptionsFrom(listOptionsFrom, options))) {
+    for await (const { key, value } of this.client.list(this.listOptionsFrom(from, options))) {
       const { events, machineVersion } = JSON.parse(decoder.decode(value)) as Omit<Batch, "number">;
       chunk.push({ number: this.numberOf(key), events, machineVersion });
       bytes += value.length;

@@ -2,10 +2,10 @@ import type { CallOptions } from "@quorate/client";
 import { type Json, encodeJson } from "@quorate/machine";
 import { Batcher, type BatchItem } from "./batches.ts";
 import type { Registers } from "./claim.ts";
-import { createError } from "./error.ts";
+import { invalidArgument } from "./error.ts";
 import { Journal } from "./journal.ts";
 import { checkOptions } from "./options.ts";
-import { eventsMax, splitPosition, positionOf } from "./position.ts";
+import { eventsMax, batchOf, positionOf } from "./position.ts";
 
 /**
  * An event and its position in the log. Positions increase but have gaps. To continue after an entry, read with `from:
@@ -77,10 +77,11 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
     follow: (options = {}) => readEntries<Event>(journal, options, true),
     async trim(before, options = {}) {
       checkOptions("idempotent", options);
-      const [number] = splitPosition(requirePosition("before", before));
+      const number = batchOf(requirePosition("before", before));
       const { begin } = await journal.readBounds(options);
       const end = number > begin ? await journal.findEnd(options) : begin;
-      if (number > end) throw beyondEndError(name, end, before);
+      if (number > end)
+        throw invalidArgument(`before must be at most ${positionOf(end)}, the end of log ${name}, got ${before}`);
       await journal.trim(Math.max(begin, number), options);
       return { begin: positionOf(Math.max(begin, number)) };
     },
@@ -100,7 +101,7 @@ async function* readEntries<Event>(
   checkOptions("read", options);
   const first =
     from === undefined ? positionOf((await journal.readBounds(options)).begin) : requirePosition("from", from);
-  let [next] = splitPosition(first);
+  let next = batchOf(first);
   do {
     for await (const { number, events } of journal.readBatches(next, options)) {
       next = number + 1;
@@ -113,29 +114,21 @@ async function* readEntries<Event>(
   } while (isLive);
 }
 
-function beyondEndError(name: string, end: number, before: number): Error {
-  return createError(
-    "INVALID_ARGUMENT",
-    `before must be at most ${positionOf(end)}, the end of log ${name}, got ${before}`,
-  );
-}
-
 function requirePosition(what: string, position: number): number {
   if (Number.isSafeInteger(position) && position >= 0) return position;
-  throw createError("INVALID_ARGUMENT", `${what} must be a non-negative integer position, got ${String(position)}`);
+  throw invalidArgument(`${what} must be a non-negative integer position, got ${String(position)}`);
 }
 
 /** Serializes the events immediately, so that the caller can modify them afterwards. */
 function serializeEvents(events: readonly unknown[]): SerializedEvents {
   if (!Array.isArray(events) || events.length === 0 || events.length > eventsMax) {
-    throw createError(
-      "INVALID_ARGUMENT",
+    throw invalidArgument(
       `events must be an array of 1 to ${eventsMax} events, got ${Array.isArray(events) ? events.length : typeof events}`,
     );
   }
   const texts = events.map((event: unknown, index) => {
     const encoded = encodeJson(event, `events[${index}]`);
-    if (encoded.kind === "not-json") throw createError("INVALID_ARGUMENT", encoded.message);
+    if (encoded.kind === "not-json") throw invalidArgument(encoded.message);
     return encoded.text;
   });
   return { texts, events: texts.length, bytes: texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0) };

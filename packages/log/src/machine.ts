@@ -2,7 +2,7 @@ import type { CallOptions, Executed, MachineState, TypedMachine } from "@quorate
 import { type AnyMachine, type Json, checkTransition } from "@quorate/machine";
 import { Batcher } from "./batches.ts";
 import type { Registers } from "./claim.ts";
-import { createError } from "./error.ts";
+import { createError, invalidArgument } from "./error.ts";
 import { type Command, type CommandResult, Fold, type Transition } from "./fold.ts";
 import { Journal } from "./journal.ts";
 import { type Log, openLog } from "./log.ts";
@@ -104,7 +104,7 @@ function parseCommand(definition: AnyMachine, transition: string, input: unknown
     case "unknown-transition":
       throw unknownTransitionError(`state machine ${name} has no transition ${JSON.stringify(transition)}`);
     case "invalid-input":
-      throw createError("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${checked.message}`);
+      throw invalidArgument(`invalid input for ${name}.${transition}: ${checked.message}`);
     case "ok": {
       const step = checked.input === undefined ? { transition } : { transition, input: checked.input };
       return { step, events: 1, bytes: Buffer.byteLength(JSON.stringify(step)) };

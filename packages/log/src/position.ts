@@ -6,7 +6,7 @@ export function positionOf(batch: number, index = 0): number {
   return batch * eventsMax + index;
 }
 
-/** Splits a position into its batch number and its index within the batch. */
-export function splitPosition(position: number): readonly [batch: number, index: number] {
-  return [Math.floor(position / eventsMax), position % eventsMax];
+/** Returns the number of the batch that contains a position. */
+export function batchOf(position: number): number {
+  return Math.floor(position / eventsMax);
 }

@@ -1,4 +1,4 @@
-import { checkFields, isRecord, warnOnce } from "./fields.ts";
+import { checkFields, isRecord, warnOnce, isObject } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 
 /**
@@ -28,6 +28,9 @@ export interface SetAlarm {
 /** The alarms that a transition set, by name. `null` marks a cancelled alarm. */
 export type AlarmChanges = Readonly<Record<string, SetAlarm | null>>;
 
+/** An alarm that has not been validated yet. */
+type GivenAlarm = Partial<Alarm & { afterMs: number; at: number }>;
+
 const alarmFields = ["transition", "input", "afterMs", "at"];
 const nameLengthMax = 512;
 /** The largest timestamp that a Date can represent. */
@@ -49,13 +52,9 @@ export function parseAlarmChanges(
   now: () => number,
   isTransition: (name: string) => boolean,
 ): AlarmChanges | string {
-  if (typeof alarms !== "object" || alarms === null || Array.isArray(alarms))
-    return "alarms must be an object that maps names to alarms";
+  if (!isObject(alarms)) return "alarms must be an object that maps names to alarms";
   const changes: [string, SetAlarm | null][] = [];
-  for (const [name, alarm] of Object.entries(alarms) as [
-    string,
-    Partial<Alarm & { afterMs: number; at: number }> | null,
-  ][]) {
+  for (const [name, alarm] of Object.entries(alarms) as [string, GivenAlarm | null][]) {
     if (name === "" || name.length > nameLengthMax)
       return `an alarm name must be 1 to ${nameLengthMax} characters long`;
     if (alarm === null) {

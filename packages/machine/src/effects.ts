@@ -1,4 +1,4 @@
-import { checkExactFields, isRecord, resembles, describeValue } from "./fields.ts";
+import { checkExactFields, isRecord, resembles, describeValue, isObject } from "./fields.ts";
 import { type Json, encodeJsonOrThrow } from "./json.ts";
 import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
@@ -107,7 +107,7 @@ export function resemblesEffects(value: unknown): boolean {
 
 /** Whether a value consists of cancellations only, which may be none. */
 export function onlyCancels(value: unknown): boolean {
-  if (!isRecord(value) || Array.isArray(value)) return false;
+  if (!isObject(value)) return false;
   return Object.values(value).every((entry) => entry === null || entry === undefined);
 }
 
@@ -117,7 +117,7 @@ function hasResultTransition(value: unknown): boolean {
 
 /** `{ type: "mail", to }` is not an effect, but `{ type: "mail", timeout }` is an invalid one. */
 function resemblesEffect(value: unknown): boolean {
-  if (!isRecord(value) || Array.isArray(value)) return false;
+  if (!isObject(value)) return false;
   const fields = Object.keys(value);
   const likely = [...effectFields, ...retryFields, "timeout", "retries"];
   return (
@@ -129,7 +129,7 @@ function resemblesEffect(value: unknown): boolean {
 
 /** Validates and encodes the `effects` in a result of `machine`. Throws a TypeError if they are invalid. */
 export function parseEffectChanges(effects: unknown, machine: MachineNames): EffectChanges {
-  if (!isRecord(effects) || Array.isArray(effects) || hasResultTransition(effects)) {
+  if (!isObject(effects) || hasResultTransition(effects)) {
     throw new TypeError("effects must be an object that maps names to effects: effects: { NAME: { type, input } }");
   }
   const changes = Object.entries(effects)
@@ -143,7 +143,7 @@ export function parseEffectChanges(effects: unknown, machine: MachineNames): Eff
 }
 
 function parseEffect(effect: unknown, where: string, machine: MachineNames): StartedEffect {
-  if (!isRecord(effect) || Array.isArray(effect)) {
+  if (!isObject(effect)) {
     throw new TypeError(`${where} must be an object or null, got ${describeValue(effect)}`);
   }
   checkExactFields(effect, effectFields, where);
@@ -172,7 +172,7 @@ export function checkEffectTiming(
 }
 
 function parseRetryPolicy(retry: unknown, where: string): Pick<StartedEffect, "attempts" | "delayMs" | "maxDelayMs"> {
-  if (!isRecord(retry) || Array.isArray(retry)) {
+  if (!isObject(retry)) {
     throw new TypeError(`${where} must be an object { ${retryFields.join(", ")} }, got ${describeValue(retry)}`);
   }
   checkExactFields(retry, retryFields, where);

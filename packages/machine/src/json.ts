@@ -107,7 +107,7 @@ function childPath(value: object, name: string | number, parent: JsonPath): Json
 }
 
 /** Checks the shape of the prototype chain, so that plain objects from another realm are accepted. */
-function isPlain(value: object): boolean {
+export function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

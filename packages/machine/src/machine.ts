@@ -2,9 +2,9 @@ import type { Alarms } from "./alarms.ts";
 import type { Checked, NoKeys } from "./checks.ts";
 import type { InstanceContext, TransitionContext } from "./context.ts";
 import type { Effect, Effects } from "./effects.ts";
-import { type AddedFields, checkFields, isRecord, describeValue, warnOnce } from "./fields.ts";
+import { type AddedFields, checkFields, isRecord, describeValue, warnOnce, isObject } from "./fields.ts";
 import type { AnyHandlers } from "./handlers.ts";
-import { encodeJson } from "./json.ts";
+import { encodeJson, isPlain } from "./json.ts";
 import type { Message } from "./send.ts";
 import { checkName } from "./names.ts";
 import type { StandardSchema } from "./schema.ts";
@@ -253,17 +253,18 @@ export function defineMachine<State, Schemas, Transitions, Empty = NoKeys>(
   const given: unknown = options;
   if (!isRecord(given)) throw new TypeError("defineMachine requires an options object: { name, initial, transitions }");
   const name = checkName("a machine name", given["name"]);
+  const owner = `state machine ${JSON.stringify(name)}`;
   // A definition may be spread into the options of another, which brings its `kind` along.
   const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
-  checkDefinition(fields, optionNames, addedOptions, `state machine ${JSON.stringify(name)}`);
+  checkDefinition(fields, optionNames, addedOptions, owner);
   const machine: AnyMachine = {
     kind: "quorate-machine",
     name,
-    initial: frozenCopy(given["initial"], `state machine ${JSON.stringify(name)}`),
-    transitions: checkTransitions(given["transitions"], `state machine ${JSON.stringify(name)}`),
-    ...checkVersion(given["version"], given["migrate"], `state machine ${JSON.stringify(name)}`),
-    ...checkHandlers(given["handlers"], `state machine ${JSON.stringify(name)}`),
-    ...checkEffectMigrations(given["migrateEffectInput"], `state machine ${JSON.stringify(name)}`),
+    initial: frozenCopy(given["initial"], owner),
+    transitions: checkTransitions(given["transitions"], owner),
+    ...checkVersion(given["version"], given["migrate"], owner),
+    ...checkHandlers(given["handlers"], owner),
+    ...checkEffectMigrations(given["migrateEffectInput"], owner),
   };
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }
@@ -300,6 +301,7 @@ function checkVersion(version: unknown, migrate: unknown, owner: string): Pick<A
 }
 
 function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
+  // `{ __proto__: … }` in a literal sets the prototype, which would silently drop a transition of that name.
   if (!isRecord(transitions) || !isPlain(transitions) || Object.keys(transitions).length === 0) {
     throw new TypeError(`the transitions of ${owner} must be a plain object with at least one { input, apply } entry`);
   }
@@ -307,16 +309,12 @@ function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
   const copy: Record<string, AnyTransition> = Object.create(null) as Record<string, AnyTransition>;
   for (const [key, transition] of Object.entries(transitions)) {
     const name = checkName(`a transition name in ${owner}`, key);
+    const where = `transition ${JSON.stringify(name)} of ${owner}`;
     if (!isTransition(transition)) {
       const shape = "{ apply: (state, input) => ({ state, output }), input?: a Standard Schema v1 }";
-      throw new TypeError(`transition ${JSON.stringify(name)} of ${owner} must have the form ${shape}`);
+      throw new TypeError(`${where} must have the form ${shape}`);
     }
-    checkDefinition(
-      transition,
-      ["input", "apply"],
-      addedTransitionOptions,
-      `transition ${JSON.stringify(name)} of ${owner}`,
-    );
+    checkDefinition(transition, ["input", "apply"], addedTransitionOptions, where);
     copy[name] = transition;
   }
   return Object.freeze(copy);
@@ -369,7 +367,7 @@ function checkEffectMigrations(migrations: unknown, owner: string): Pick<AnyMach
 }
 
 function resemblesHandlers(value: unknown): value is object {
-  return isRecord(value) && !Array.isArray(value) && Object.values(value).some((item) => typeof item === "function");
+  return isObject(value) && Object.values(value).some((item) => typeof item === "function");
 }
 
 function isEmpty(value: unknown): boolean {
@@ -380,10 +378,4 @@ function frozenCopy(initial: unknown, owner: string): unknown {
   const encoded = encodeJson(initial, "initial");
   if (encoded.kind === "not-json") throw new TypeError(`invalid initial state of ${owner}: ${encoded.message}`);
   return JSON.parse(encoded.text, (_key, value: unknown) => Object.freeze(value));
-}
-
-/** `{ __proto__: … }` in a literal sets the prototype, which would silently drop a transition of that name. */
-function isPlain(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

@@ -1,5 +1,4 @@
-import { encodeJson } from "./json.ts";
-import type { Json } from "./json.ts";
+import { encodeJsonOrThrow, type Json } from "./json.ts";
 import { describeThrown } from "./text.ts";
 
 /** The result of a transition that was rejected and changed nothing. */
@@ -50,13 +49,12 @@ class Refusal extends Error {
 }
 
 function checkDetails(details: unknown): Json {
-  const encoded = encodeJson(details, "details");
-  if (encoded.kind === "not-json") throw new TypeError(encoded.message);
-  const length = encoded.text.replaceAll(/[^\x20-\x7e]/g, "\\uffff").length;
+  const text = encodeJsonOrThrow(details, "details");
+  const length = text.replaceAll(/[^\x20-\x7e]/g, "\\uffff").length;
   if (length > detailsLengthMax) {
     throw new TypeError(`rejection details must be at most ${detailsLengthMax} characters of JSON, got ${length}`);
   }
-  return JSON.parse(encoded.text) as Json;
+  return JSON.parse(text) as Json;
 }
 
 /**

@@ -1,5 +1,4 @@
-import { encodeJson } from "./json.ts";
-import type { Json } from "./json.ts";
+import { encodeJson, type Json } from "./json.ts";
 import { truncateMessage, describeThrown } from "./text.ts";
 
 /**
@@ -79,9 +78,9 @@ function invalidInput(message: string): CheckedInput {
 }
 
 function describeIssues(issues: readonly StandardIssue[]): string {
-  const words = issues.slice(0, issuesMax).map(({ message, path }) => `${formatIssuePath(path)}: ${message}`);
-  const rest = issues.length - words.length;
-  return truncateMessage(rest > 0 ? `${words.join("; ")}; and ${rest} more` : words.join("; "));
+  const shown = issues.slice(0, issuesMax).map(({ message, path }) => `${formatIssuePath(path)}: ${message}`);
+  const rest = issues.length - shown.length;
+  return truncateMessage(rest > 0 ? `${shown.join("; ")}; and ${rest} more` : shown.join("; "));
 }
 
 function formatIssuePath(path: StandardIssue["path"]): string {

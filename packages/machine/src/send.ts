@@ -1,4 +1,4 @@
-import { checkExactFields, isRecord, describeValue } from "./fields.ts";
+import { checkExactFields, isRecord, describeValue, isObject } from "./fields.ts";
 import { encodeJsonOrThrow } from "./json.ts";
 import { type MachineNames, checkName, checkTransitionName } from "./names.ts";
 
@@ -44,8 +44,7 @@ export function parseMessages(send: unknown, sender: MachineNames): readonly Sen
 }
 
 function parseMessage(item: unknown, where: string, sender: MachineNames): SentMessage {
-  if (!isRecord(item) || Array.isArray(item))
-    throw new TypeError(`${where} must be a message, got ${describeValue(item)}`);
+  if (!isObject(item)) throw new TypeError(`${where} must be a message, got ${describeValue(item)}`);
   checkExactFields(item, messageFields, where);
   const { id, input, version } = item;
   const machine = checkName(`${where}.machine`, item["machine"]);

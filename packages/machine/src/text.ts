@@ -33,8 +33,8 @@ export function truncateMessage(message: string): string {
 export function describeThrown(thrown: unknown): string {
   try {
     const message: unknown = thrown instanceof Error ? thrown.message : thrown;
-    const words = String(message);
-    return truncateMessage(words === "" ? "an error without a message" : words);
+    const text = String(message);
+    return truncateMessage(text === "" ? "an error without a message" : text);
   } catch {
     return "a thrown value that cannot be converted to a string";
   }

@@ -1,10 +1,8 @@
 import type { Change, Decision } from "./change.ts";
 import { type ContextSource, type InstanceContext, type Moment, createContext } from "./context.ts";
 import { warnOnce } from "./fields.ts";
-import { encodeJson, encodeJsonOrThrow } from "./json.ts";
-import type { Json } from "./json.ts";
-import { findTransition } from "./machine.ts";
-import type { AnyMachine, AnyTransition } from "./machine.ts";
+import { encodeJson, encodeJsonOrThrow, type Json } from "./json.ts";
+import { findTransition, type AnyMachine, type AnyTransition } from "./machine.ts";
 import { type Rejection, bugRejectionOf, bugRejection, rejectionOf } from "./rejection.ts";
 import { type Source, type TransitionRun, actorWorkIn, encodeResult } from "./result.ts";
 import { checkInput } from "./schema.ts";
@@ -112,13 +110,8 @@ export function replayTransition(
   input: string | undefined,
   instance?: { readonly id: string },
 ): TransitionRun {
-  return migrateAndApply(
-    { ...resolveTransition(machine, transition), isReplay: true },
-    state,
-    input,
-    instance,
-    versionOf(machine),
-  );
+  const found = { ...resolveTransition(machine, transition), isReplay: true } as const;
+  return migrateAndApply(found, state, input, instance, versionOf(machine));
 }
 
 /** A transition that is about to run. */
