@@ -62,6 +62,22 @@ describe("forwarding: taking a key over from its owner", () => {
     expect(kinds).toEqual(["prepare", "prepare"]);
   });
 
+  it("starts within two round timeouts, even if a process pause inflated the measured latency", async () => {
+    const first = node.startAppend("a", 100_000);
+    const sent = await node.takeForward();
+    const sentAtMs = node.clock.now();
+    node.clock.stall(20_000);
+    await node.clock.advance(30);
+    expect(node.clock.now() - sentAtMs).toBeGreaterThan(20_000);
+    await node.reply(sent, attemptedReply(node.ballotOfB(20), "a"));
+    await node.reply(sent, chosenReply(node.ballotOfB(20)));
+    expect(first.result()).toMatchObject({ output: "a" });
+    node.startAppend("b", 100_000);
+    await node.takeForward();
+    await node.clock.advance(2 * testLimits.roundMs + 1);
+    expect(await node.take("prepare")).toHaveLength(2);
+  });
+
   it("records the number of an operation that changes nothing, so that a delayed duplicate is ignored", async () => {
     const change = node.startAppend("a");
     const sent = await node.takeForward();
