@@ -65,10 +65,6 @@ export {
   unreachableMembersOf as unreachableIn,
 } from "./failover.ts";
 export {
-  /** @deprecated Use `snapshotLevel`. */
-  snapshotLevel as cutLevel,
-} from "./level.ts";
-export {
   /** @deprecated Use `validateRoleLayout`. */
   validateRoleLayout as layoutProblem,
 } from "./roles.ts";

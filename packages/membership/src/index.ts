@@ -99,7 +99,7 @@ export {
   type Feature,
   featureLevels,
   supports,
-  snapshotLevel,
+  cutLevel,
   levelFields,
   newestLevel,
   rolesLevel,
@@ -172,7 +172,6 @@ export {
   unchangedSince,
   withCut,
   unreachableIn,
-  cutLevel,
   layoutProblem,
   obstacleTo,
 } from "./deprecated.ts";
