@@ -108,7 +108,7 @@ export const groups: readonly Mutant[] = [
     name: "group-record-before-level",
     rule: "R26",
     breaks: "a commit record assigns revisions at a format level at which members cannot read them",
-    rewrites: [{ file: `${folder}transactions.ts`, from: ">= assignedLevel", to: ">= transactionsLevel" }],
+    rewrites: [{ file: `${folder}transactions.ts`, from: '"groupCommit"', to: '"transactions"' }],
     killer: byTest(tests, "below format level 4"),
   },
   {
