@@ -19,11 +19,7 @@ function checkStage(stage: ChangeStage): void {
       assertValidConfiguration(stage.current.configuration);
       return assertAllMembers(stage.current.configuration, stage.reached, "a store that answered a probe");
     case "entering":
-      assertValidConfiguration(stage.joint);
-      return assert(
-        isValidSuccessor(assertValidConfiguration(stage.current.configuration), stage.joint),
-        "the joint configuration must follow the current one",
-      );
+      return assertSuccessor(stage.current.configuration, stage.joint, "joint", "current");
     case "joint": {
       const { configuration } = stage.link;
       assertValidConfiguration(configuration);
@@ -32,20 +28,12 @@ function checkStage(stage: ChangeStage): void {
       return assert(stage.keysDone <= stage.keysTotal || stage.keysTotal === 0, "keysDone must not exceed keysTotal");
     }
     case "leaving": {
-      assertValidConfiguration(stage.joint);
-      assert(
-        isValidSuccessor(stage.joint, assertValidConfiguration(stage.link.configuration)),
-        "the final configuration must follow the joint one",
-      );
+      assertSuccessor(stage.joint, stage.link.configuration, "final", "joint");
       assertAllMembers(stage.joint, stage.installed, "a store that installed the configuration");
       return assertAllMembers(stage.joint, stage.adopted, "a store that adopted the configuration");
     }
     case "upgrading":
-      assertValidConfiguration(stage.current.configuration);
-      return assert(
-        isValidSuccessor(stage.current.configuration, stage.next),
-        "the upgraded configuration must follow the current one",
-      );
+      return assertSuccessor(stage.current.configuration, stage.next, "upgraded", "current");
     case "finished":
       return;
   }
@@ -63,6 +51,11 @@ function checkCatchUp(before: InJoint, after: InJoint): void {
 function isComplete(task: JointTask): boolean {
   if (task.kind === "fill") return task.isScanned && task.batches.length === 0 && task.rounds.size === 0;
   return task.kind === "copy" && task.bound === undefined && task.waiting.length === 0 && task.copying.size === 0;
+}
+
+function assertSuccessor(parent: Configuration, child: Configuration, childName: string, parentName: string): void {
+  const follows = isValidSuccessor(assertValidConfiguration(parent), assertValidConfiguration(child));
+  assert(follows, `the ${childName} configuration must follow the ${parentName} one`);
 }
 
 function assertAllMembers(configuration: Configuration, stores: Iterable<StoreId>, what: string): void {

@@ -3,7 +3,7 @@ import type { ChangeStage, ChangeState, Entering } from "./change-state.ts";
 import { type ConfigurationEntry, validateConfiguration } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
-import { concurrentChangeRejection, finishChange, finishOvertaken, rejectChange } from "./outcome.ts";
+import { concurrentChangeRejection, finishChange, finishOvertaken, rejectChange, finishUnchanged } from "./outcome.ts";
 
 /** Handles one event while the joint configuration is being proposed. */
 export function stepEntering(state: ChangeState, stage: Entering, event: ChangeEvent): ChangeStage {
@@ -48,8 +48,7 @@ function handleDecided(
   if (configuration.epoch < current.configuration.epoch) return stage;
   if (configuration.id === current.configuration.id) {
     // The read used a higher ballot than the earlier rounds, so the proposal can no longer be chosen.
-    const detail = "aborted on request; nothing was changed";
-    return aborting ? finishChange(state, { kind: "aborted", link: current, detail }) : stage;
+    return aborting ? finishUnchanged(state, current) : stage;
   }
   if (configuration.id === joint.id && configuration.kind === "joint") {
     return beginJoint(state.nowMs, { configuration: joint, ballot }, aborting ? abortOnRequest : { kind: "adopt" });

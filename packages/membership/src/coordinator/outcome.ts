@@ -20,6 +20,11 @@ export function rejectChange(state: ChangeState, refusal: ChangeRejection): Fini
   return finishChange(state, { kind: "refused", refusal });
 }
 
+/** Ends a change that was aborted on request before its joint configuration was chosen. */
+export function finishUnchanged(state: ChangeState, link: ConfigurationEntry): Finished {
+  return finishChange(state, { kind: "aborted", link, detail: "aborted on request; nothing was changed" });
+}
+
 /** Ends a change that a majority has adopted, and reports the `late` members that have not (R11). */
 export function finishAdopted(
   state: ChangeState,

@@ -11,17 +11,13 @@ import { type Member, enterJoint, validateMembers, storesIn, membersNotIn } from
 import { noFaultToleranceMessage } from "./failure-detector.ts";
 import { validateProbeResponse, keepsAllMembers } from "../plan.ts";
 import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
-import { concurrentChangeRejection, finishChange, formatNodes, rejectChange } from "./outcome.ts";
+import { concurrentChangeRejection, finishChange, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
 
 /** Handles one event in the probing stage. */
 export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      return finishChange(state, {
-        kind: "aborted",
-        link: stage.current,
-        detail: "aborted on request; nothing was changed",
-      });
+      return finishUnchanged(state, stage.current);
     case "decided": {
       // A failover invalidates the plan. The host plans the request again.
       const { configuration } = event.link;

@@ -141,8 +141,8 @@ function checkLevelSupport(
   const level = levelOf(next);
   const missing = membersNotIn(members, known).map(({ node, address, role }) => {
     const lastError = silences.get(address);
-    const next = role === "suspended" ? "; start this suspended voter, or remove or replace it first" : "";
-    return `${node} at ${address} does not answer${lastError === undefined ? "" : ` (${lastError})`}${next}`;
+    const advice = role === "suspended" ? "; start this suspended voter, or remove or replace it first" : "";
+    return `${node} at ${address} does not answer${lastError === undefined ? "" : ` (${lastError})`}${advice}`;
   });
   const old = members.flatMap(({ node, store, address }) => {
     const own = known.get(store) ?? level;
