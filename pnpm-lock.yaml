@@ -473,9 +473,6 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../machine
-      '@quorate/primitives':
-        specifier: workspace:*
-        version: link:../primitives
     devDependencies:
       zod:
         specifier: 'catalog:'

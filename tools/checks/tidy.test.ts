@@ -33,9 +33,10 @@ describe("the tidy check", () => {
 
   it("requires the references of a tsconfig to match the package's dependencies", () => {
     const synod = { path: "packages/synod", manifest: { ...manifest, name: "@quorate/synod" } };
-    const dependencies = { "@quorate/synod": "workspace:*" };
+    const primitives = { path: "packages/primitives", manifest: { ...manifest, name: "@quorate/primitives" } };
+    const dependencies = { "@quorate/primitives": "workspace:*", "@quorate/synod": "workspace:*" };
     const membership = { path: "packages/membership", manifest: { ...manifest, dependencies } };
-    expect(referenceProblems(membership, [synod, membership])).toEqual([]);
-    expect(referenceProblems({ ...membership, manifest }, [synod, membership])).toHaveLength(1);
+    expect(referenceProblems(membership, [primitives, synod, membership])).toEqual([]);
+    expect(referenceProblems({ ...membership, manifest }, [primitives, synod, membership])).toHaveLength(1);
   });
 });
