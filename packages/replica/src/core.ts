@@ -233,7 +233,7 @@ function createVotingParts(
     return agreedMs === undefined ? { ...full, wallMs } : { ...full, wallMs, agreedMs };
   };
   const outbox = new Outbox({ clock, bytesMax: frameBytesMax, observe, completeHeader });
-  const peers = new Peers(self, roundMs);
+  const peers = new Peers(self);
   const exchange = new Exchange({
     ...base,
     transport,

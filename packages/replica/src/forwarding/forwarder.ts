@@ -134,7 +134,7 @@ export class Forwarder {
     key: string,
     { operations, commands, bytes, lowerBound }: ForwardedBatch,
   ): { readonly end: Promise<ForwardResult>; readonly forget: () => void } {
-    const { exchange, currentConfiguration, peers, clock } = this.#options;
+    const { exchange, currentConfiguration, clock } = this.#options;
     const sent = operations.map(({ doubt }, index) => ({ number: doubt?.number ?? 0, command: commands[index] }));
     let forget = (): void => {};
     const end = new Promise<ForwardResult>((resolve) => {
@@ -144,7 +144,7 @@ export class Forwarder {
         resolve(result);
       };
       const pendingBytes = this.#addPending(owner.member.store, bytes);
-      const [sentAtMs, timeouts] = [clock.now(), forwardTimeoutsFor(peers, owner.member.store, pendingBytes)];
+      const [sentAtMs, timeouts] = [clock.now(), forwardTimeoutsFor(this.#options, owner.member.store, pendingBytes)];
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
       this.#waiting.add(wait);

@@ -17,6 +17,7 @@ async function timeOut() {
   const sender = new PeerChannelSender({
     clock,
     peers,
+    roundMs: 1_000,
     latencyMs: () => 0,
     exchange: { forward: () => () => {}, notify: () => {}, lastAttempt: 0 },
     currentConfiguration: { configuration: { kind: "stable", members: [{ store }] }, context: () => ({}) },

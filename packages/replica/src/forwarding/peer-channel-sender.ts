@@ -168,10 +168,12 @@ export class PeerChannelSender implements PeerChannel {
   }
 
   #expire(nowMs: number): void {
-    const { peers, exchange, currentConfiguration } = this.#options;
+    const { peers, exchange, currentConfiguration, roundMs } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
     const classify = (store: StoreId, sinceMs: number): void => {
-      if (nowMs - sinceMs >= silentMs + 4 * Math.max(peers.distanceOf(store) ?? 0, this.phaseMs)) silent.add(store);
+      // A sample that spans a process pause can be arbitrarily long.
+      const distanceMs = Math.min(peers.distanceOf(store) ?? 0, roundMs);
+      if (nowMs - sinceMs >= silentMs + 4 * Math.max(distanceMs, this.phaseMs)) silent.add(store);
       else if (nowMs - sinceMs >= checkMs) quiet.add(store);
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {

@@ -1,5 +1,5 @@
 import { majority, type StoreId } from "@quorate/synod";
-import type { Peers } from "../peers/peers.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
 
 /**
  * The round-trip times, in milliseconds, from which a node decides whether to forward an operation and how long to
@@ -80,8 +80,15 @@ export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number
   return { silentMs, longestMs: aliveFactor * silentMs };
 }
 
-/** Computes the timeouts for an owner from its measured latencies. */
-export function forwardTimeoutsFor(peers: Peers, owner: StoreId, pendingBytes = 0): ForwardTimeouts {
-  const { leastMs, typicalMs } = peers.forwardLatencyOf(owner);
-  return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(owner) ?? 0), pendingBytes);
+/**
+ * Computes the timeouts for an owner from its measured latencies. These are capped at the round timeout, because a
+ * sample that spans a process pause can be arbitrarily long, and the key is blocked during the wait.
+ */
+export function forwardTimeoutsFor(
+  { peers, roundMs }: Pick<Dependencies, "peers" | "roundMs">,
+  owner: StoreId,
+  pendingBytes = 0,
+): ForwardTimeouts {
+  const { leastMs = 2 * (peers.distanceOf(owner) ?? 0), typicalMs = leastMs } = peers.forwardLatencyOf(owner);
+  return forwardTimeoutsOf(Math.min(typicalMs, roundMs), Math.min(leastMs, roundMs), pendingBytes);
 }

@@ -4,7 +4,10 @@ import { type Ballot, sameBallot } from "@quorate/synod";
 import { forwardTimeoutsFor } from "./preference.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
-export type ReplyBarrierOptions = Pick<Dependencies, "exchange" | "currentConfiguration" | "peers" | "clock">;
+export type ReplyBarrierOptions = Pick<
+  Dependencies,
+  "exchange" | "currentConfiguration" | "peers" | "clock" | "roundMs"
+>;
 
 /** A wait for the results of the round with this ballot. */
 interface Waiter {
@@ -34,7 +37,7 @@ export class ReplyBarrier {
     if (member === undefined) return Promise.resolve();
     // Use the longest timeout: there is no alternative to waiting, and an unknown outcome is worse for the client than
     // a delay.
-    const { longestMs } = forwardTimeoutsFor(peers, member.store);
+    const { longestMs } = forwardTimeoutsFor(this.#options, member.store);
     return waitForCallback<void>(clock, longestMs, (end) => {
       const waiter: Waiter = { ballot, end };
       this.#waiting.add(waiter);

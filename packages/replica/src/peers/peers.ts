@@ -55,15 +55,10 @@ export class Peers {
   readonly #full = new Set<StoreId>();
   readonly #leaving = new Set<StoreId>();
   readonly #self: StoreId | undefined;
-  readonly #sampleMsMax: number;
 
-  /**
-   * `self` is this node's own store. Latency samples are capped at `sampleMsMax`, because timeouts derive from them and
-   * a sample that spans a process pause can be arbitrarily long.
-   */
-  constructor(self?: StoreId, sampleMsMax: number = Number.POSITIVE_INFINITY) {
+  /** Creates a tracker. `self` is this node's own store. */
+  constructor(self?: StoreId) {
     this.#self = self;
-    this.#sampleMsMax = sampleMsMax;
   }
 
   /** Records that a frame from the store arrived on a connection that supports versions up to `protocol`. */
@@ -110,8 +105,7 @@ export class Peers {
   recordResponse(store: StoreId, attempt: number, sentAtMs: number | undefined): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
-    const nowMs = peer.lastFrameAtMs;
-    if (sentAtMs !== undefined) peer.distance.add(Math.min(nowMs - sentAtMs, this.#sampleMsMax), nowMs);
+    if (sentAtMs !== undefined) peer.distance.add(peer.lastFrameAtMs - sentAtMs, peer.lastFrameAtMs);
     if (peer.unresponsiveSince !== undefined && attempt > peer.unresponsiveSince) peer.unresponsiveSince = undefined;
   }
 
@@ -119,7 +113,7 @@ export class Peers {
   recordForwardLatency(store: StoreId, sentAtMs: number, nowMs: number): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
-    const tookMs = Math.min(nowMs - sentAtMs, this.#sampleMsMax);
+    const tookMs = nowMs - sentAtMs;
     peer.forwarded.add(tookMs, nowMs);
     peer.typicalMs = peer.typicalMs === undefined ? tookMs : peer.typicalMs + weight * (tookMs - peer.typicalMs);
   }
