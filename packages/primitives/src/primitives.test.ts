@@ -95,4 +95,17 @@ describe("mapConcurrently", () => {
     });
     expect([results, runningMax]).toEqual([[3, 1, 2, 0], 2]);
   });
+
+  it("starts no further task after one has failed", async () => {
+    const started: number[] = [];
+    const slowTask = Promise.withResolvers<void>();
+    const mapped = mapConcurrently([0, 1, 2, 3], 2, (item) => {
+      started.push(item);
+      return item === 0 ? Promise.reject(new Error("failed")) : slowTask.promise;
+    });
+    await expect(mapped).rejects.toThrow("failed");
+    slowTask.resolve();
+    await slowTask.promise;
+    expect(started).toEqual([0, 1]);
+  });
 });

@@ -21,17 +21,24 @@ export class Semaphore {
   }
 }
 
-/** Runs `task` for each item, at most `limit` at a time. Resolves with the results in the order of the items. */
+/**
+ * Runs `task` for each item, at most `limit` at a time. Resolves with the results in the order of the items. After a
+ * failure, it starts no further task.
+ */
 export async function mapConcurrently<Item, Result>(
   items: Iterable<Item>,
   limit: number,
   task: (item: Item, index: number) => Promise<Result>,
 ): Promise<Result[]> {
   const results: Result[] = [];
-  const pending = [...items].entries();
+  const all = [...items];
+  // Unlike an array's iterator, a generator is closed for all workers when one of them leaves its loop with an error.
+  const pending = (function* () {
+    yield* all.entries();
+  })();
   const work = async (): Promise<void> => {
     for (const [index, item] of pending) results[index] = await task(item, index);
   };
-  await Promise.all(Array.from({ length: limit }, work));
+  await Promise.all(Array.from({ length: Math.min(limit, all.length) }, work));
   return results;
 }

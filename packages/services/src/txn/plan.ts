@@ -112,7 +112,9 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
   const wanted = new Map<string, string[]>();
   for (const { lease, register } of operations) {
     if (lease === undefined || lease.ttlMs !== undefined) continue;
-    wanted.set(lease.id, [...(wanted.get(lease.id) ?? []), register]);
+    const registers = wanted.get(lease.id) ?? [];
+    registers.push(register);
+    wanted.set(lease.id, registers);
   }
   await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
 }
