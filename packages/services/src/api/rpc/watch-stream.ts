@@ -98,7 +98,8 @@ export class WatchStream {
   }
 
   #requestProgress(id: number): void {
-    this.#progressRequested.add(id);
+    // Unknown ids are not recorded, because nothing would remove them.
+    if (this.#watches.has(id)) this.#progressRequested.add(id);
     this.#watches.get(id)?.progress();
   }
 
