@@ -7,22 +7,13 @@ export { graphKey, threadKey, isStructurallyEqual, valueKey } from "./keys.ts";
 export { ValueError, copyValue, describeValue, fieldsOf, isFunctionValue } from "./values.ts";
 export type {
   CallResult,
-  Compilation,
-  Frame,
   FrameView,
-  FunctionCode,
   FunctionValue,
-  Handler,
-  HostNames,
   Position,
   Problem,
   Program,
-  Scope,
   SourceLine,
-  SourceText,
-  StepResult,
   Thread,
   Value,
-  VariableRange,
   Watch,
 } from "./types.ts";

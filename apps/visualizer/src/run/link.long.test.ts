@@ -81,7 +81,7 @@ describe("link to a run", () => {
   });
 
   it.each([
-    ["nothing", "", "empty"],
+    ["empty", "", "contains no run"],
     ["not base64url", "a b", "link is damaged"],
     ["not compressed data", "abcdefgh", "link is damaged"],
     ["too long", "a".repeat(packedMax + 1), "link is too long: 200001 characters"],
@@ -91,7 +91,7 @@ describe("link to a run", () => {
   });
 
   it.each([
-    ["no JSON", "[1", "invalid JSON"],
+    ["invalid JSON", "[1", "link is damaged"],
     ["an object instead of an array", { version: 1 }, "link is damaged"],
     ["an unsupported version", [2], "version 1, got 2"],
     ["no version", [], "version 1, got none"],
