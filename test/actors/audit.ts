@@ -40,7 +40,7 @@ export class Audit {
   readonly orders = new Map<string, Order>();
   /** The numbers of pending messages, effects and alarms, listed failures, and deleted orders with messages left. */
   readonly pending = { messages: 0, effects: 0, alarms: 0, failures: 0, stateless: 0 };
-  /** By "SENDER RECEIVER". Order ids and SKUs differ. */
+  /** Keyed by "SENDER RECEIVER", which is unambiguous because no order id equals a SKU. */
   readonly #inFlight = new Map<string, InFlight[]>();
   /** The number of reviews and reminders that are pending or listed as failures, by order. */
   readonly #rejectable = new Map<string, number>();

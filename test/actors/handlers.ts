@@ -18,7 +18,8 @@ export function createHandlers(onRun: (run: EffectRun) => void): EffectHandlers<
     async charge({ fate }, context) {
       // The slow charges race with the expiry, which cancels them.
       await recordRunAndSleep("charge", context, fate === "expired" ? 400 : 40);
-      // Outlasts the expiry, and due alarms fire before a result is applied.
+      // A late charge outlasts the expiry. The order then always expires, because due alarms fire before a result is
+      // applied.
       if (fate === "late") await sleep(400);
       if (fate === "declined") reject("DECLINED");
       if (fate === "flaky" && context.attempt < 3) throw new Error("the payment provider is down");

@@ -7,7 +7,10 @@ import { z } from "zod";
 /** The stock of every article before the first order. */
 export const initialStock = 1_000;
 
-/** What happens to an order. The last three cause a failure that an operator must retry; `bounced` may. */
+/**
+ * What happens to an order. The last three always cause a failure that an operator must retry, and `bounced` sometimes
+ * does.
+ */
 export const fates = [
   "paid",
   "flaky",

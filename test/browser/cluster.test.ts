@@ -8,7 +8,7 @@ import { expectText, expectEventually } from "./support/assertions.ts";
 const browserFixture = useBrowser();
 /** More events than a membership change takes. */
 const EVENTS_MAX = 400;
-/** A shared link restores all of these panels except the first, because it does not include the branches. */
+/** A shared link restores all of these panels except the first, which lists branches that the link does not include. */
 const panels = ["Cluster diagram", "Membership", "Node", "Request", "Events"];
 
 it("grows a cluster from three to five members through joint configurations, by stepping and by running", async () => {

@@ -121,7 +121,7 @@ it("pages through the instances, with one request per poll whatever the number o
   await expectEventually(shown).toEqual(ids.slice(0, 100));
 
   const requests: { readonly url: string; readonly at: number }[] = [];
-  // Not the time of the first event, which may be delivered late.
+  // Measure from now, not from the first request event, which may be delivered late.
   const startedAt = performance.now();
   page.on("request", (request) => {
     if (request.url().includes("/v1/machines/")) requests.push({ url: request.url(), at: performance.now() });

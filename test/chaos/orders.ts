@@ -124,7 +124,7 @@ class Shop {
     return backup!;
   }
 
-  /** Lets the waiting orders proceed, and counts the pending work that they have until then. */
+  /** Counts the pending work of the waiting orders, and then lets them proceed. */
   async release(waiting: readonly string[]): Promise<void> {
     const client = this.#cluster.client();
     const { pending } = await this.#audit(client, false);

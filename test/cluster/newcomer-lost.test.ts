@@ -110,7 +110,7 @@ async function injectLoss(
       setTimeout(() => node.resume(), PAUSE_MS);
       return async () => undefined;
     case "cut off": {
-      // This network has no known parties, so all connections to n4 share one link.
+      // This network does not identify the source of a connection, so all connections to n4 share one link.
       const link = network.link("stranger", "n4");
       link.set({ kind: "half-open" });
       return async () => link.heal();

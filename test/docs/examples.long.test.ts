@@ -80,7 +80,8 @@ for (const { page, steps } of pages) {
       }
     }
 
-    // An installation takes seconds. Those of the manual and the examples run as written; a README's reuses the one in the shared project.
+    // An installation takes seconds, so only those in the manual and the examples run as written. A README reuses the
+    // shared project's installation.
     const npm = /^(docs|examples)\//.test(page) ? "" : `npm() { install_from_shared "$@"; }`;
     if (installs.length > 0) await runSteps([], `echo {} >package.json\n${npm}`, installs);
     const network = `${ip} link set lo up; ${ip} address add 10.0.0.1/24 dev lo`;

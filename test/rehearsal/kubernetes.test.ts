@@ -120,7 +120,8 @@ it("a drain evicts only one pod, and a pod without a quorum is not restarted", a
     .split("\n");
   expect(left).toHaveLength(2);
   const [lone = "", other = ""] = left;
-  // The pod waits for the drained one until it is stopped as the README describes, which may interrupt that command.
+  // The deleted pod waits for the drained one, so stop it with the README's command. The pod's exit may interrupt that
+  // command.
   await kubectl("delete", other, "--wait=false");
   await kubernetes.shell(findReadmeBlock("sh", "process.kill").replace("quorate-2", other)).catch(() => undefined);
   await eventually("the end of the second pod", 60_000, async () => {

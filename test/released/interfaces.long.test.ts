@@ -61,7 +61,7 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     // Unchanged or extended by optional fields, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["StateOf", "message", "defineMachine"],
-    // Contexts come from `createServices`.
+    // Programs get their contexts from `createServices` and do not construct them.
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
     "@quorate/simulator": ["Situation", "Simulation", "VirtualTime", "Network", "Owner"],
     "@quorate/protos": ["WireReader", "WireWriter"],

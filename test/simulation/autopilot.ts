@@ -69,7 +69,7 @@ export class AutopilotScenario {
     });
   }
 
-  /** Turns autopilot on, and causes the layout's event. */
+  /** Enables autopilot, and triggers the event that the plan specifies. */
   async run(operator: ClientProcess, servicesOf: (name: string) => Services): Promise<void> {
     const { simulation, count } = this.#context;
     const { cluster, time } = simulation;

@@ -6,7 +6,10 @@ import { type Stream, streamOf } from "@quorate/simulator/services";
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
-/** What a transaction may write with any value limit, counting `writeBytes` for the framing of each write. */
+/**
+ * The bytes that a transaction may write, whatever the value size limit, including `writeBytes` of framing for each
+ * write.
+ */
 const transactionBytesMax = 1.7 * mebibyte;
 const writeBytes = 80;
 

@@ -135,7 +135,7 @@ function withRoles(stream: Stream, { cluster, thinkMs }: Plan): Partial<Plan> {
   const event = stream.pick([undefined, "nothing", "outage", "outage", "leave", ...events] as const);
   const standbys = event === undefined ? stream.between(witness ? 0 : 1, 2) : stream.between(2, 3);
   const zones = stream.pick([[], ["a", "b", "c"], ["a", "a", "a", "b", "c"]]);
-  // These events need the cluster that they were planned for.
+  // These events assume the initial membership, so random membership changes are disabled.
   const changes = events.some((each) => each === event) ? 0 : cluster["changes"];
   return {
     layout: { witness, standbys, zones, event },

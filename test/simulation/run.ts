@@ -44,7 +44,7 @@ const autopilotMs = 4_000;
 const workloadMsMin = 1_500;
 /** How long the cluster may take to reach each expected state once the faults have stopped. */
 const recoveryMsMax = 30_000;
-/** Membership changes create nodes up to this one. */
+/** The highest node number that membership changes can create. */
 const nodesMax = 11;
 
 /** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
@@ -300,7 +300,7 @@ class SeedRun {
     await operator.spawn(() => task(operator).finally(() => operator.client.close()));
   }
 
-  /** Waits until all locks are deleted, and then uses one again. */
+  /** Waits until all free locks have been deleted, and then acquires one again. */
   async #checkReclaimed(acquire: () => Promise<void>): Promise<void> {
     await this.#eventually("free locks are deleted", async () =>
       this.#nodes.findLeftoverLock((await this.#simulation.stableMembers()).at(0)!.name),

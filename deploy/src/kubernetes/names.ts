@@ -8,7 +8,7 @@ export const httpPort = 4280;
 /** The image's user id. */
 export const user = 65_532;
 /**
- * A restart normally takes seconds. This bounds how long a pod can wait for a member that is down before it stops and
- * costs the quorum, so it must leave an operator time to react.
+ * The longest time that a terminating pod waits for a member that is down. After that the pod stops and the cluster
+ * loses its quorum, so this must leave an operator time to react. A restart normally takes seconds.
  */
 export const gracePeriodSeconds = 86_400;

@@ -355,7 +355,7 @@ function checkOptions(options: ConnectOptions): void {
   if (clusterId !== undefined && (typeof clusterId !== "string" || clusterId === "")) {
     throw new TypeError(`clusterId must be a non-empty string, got ${describeValue(clusterId)}`);
   }
-  // Without its cluster ID, the client would accept any cluster.
+  // If a misspelled clusterId were ignored, the client would accept any cluster.
   const problem = findOptionsProblem(options, connectOptions, [/^clusterid$/]);
   if (problem !== undefined) throw new TypeError(problem);
 }

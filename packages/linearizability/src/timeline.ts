@@ -119,7 +119,7 @@ function renderBar<Input, Output>(bar: Bar<Input, Output>, barStyle: BarStyle, r
   const end = bar.to === undefined ? right - 8 : columnX(bar.to);
   const width = Math.max(end - x, 10);
   const middle = y + barHeight / 2;
-  // An open end is drawn as a point to the right, not as an edge.
+  // An open-ended bar ends in an arrowhead.
   const shape =
     bar.to === undefined
       ? `<path d="M${x} ${y}H${x + width}l8 ${barHeight / 2}l-8 ${barHeight / 2}H${x}Z"/>`

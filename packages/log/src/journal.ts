@@ -228,7 +228,8 @@ export class Journal {
     const { begin = 0, reached = 0, late = 0, trimmedIds = {} } = to;
     const merge = (old: Bounds = initialBounds): Bounds => {
       const first = Math.max(old.begin, begin);
-      // A key that a concurrent trim had already deleted may have held a late write when its id was read.
+      // Skip batches that a concurrent trim had already removed: the id read from such a key may belong to a late
+      // write.
       const added = Object.entries(trimmedIds).filter(([number]) => Number(number) >= old.begin);
       const ids = [...Object.entries(old.trimmedIds ?? {}), ...added];
       const kept = ids.filter(([number]) => Number(number) >= first - trimmedIdsMax);

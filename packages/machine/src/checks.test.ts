@@ -20,7 +20,7 @@ import {
   runTransition,
 } from "./index.ts";
 
-// The type check of the tests is what verifies most of this file.
+// Most of this file is verified by the type checker, not at run time.
 
 const count = z.object({ count: z.number() });
 const base = { name: "m", initial: 0 };
@@ -185,7 +185,7 @@ it("infers machines that message each other and their own kind", () => {
 });
 
 describe("programs written for release 0.2.0", () => {
-  it("may give alarms names and inputs of wider types", () => {
+  it("may use wider types for the transition names and inputs of alarms", () => {
     const define = (name: string, input: unknown, json: Json, maybe: number | undefined, tags: readonly string[]) =>
       defineMachine({
         ...base,
@@ -221,7 +221,7 @@ describe("programs written for release 0.2.0", () => {
     expect(keyOf<typeof article>(nameOf<typeof article>("clear"))).toBe("clear");
   });
 
-  it("may return fields of their own with the names of new ones", () => {
+  it("may return custom fields whose names match fields added in later releases", () => {
     const machine = defineMachine({
       ...base,
       transitions: {

@@ -31,12 +31,12 @@ export type Values<Value> = Value extends readonly unknown[]
     : never;
 
 /**
- * Adds no requirement to correct transitions. Otherwise it requires `apply` to be the text of the error, which the
- * compiler then prints at that transition.
+ * Imposes no constraint if all transitions are valid. Otherwise it requires the type of `apply` to be the error text,
+ * so that the compiler prints the error at that transition.
  *
- * Inside a generic function the problems may be undecided, which must not be an error. A record has no known keys both
- * if its key type is never and if it is undecided. `Empty` is always {@link NoKeys}; as a type parameter of the calling
- * function, it keeps the compiler from deciding the condition before the call.
+ * Inside a generic function the problem types may be unresolved, which must not be an error. A record has no known keys
+ * both if its key type is never and if it is unresolved. `Empty` is always {@link NoKeys}; as a type parameter of the
+ * calling function, it defers evaluation of the condition until the call.
  */
 export type Checked<Transitions, Empty> = {
   readonly keys: Record<Problems<Transitions>[keyof Transitions], true>;

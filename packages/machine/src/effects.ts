@@ -105,7 +105,7 @@ export function resemblesEffects(value: unknown): boolean {
   return entries.some((entry) => hasResultTransition(entry) || resemblesEffect(entry));
 }
 
-/** Whether a value consists of cancellations only, which may be none. */
+/** Whether a value is an object that contains only cancellations, or is empty. */
 export function onlyCancels(value: unknown): boolean {
   if (!isObject(value)) return false;
   return Object.values(value).every((entry) => entry === null || entry === undefined);

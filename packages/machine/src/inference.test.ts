@@ -4,7 +4,7 @@ import { type InputOf, type MachineOptions, type OutputOf, type StateOf, defineM
 import { reject } from "./rejection.ts";
 import { runTransition } from "./transition.ts";
 
-// The type check of the tests is what verifies this file.
+// This file is verified by the type checker, not at run time.
 
 interface Order {
   readonly status: "open" | "paid";

@@ -152,7 +152,7 @@ type Literal = "" | 0 | boolean | readonly [Literal?, ...Literal[]] | { readonly
 
 declare const impossible: unique symbol;
 
-/** Accepts the same values as `State`: the second member has none, and only guides inference. */
+/** Accepts the same values as `State`. The second member of the union is uninhabited and only guides inference. */
 type KeepingLiterals<State> = State | (State & Literal & { readonly [impossible]: never });
 
 /** Equivalent to `string` and `unknown`, but a literal that is inferred against them is not widened. */
@@ -162,7 +162,10 @@ type AnyInput = Literal | NonNullable<unknown> | null | undefined;
 
 type EffectHints = Readonly<Record<"type" | "onDone" | "onError", AnyName> & { input: AnyInput }>;
 
-/** Has no values. It makes editors complete the fields of a result, and keeps the literals that {@link Checked} needs. */
+/**
+ * An uninhabited type that lets editors complete the fields of a result, and preserves the literals that {@link
+ * Checked} needs.
+ */
 interface ResultHints extends Omit<TransitionStep<never>, "state" | "output" | "alarms" | "effects"> {
   readonly [impossible]: never;
   readonly alarms: Readonly<Record<string, { readonly transition: AnyName; readonly input: AnyInput }>>;

@@ -34,7 +34,7 @@ export function message(machine: AnyMachine | string, id: string, transition: st
     );
   }
   checkTransitionName("a message", transition, machine);
-  // Not enumerable, so that the message equals one that names its receiver.
+  // `version` is not enumerable, so that the message is deeply equal to one whose machine was given by name.
   return Object.defineProperty({ machine: machine.name, id, transition, ...given }, "version", {
     value: versionOf(machine),
   });

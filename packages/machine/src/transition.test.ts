@@ -25,7 +25,7 @@ function schemaOf(validate: StandardSchema["~standard"]["validate"]): StandardSc
   return { "~standard": { version: 1, vendor: "test", validate } };
 }
 
-/** One transition `t` over `initial`, with no input. */
+/** Creates a machine with the state `initial` and one transition, `t`. `input` is its optional schema. */
 function machineOf(initial: unknown, apply: (state: never, input: never) => unknown, input?: unknown): AnyMachine {
   const transition = input === undefined ? { apply } : { apply, input };
   const options: unknown = { name: "m", initial, transitions: { t: transition } };

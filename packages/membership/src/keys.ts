@@ -25,7 +25,7 @@ export function isAscending(keys: readonly string[], after: string | undefined):
   return keys.every((key, index) => isAbove(key, index === 0 ? after : keys[index - 1]));
 }
 
-/** UTF-16 writes code points above U+FFFF as surrogates, which lie below U+E000; they belong last. */
+/** UTF-16 encodes code points above U+FFFF as surrogates, which are below U+E000 but must sort last. */
 function codeUnitRank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit;
 }

@@ -65,7 +65,8 @@ export class FailoverDrill {
     const suspended = members.find((node) => this.#isSuspended(node));
     this.#heal(members);
     if (suspended !== undefined && stream.chance(0.5)) {
-      // While a voter returns, writes need its vote, so its failure must abort the return (W9).
+      // While a suspended voter rejoins, writes need its vote. If it fails again, the change that restores it must be
+      // aborted (W9).
       await this.#waitUntil(() => members.some((node) => node.replica?.status().configuration?.kind === "joint"));
       await this.#injectAndExpectRecovery(stream.pick(["crash", "isolation"] as const), suspended, members);
       watch.reach("a voter failed again during its return");
@@ -87,7 +88,7 @@ export class FailoverDrill {
     cluster.lose(survivor, "older");
     this.#injectFailure("isolation", survivor, members);
     cluster.start(survivor);
-    // Longer than a restarted store waits for silent members in a cluster without a witness.
+    // Wait longer than a restarted store would wait for unresponsive members in a cluster without a witness.
     await time.sleep(4 * plan.roundMs);
     await this.#expectWritesToResume("restored disk", survivor, members);
     watch.reach("a sole voter's disk was restored");
@@ -132,7 +133,7 @@ export class FailoverDrill {
     return (await workload.operate(client, node, this.#key, input, 2 * plan.roundMs)) !== undefined;
   }
 
-  /** The last key, which is never a counter unless all are. */
+  /** The workload's last key, which is a counter only if all keys are. */
   get #key(): string {
     return this.#options.workload.keys.at(-1) as string;
   }

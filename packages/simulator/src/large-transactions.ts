@@ -3,7 +3,7 @@ import { type ActorOptions, keyBytesMax, payloadBytesMax } from "./cluster.ts";
 import { bytesOf, textOf } from "./text.ts";
 import type { SimNode } from "./world/node.ts";
 
-/** A commit record needs this much for each write, plus three bytes for each character of its key. */
+/** The bytes that a commit record needs for each write, in addition to three for each character of its key. */
 const writeBytes = 16;
 
 /** The number of transactions in a run. Each costs several rounds for every key. */

@@ -59,7 +59,8 @@ export async function checkCleanup(options: ActorOptions): Promise<void> {
 /** Resolves with the voters that have a disk, once the cluster has settled on one stable configuration. */
 export async function waitForStableCluster({ cluster, time }: ActorOptions): Promise<readonly SimNode[]> {
   for (;;) {
-    // Keeps the promise chain between two waits from being mistaken for an idle queue.
+    // Signal activity, so that virtual time does not advance while the promise chain between two waits is still
+    // running.
     time.stir();
     const members = stableVotersOf(cluster);
     if (members !== undefined) return members;
@@ -253,8 +254,8 @@ function checkRegisterCounts(nodes: readonly SimNode[], watch: InvariantMonitor)
 }
 
 /**
- * Returns the voters that have a disk, if the latest configuration is stable, every member with a disk has adopted it, and
- * neither a failover nor a return is due.
+ * Returns the voters that have a disk, if the latest configuration is stable, every member with a disk has adopted it,
+ * and no voter is about to be suspended or restored.
  */
 function stableVotersOf(cluster: Cluster): readonly SimNode[] | undefined {
   const latest = cluster.nodes

@@ -149,7 +149,7 @@ export interface Plan {
   readonly cachedPromises: number;
   readonly faults: Faults;
   readonly storm: TimedFaults;
-  /** The average interval between the faults of `storm`, in milliseconds. */
+  /** The average interval between the timed faults in `storm`, in milliseconds. */
   readonly stormMs: number;
   /** The latest time at which fault injection stops, in milliseconds. */
   readonly calmAtMs: number;
@@ -330,7 +330,7 @@ function randomTimedFaults(stream: Stream): TimedFaults {
     slowLink: randomWeight(),
     heal: 2,
     wipe: rareWeight(),
-    // Takes two draws: one saves the disk state, and a later one restores it.
+    // This fault must be picked twice: the first time saves the disk state, and a later time restores it.
     olderDisk: 4 * rareWeight(),
     tornBatch: rareWeight(),
     corruption: rareWeight(),

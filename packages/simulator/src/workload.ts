@@ -125,7 +125,7 @@ export class Workload {
 
   /**
    * Starts a read of all keys. The returned function completes it with the observed state, which each key must have had
-   * at some point in between (R21, R22). Keys beyond `end` were not read.
+   * at some point between the two calls (R21, R22). Keys after `end` count as not read.
    */
   beginReadOfAllKeys(client: string): (seen: ReadonlyMap<string, KeyState>, end?: string) => void {
     const calls = this.keys.map((key) => ({ key, call: this.#timestamp++, since: this.#newest.get(key) }));

@@ -6,7 +6,7 @@ import { type PageLimits, type PageRange, rangeAbove } from "./records/page.ts";
 export type Read = <Result>(task: (opened: { readonly engine: Engine }) => Promise<Result>) => Promise<Result>;
 
 /**
- * Takes a snapshot of the store. Writes continue, but LevelDB keeps the disk space of every value that the snapshot shows.
+ * Takes a snapshot of the store. Writes continue, but LevelDB retains the disk space of every value in the snapshot.
  * Closing it waits for the pages that are being read.
  */
 export function createSnapshot(

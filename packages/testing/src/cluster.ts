@@ -63,7 +63,7 @@ export async function testCluster(options: TestClusterOptions): Promise<TestClus
   return await startCluster(new World({ ...shared, seed, latencyMs: 0, isDeterministic: false }));
 }
 
-/** Forms the cluster of a world and returns its controls. */
+/** Bootstraps the cluster that `world` simulates, and returns its test interface. */
 export async function startCluster(world: World): Promise<TestCluster> {
   await world.boot().catch(async (error: unknown) => {
     await world.close();

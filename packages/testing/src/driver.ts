@@ -11,7 +11,10 @@ const idleStepMs = 100;
 const burstEvents = 2_000;
 
 export interface DriverOptions {
-  /** Time always runs at full speed, or stands still during real I/O. Real time never influences a run. */
+  /**
+   * If true, virtual time runs at full speed, except that it stops during real I/O, so real time never influences a
+   * run.
+   */
   readonly isDeterministic: boolean;
   /** Whether the process must stay alive, as it would for an open call of a real client. */
   readonly isNeeded: () => boolean;
@@ -89,7 +92,10 @@ export class Driver {
     return !this.isFast && nextAtMs > Math.max(untilMs, nowMs);
   }
 
-  /** Waits for a change. Resolves with true when the waits add up to a step of real time. */
+  /**
+   * Waits until the driver is woken or the idle step ends. Resolves with true each time the waits add up to
+   * `idleStepMs` of real time.
+   */
   async #waitForWake(): Promise<boolean> {
     const beganAtMs = performance.now();
     let timer: NodeJS.Timeout | undefined;

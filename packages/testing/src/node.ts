@@ -77,7 +77,7 @@ export class TestNode {
     const { attention } = services.replicaOptions;
     const stored: typeof attention.stored = (register, current, isOwn) => {
       const isRenewal = current !== undefined && leases.has(register);
-      // A promise is a write too, and a node without a quorum makes them forever.
+      // Storing a Paxos promise is not a change: a node without a quorum stores new ones indefinitely.
       const isChange = revisions.get(register) !== current?.revision;
       setOrDelete(revisions, register, current?.revision);
       if (register.startsWith(machinePrefix)) setOrDelete(this.tags, register, current?.tag);

@@ -9,7 +9,10 @@ export function drainMicrotasks(): Promise<void> {
   return new Promise((resolve) => nextTick(resolve));
 }
 
-/** Work takes no virtual time, so a message loop would stop the clock. After this many turns, `busyMs` pass. */
+/**
+ * Work takes no virtual time, so an endless message loop would stop the clock. After this many turns, the clock
+ * advances by `busyMs`.
+ */
 const turnsMax = 200;
 const busyMs = 5;
 

@@ -70,7 +70,7 @@ class Builder {
       actions: [spend, ...this.#actions()],
     });
     state["on"] = Object.fromEntries(this.#generateList([1, 2, 3], () => [this.#pick(events), this.#transition()]));
-    // A wildcard also takes the done events that its own transition may cause.
+    // A wildcard also matches the done events that its own transition may cause.
     if (this.#pick([false, false, false, true])) Object.assign(state["on"] as object, { "*": fuelLimitedTransition() });
     state["after"] = Object.fromEntries(this.#generateList([0, 0, 1], () => [this.#pick(delays), this.#transition()]));
     if (state["type"] === "atomic") state["always"] = this.#generateList([0, 0, 0, 0, 0, 1], fuelLimitedTransition);

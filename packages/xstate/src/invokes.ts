@@ -3,8 +3,9 @@ import type { Chart, Invoke } from "./chart.ts";
 import { haveSameTargets, isNear, findState, nameFromId, matchByCriteria } from "./identity.ts";
 import type { StoredChild, StoredInvoke } from "./snapshots.ts";
 
-// Connects stored children with the `invoke` entries of the current chart (R30). XState names an invoked actor after its
-// state and its index, so after an edit its result would reach no transition, or that of another actor. Pure.
+// Matches stored children to the `invoke` entries of the current chart (R30). XState names an invoked actor after its
+// state and its index, so after an edit its result would reach no transition, or that of another actor. These functions
+// are pure.
 
 type Children = Readonly<Record<string, StoredChild>>;
 

@@ -46,7 +46,7 @@ export class TestEnvironment {
   settle(settling: Settlement): void {
     const { pending } = this;
     const input = typeof settling.settle === "string" ? settling.settle : pending[settling.settle % pending.length];
-    // By name, an aborted promise can be settled too.
+    // An aborted promise can be settled too, if it is selected by its input.
     const index = this.#pending.findIndex(
       (found) => found.input === input && (typeof settling.settle === "string" || !found.signal.aborted),
     );

@@ -136,7 +136,7 @@ export class WireWriter {
       throw new Error("internal error: WireWriter.finish() was called after begin() without a matching end()");
     const message = this.#chunk.subarray(this.#start, this.#position);
     this.#start = this.#position;
-    // Later messages would keep a large chunk alive until only a full garbage collection can free it.
+    // Later messages would keep a large chunk alive so long that only a full garbage collection could free it.
     if (this.#chunk.length > sharedChunkBytesMax) this.#grow(0);
     return message;
   }

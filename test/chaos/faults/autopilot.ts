@@ -59,7 +59,8 @@ export class AutopilotOperator {
       tally.count(isDestroyed ? "disks wiped" : "long outages");
       slot.restartAt = Number.POSITIVE_INFINITY;
       await (isDestroyed ? fleet.dismiss(slot) : slot.kill());
-      // The other fault injectors count an enlisted node that is down, and spare the remaining majority.
+      // While the slot is enlisted, the other fault injectors count it as down and leave the remaining majority
+      // running.
       slot.enlisted = true;
       // A second disk must not be lost before this one is replaced.
       await this.#waitUntilReplaced(storeId, isDestroyed ? Infinity : replacedMs);

@@ -26,7 +26,7 @@ const NODE_FLAGS = ["--request-timeout", "2s", "--reconfig-timeout", "4s", "--lo
 const LOGS_KEPT = 40;
 const PRECEDENCE = 10;
 
-/** The node processes of a run, each behind a proxy. Enlisted nodes are restarted when they exit. */
+/** The node processes of a run, each behind a proxy. A node that is marked `enlisted` is restarted when it exits. */
 export class Fleet {
   readonly directory: string;
   readonly network: Network;
@@ -87,7 +87,10 @@ export class Fleet {
     return this.slots.filter(({ condition }) => condition === "running");
   }
 
-  /** Starts a standby node on its existing data, and resolves when it is ready. The slot is held meanwhile. */
+  /**
+   * Starts a standby node on its existing data, and resolves when it is ready. Until then it is not restarted
+   * automatically.
+   */
   async enlist(
     slot: Slot,
     bootstrapFlags: readonly string[] = ["--standby"],

@@ -18,7 +18,7 @@ export interface SlotOptions {
   readonly url: string;
   readonly disk: Disk;
   readonly flags: readonly string[];
-  /** See `NodeOptions`. */
+  /** A wrapper command that execs the node; see `NodeOptions`. */
   readonly by: readonly string[];
   readonly onEnd: (slot: Slot, exit: Exit) => void;
 }

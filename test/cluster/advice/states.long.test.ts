@@ -114,7 +114,7 @@ async function breakAndRepair(site: Site, state: State): Promise<void> {
   const { layout, broken } = state;
   await prepare(site, state);
   await site.injectFaults(broken);
-  // Restart the suspended voter if it is intact, because only its being down keeps it from returning.
+  // Restart the suspended voter if it is intact, because it can return as soon as it is running.
   if (layout.suspended !== undefined && !(layout.suspended in broken)) {
     const host = site.host(layout.suspended);
     site.spawn(host, site.serviceFlags(host));

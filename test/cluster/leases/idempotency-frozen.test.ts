@@ -20,7 +20,7 @@ function clientOf(cluster: Cluster, ...nodes: readonly string[]): Client {
 const execute = (client: Client, transition: string, idempotencyKey?: string) =>
   client.machine("stock", "a").execute(transition, undefined, { idempotencyKey });
 
-it("a request that waits in a frozen node is not applied after its retry was rejected, nor reported as not applied", async () => {
+it("a request delayed in a frozen node is not applied after its retry was rejected, and a timeout there has an unknown outcome", async () => {
   await withCluster({ names, flags }, async (cluster) => {
     const signal = (name: string, which: NodeJS.Signals) => process.kill(cluster.node(name).pid as number, which);
     const [client, stranded] = [clientOf(cluster, "n2"), clientOf(cluster, "n1", "n2")];

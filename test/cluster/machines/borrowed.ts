@@ -3,7 +3,7 @@ import { fromXState } from "@quorate/xstate";
 import { type PayloadAction, createSlice } from "@reduxjs/toolkit";
 import { assign, createMachine } from "xstate";
 
-// Both are written as their libraries' documentation shows, with no knowledge of quorate.
+// An XState machine and a Redux reducer, written as their libraries' documentation shows, with no knowledge of quorate.
 
 const donut = createMachine({
   id: "donut",

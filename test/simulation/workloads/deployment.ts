@@ -29,7 +29,10 @@ export class DeploymentWorkload implements Workload {
   readonly #nodes: Nodes;
   readonly #createProcess: (name: string) => ClientProcess;
   readonly #stream: Stream;
-  /** An instance that version 2 has written is protected by the version of its state, so most seeds use new ones. */
+  /**
+   * The number of machine instances. Older code already refuses an instance whose state version 2 has written, so most
+   * seeds use a new instance for each payment.
+   */
   readonly #instances: number;
   readonly #workers = new Map<string, () => Promise<void>>();
   readonly #acknowledged: number[] = [];

@@ -1,5 +1,5 @@
 const mebibyte = 1024 * 1024;
-/** From this much memory upwards, all budgets fit simultaneously, so large values get their full share. */
+/** With at least this much memory, all budgets fit simultaneously, so large values get their full share. */
 export const ampleMemoryBytes: number = 1024 * mebibyte;
 
 /** The baseline of a node: its code, loaded modules and native libraries. */

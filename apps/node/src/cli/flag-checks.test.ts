@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runCli } from "./fake-cluster.test-support.ts";
 
-describe("flags that would give a wrong result if ignored", () => {
+describe("D the check for flags that would give a wrong result if ignored", () => {
   it.each([
     [["put", "k", "v", "--if-revision", ""], "--if-revision must not be empty"],
     [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
@@ -12,17 +12,17 @@ describe("flags that would give a wrong result if ignored", () => {
     [["del", "--prefix", "a/", "--idempotency-key", "1"], "--idempotency-key"],
     [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key requires --delete"],
     [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
-  ])("cause a usage error in %j", async (argv, message) => {
+  ])("reports a usage error for %j", async (argv, message) => {
     const { code, stderr, connected } = await runCli(argv);
     expect({ code, connected }).toEqual({ code: 64, connected: [] });
     expect(stderr).toContain(message);
   });
 
-  it("do not include the flags that follow start", async () => {
+  it("skips the flags that follow start", async () => {
     expect((await runCli(["start", "--form"])).code).toBe(0);
   });
 
-  it("do not include an empty prefix, or a connection flag that overrides an earlier one", async () => {
+  it("accepts an empty prefix, and a connection flag that overrides an earlier one", async () => {
     const { code, connected } = await runCli(["get", "--prefix", "", "--timeout", "1s", "--timeout", "2s"], {
       answers: { list: [] },
     });

@@ -153,12 +153,15 @@ describe("error reporting", () => {
     ["the change was aborted on request; the old members are in force", false],
     ["the change was aborted by another coordinator; the old members are in force", false],
     ["the change was aborted because no majority of the new members answered for 10000 ms; silent: n4 at d:4", true],
-  ])("for the abort message %j, suggests checking the unresponsive member: %s", async (message, asks) => {
-    const answers = { removeMember: clientError("RECONFIG_ABORTED", "not-applied", 9, message) };
-    const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
-    expect(code).toBe(4);
-    expect(stderr.includes("the named member")).toBe(asks);
-  });
+  ])(
+    "decides from the abort message %j whether to suggest checking the unresponsive member (%s)",
+    async (message, asks) => {
+      const answers = { removeMember: clientError("RECONFIG_ABORTED", "not-applied", 9, message) };
+      const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
+      expect(code).toBe(4);
+      expect(stderr.includes("the named member")).toBe(asks);
+    },
+  );
 
   it("says that there is nothing to abort if reconfig abort finds no change in progress", async () => {
     const answers = { abortReconfiguration: clientError("EPOCH_MISMATCH", "not-applied", 9) };

@@ -41,7 +41,7 @@ export function clusterFindings(survey: ClusterReport, localNodeName?: string): 
   const { newest, standbys = [], autopilot } = survey;
   const full = new Set(reports.filter(isDiskFull).map(({ storeId }) => storeId));
   const condition = { members: newest.members, alive, full };
-  // The clock of a standby does not vote (R24), but it will after a promotion.
+  // A standby does not count toward the majority of clocks that fires an alarm (R24), but it will after a promotion.
   const otherClocks = [
     ...reports.filter(isStandby),
     ...(localNodeName === undefined ? [] : [{ member: localNodeName, aheadMs: 0, unsureMs: 0 }]),

@@ -138,7 +138,8 @@ function createEmbeddedClient(
   });
   const close = async (given?: CloseOptions): Promise<void> => {
     const isLeaving = readLeaveOption(given);
-    // Workers need the node to return their claims. Without any, new calls are rejected before this function yields.
+    // Workers need a running node to release their claims. If there are no workers, new calls are rejected before this
+    // function first yields.
     const workers = connection.closeWorkers();
     if (workers !== undefined) await workers;
     host.begun = connection.drain();

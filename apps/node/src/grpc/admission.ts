@@ -9,9 +9,9 @@ import { warnOfMissingField } from "./private-fields.ts";
 const prefixBytes = 5;
 
 /**
- * Admission control for unary calls. A large request is read only when the node has memory for it, and a large response is
- * counted until it is sent. Streaming calls have their own limits. This must get the library's own call: an interceptor before
- * it must not wrap the call.
+ * Admission control for unary calls. A large request is read only when the node has memory for it, and a large response
+ * is counted until it is sent. Streaming calls have their own limits. This interceptor needs the original grpc-js call,
+ * so earlier interceptors must not wrap it.
  */
 export function admissionControl(node: Services): ServerInterceptor {
   return ({ path, requestStream, responseStream }, call) => {

@@ -61,11 +61,11 @@ export function rejectUnsupported(request: FastifyRequest): void {
 
 function checkQuery(route: Route, query: string): void {
   const isKey = route.path.endsWith("*");
-  // An empty query after a key is probably a ? at the end of the key.
+  // An empty query after a key probably means that the key ends with an unescaped question mark.
   if (query === "" && !isKey) return;
   if (route.method === "GET" && route.query === undefined) {
-    // Release 0.1.0 ignored queries. That is harmless for a cache buster, and on a path without a name that the query
-    // could be part of.
+    // Release 0.1.0 ignored queries. That remains harmless for a cache-busting parameter, and for a path with no key or
+    // name that the query could belong to.
     if (/^_=\d+$/.test(query) || !/[:*]/.test(route.path)) return;
   }
   const names = query.split("&").map((part) => part.split("=", 1)[0] ?? "");

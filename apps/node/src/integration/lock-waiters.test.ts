@@ -126,7 +126,7 @@ describe("R24: a failed request never releases a lock that another request acqui
     expect(queue()).toEqual(["a"]);
   });
 
-  it("when a request between the two has timed out", async () => {
+  it("when an intervening request has timed out", async () => {
     const { attempt, places, release, replica, queue } = await setUp();
     const waiter = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));

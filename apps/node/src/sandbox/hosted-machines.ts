@@ -50,7 +50,7 @@ export function createHostedMachine(facts: MachineFacts, runner: Runner): Hosted
       if (!Object.hasOwn(transitions, transition)) {
         return { kind: "unknown-transition", known: Object.keys(transitions) };
       }
-      // A transition without input that receives none needs no round trip to the machine process.
+      // If the transition takes no input and none was given, no round trip to the machine process is needed.
       if (transitions[transition] === false && inputVersion === undefined && (input === undefined || input === null)) {
         return { kind: "ok", input: undefined };
       }

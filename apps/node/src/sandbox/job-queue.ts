@@ -86,7 +86,10 @@ export class JobQueue {
     return true;
   }
 
-  /** Swaps its own process, if idle, for a busy one and its jobs. */
+  /**
+   * Takes over a busy process and its jobs, and returns this queue's idle process in exchange. Returns undefined if it
+   * has no idle process.
+   */
   swapProcess(child: MachineProcess, sent: Task[][]): MachineProcess | undefined {
     const idleProcess = this.#idleProcess();
     if (idleProcess === undefined) return undefined;

@@ -63,7 +63,7 @@ export interface LoadOptions {
   readonly supervisor?: LoadSupervisor | undefined;
 }
 
-/** Follows and limits a load, for a caller that reloads the files when they change. */
+/** Monitors and limits a load, for a caller that reloads the files when they change. */
 export interface LoadSupervisor {
   /** Kills the process, unless it has finished loading. */
   readonly signal: AbortSignal;

@@ -54,7 +54,8 @@ export function installModuleHooks(modules: ModuleRecord): { deregister(): void 
     if (isInternal || !url.startsWith("file:")) return next(url, context);
     const { source, isOnDisk } = modules.read(url);
     const text = /\.m?ts$/.test(url) ? source.toString() : "";
-    // The syntax decides: `npm init` declares a folder CommonJS, whatever its TypeScript files are.
+    // Detect ES modules by their syntax, because `npm init` declares a package CommonJS regardless of its TypeScript
+    // files.
     if (/\b(import|export)\b/.test(text) && !/^\s*(module\.exports|exports\.\w+)\s*=/m.test(text)) {
       return { format: "module", source: runInternally(() => compile(text, url)), shortCircuit: true };
     }

@@ -75,7 +75,8 @@ export class Runner {
     const restartBudget = new RestartBudget();
     this.#isolated = new JobQueue(
       {
-        // Together with the queue time this leaves part of the request timeout, so that the client receives the reason.
+        // This limit plus the queue time is less than the request timeout, so the client receives the reason for the
+        // failure.
         limits: { ...limits, silentMs: 0.3 * operationMs },
         jobsMax: 1,
         messagesMax: 1,

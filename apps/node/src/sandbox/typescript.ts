@@ -24,7 +24,7 @@ const require = createRequire(import.meta.url);
 /** Compiles one TypeScript module. Throws a SyntaxError that names the file and line. */
 export function compile(source: string, url: string): string {
   const amaro = require("amaro") as Amaro;
-  // Compiling moves lines, and the stack traces in the node's log must name those of the source.
+  // Compilation changes line numbers, and stack traces in the node's log must refer to the source lines.
   process.setSourceMapsEnabled(true);
   try {
     const transform = { verbatimModuleSyntax: false };

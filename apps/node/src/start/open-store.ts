@@ -190,7 +190,7 @@ function throwIrreplaceable(damage: unknown, why: unknown): never {
   throw new StartRefusal(ExitCode.error, damage.code, message, { cause: damage });
 }
 
-/** The identity of a store that has never held data, if it is one. */
+/** Returns the identity of the store if it opens and is blank, otherwise undefined. */
 async function blankIdentity(opening: Promise<Replica>): Promise<{ node: string; store: string } | undefined> {
   const status = (await opening.catch(() => undefined))?.status();
   return status?.stage.kind === "blank" ? status : undefined;

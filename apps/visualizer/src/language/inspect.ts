@@ -15,7 +15,10 @@ export function positionOf(program: Program, thread: Thread): Position | undefin
   return frame === undefined ? undefined : statementPositionOf(program, thread, frame);
 }
 
-/** The calls in progress for a watch list, innermost first; for a thread that failed, those at the failure. */
+/**
+ * Returns the stack frames for the watch list, innermost first. For a failed thread, they are the frames at the time of
+ * the failure.
+ */
 export function framesOf(program: Program, thread: Thread): readonly FrameView[] {
   return thread.frames
     .map((frame) => ({

@@ -48,7 +48,10 @@ export function threadKey(thread: Thread): string {
   }
 }
 
-/** Equal for structurally equal values, and only for these. Throws ValueError for one too large or too deep. */
+/**
+ * Returns a key that is equal if and only if the values are structurally equal. Throws ValueError if the value is too
+ * large or too deeply nested.
+ */
 export function valueKey(value: Value): string {
   let budget: number = limits.threadSize;
   const write = (part: Value, depth: number): string => {

@@ -73,10 +73,7 @@ export function enterTopFrame(machine: Machine): void {
   machine.instructions = codeAt(machine.program, frame.code).instructions;
 }
 
-/**
- * Begins a call with the `count` topmost values of the stack as arguments; they leave the stack, with `extra` values
- * below them.
- */
+/** Begins a call whose arguments are the top `count` stack values. Pops them, and the `extra` values below them. */
 export function beginCall(machine: Machine, index: number, scope: Scope | null, count: number, extra: number): void {
   const { stack, frames } = machine.thread;
   if (frames.length >= limits.frames) throw new LimitReached(errorMessages.tooManyFrames(limits.frames));

@@ -10,7 +10,7 @@ export function checkSize(thread: Thread): void {
   if (sizeOf(thread) > limits.threadSize) throw new LimitReached(errorMessages.threadTooLarge(limits.threadSize));
 }
 
-/** How many values a thread keeps; sixteen characters of text count as one. */
+/** Returns the number of values that a thread retains. Sixteen characters of a string count as one value. */
 function sizeOf(thread: Thread): number {
   const seen = new Set<object>();
   const queue: object[] = [thread];

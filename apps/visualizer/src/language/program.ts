@@ -6,7 +6,7 @@ export function hasFunction(program: Program, name: string): boolean {
   return program.functionNames.includes(name);
 }
 
-/** The value of a top-level constant (frozen), or undefined where there is none of this name. */
+/** Returns the frozen value of a top-level constant, or undefined if there is none with this name. */
 export function getConstant(program: Program, name: string): Value | undefined {
   const index = program.topNames.indexOf(name);
   return index < 0 ? undefined : program.topValues[index];

@@ -7,7 +7,7 @@ import { getConstant, globalOf } from "./program.ts";
 import { advance, callFunction, reject, resume, start, step } from "./threads.ts";
 import type { Program, Thread, Value } from "./types.ts";
 
-/** The lines on which a thread stops, one step after another, answering every host call with `answer`. */
+/** Steps a thread and returns the lines on which it pauses. Every host call returns `answer`. */
 function stepThroughLines(program: Program, thread: Thread, answer?: Value): readonly string[] {
   const lines: string[] = [];
   for (let left = 100; left > 0; left -= 1) {

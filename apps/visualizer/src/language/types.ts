@@ -110,7 +110,9 @@ export interface Handler {
   readonly level: number;
 }
 
-/** The compiled form of one function: triples of operation and two operands, with tables beside them. */
+/**
+ * The compiled form of one function: instructions that consist of an opcode and two operands, and their lookup tables.
+ */
 export interface FunctionCode {
   readonly name: string;
   readonly source: string;
@@ -131,7 +133,7 @@ export interface FunctionCode {
 export interface Program {
   readonly functions: readonly FunctionCode[];
   readonly literals: readonly Value[];
-  /** The names of the top level and their values, index by index. */
+  /** The top-level names and their values, as parallel arrays. */
   readonly topNames: readonly string[];
   readonly topValues: readonly Value[];
   readonly hostNames: HostNames;

@@ -8,11 +8,11 @@ export interface LessonView {
   /** The events of all actions so far, in order. */
   readonly events: readonly WorldEvent[];
   readonly verdict: Verdict;
-  /** Whether "Find a violation" found one, and its counter-example is loaded. */
+  /** Whether "Find a violation" succeeded and its counter-example is loaded. */
   readonly isFound: boolean;
 }
 
-/** A part of a lesson: what it is about, what to press, and when it is done. */
+/** One step of a lesson: its explanation, the buttons to press, and its completion condition. */
 export interface LessonStep {
   readonly words: string;
   readonly instructions: readonly Instruction[];

@@ -4,14 +4,14 @@ import { type LiveState, type MemberInSets, type SeenConfiguration, allMembersOf
 import { labels } from "./labels.ts";
 import { changePhases } from "../ui/labels.ts";
 
-/** A row of the table of members, and a dot of the drawing. */
+/** A member, as a row of the members table and a dot in the drawing. */
 export interface MemberRow extends MemberInSets {
   readonly reach: "self" | "up" | "down" | "unknown";
   /** Whether its data is up to date. */
   readonly data: string;
 }
 
-/** The rows of the table of members, in the order in which the drawing has them. */
+/** Returns the rows of the members table, in the same order as in the drawing. */
 export function memberRows({ membership, status, peers }: LiveState): readonly MemberRow[] {
   if (membership === undefined) return [];
   return allMembersOf(membership).map((member) => {
@@ -134,7 +134,7 @@ export function describeObservedConfiguration({ joint, members, joining }: SeenC
   return joint ? labels.change.jointOf(names(members), names(joining)) : labels.change.stableOf(names(members));
 }
 
-/** One phase of a change, in the order in which they come. */
+/** One phase of a membership change. Phases are listed in execution order. */
 export interface PhaseRow {
   readonly phase: string;
   readonly text: string;

@@ -48,7 +48,7 @@ export function Button({
 export interface PanelProps {
   readonly label: string;
   readonly class?: string;
-  /** The tab of the phone layout that it belongs to; always shown without one. */
+  /** The tab that shows this panel in the phone layout. Without one, the panel is always shown. */
   readonly tab?: string;
   /** Content shown beside the heading. */
   readonly head?: ComponentChildren;

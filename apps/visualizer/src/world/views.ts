@@ -3,7 +3,7 @@ import { responseNameOf } from "./message-names.ts";
 import { isRejectionBody } from "./requests.ts";
 import type { General, Message, CompiledScenario } from "./types.ts";
 
-/** The stack of a general's program, innermost frame first; empty where none runs. */
+/** Returns the stack of a general's program, innermost frame first. It is empty if no program is running. */
 export function framesOfGeneral({ program }: CompiledScenario, { thread }: General): readonly FrameView[] {
   return thread === undefined ? [] : framesOf(program, thread);
 }

@@ -70,7 +70,7 @@ describe("a session", () => {
     expect(node.values.size).toBe(10_001);
   });
 
-  it("reports writes as unknown without retrying them, and retries reads on another node, if it breaks", async () => {
+  it("when it breaks, fails writes with an unknown outcome and retries only reads on another node", async () => {
     const [first, second] = await startFakeNodes(2);
     const client = connectTo([first, second]);
     await client.put("k", "v");
@@ -191,7 +191,7 @@ describe("a session", () => {
     expect(node.messages.length).toBeGreaterThan(0);
   });
 
-  it("reports unsent operations as not applied when the node stops reading", async () => {
+  it("reports unsent operations as not-applied when the node stops reading", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     await client.put("k", "v");

@@ -30,15 +30,15 @@ export interface WorkOptions {
    */
   readonly ttlMs?: number | undefined;
   /**
-   * The version of the machine that the handlers are written for. The worker gets no effect that a higher version started.
-   * Default: that of the definition, or of the node if the machine is given by name.
+   * The version of the machine that the handlers are written for. The worker does not receive effects started by a
+   * higher version. Default: the definition's version, or the node's if the machine is given by name.
    */
   readonly version?: number | undefined;
   /** Closes the worker when it is aborted. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Receives the errors of handlers with their attempt, and errors in reaching the cluster. The worker continues in both
-   * cases. Default: a process warning.
+   * Called with each handler error and its attempt, and with errors in reaching the cluster. The worker continues in
+   * both cases. Default: a process warning.
    */
   readonly onError?: ((error: unknown, attempt?: EffectAttempt) => void) | undefined;
 }

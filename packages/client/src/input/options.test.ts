@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Client, connect } from "../client.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
-/** Passes what a JavaScript caller can, and the compiler would reject. */
+/** Casts an argument that the compiler would reject but a JavaScript caller could pass. */
 const untyped = (value: unknown): never => value as never;
 const callUntyped = <Result>(call: (...args: never[]) => Result, ...args: unknown[]): Result =>
   call(...args.map(untyped));

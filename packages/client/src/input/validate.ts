@@ -56,8 +56,8 @@ export function requireSignal(signal: unknown): AbortSignal | undefined {
 }
 
 /**
- * Checks the options of a call. Every call has `timeoutMs` and `signal`; `names` are its other options. If it has any, an
- * unknown option could be a misspelling and is rejected. Otherwise it is ignored with a warning.
+ * Checks the options of a call. Every call has `timeoutMs` and `signal`; `names` are its other options. An unknown
+ * option is rejected as a possible misspelling if `names` is not empty, and is otherwise ignored with a warning.
  */
 export function requireOptions(options: unknown, ...names: readonly string[]): void {
   requireOptionsOf(names.length === 0 ? [] : significant.all, options, ...names);

@@ -339,7 +339,7 @@ describe("the cluster ID check", () => {
     expect(second.callCount("Put")).toBe(0);
   });
 
-  it("is not pinned by a node that has not joined a cluster", async () => {
+  it("does not pin the cluster ID from a node that has not joined a cluster", async () => {
     const [blank, member] = await startFakeNodes(2);
     blank.clusterId = "";
     blank.on["Get"] = () => ({});

@@ -6,7 +6,7 @@ import { type FakeNode, NodeRejection } from "../fake-node.test-support.ts";
 import { connectTo, startFakeNodes } from "../harness.test-support.ts";
 import { ownerHintTtlMs } from "../limits.ts";
 
-/** A client of the first of three members, which hints at the second. */
+/** Starts three members and connects a client to the first, which names the second in its owner hints. */
 async function startCluster(options: Omit<ConnectOptions, "endpoints"> = {}) {
   useEventLoopClock();
   const all = await startFakeNodes(3);
@@ -28,7 +28,7 @@ async function putUntilAt(client: Client, node: FakeNode): Promise<void> {
   await putUntil(client, () => node.callCount("Put") > before);
 }
 
-/** Several times the number of puts that it takes to follow a hint. */
+/** Sends several times as many puts as the client needs to follow a hint. */
 async function putMany(client: Client): Promise<void> {
   for (let puts = 0; puts < 60; puts++) await client.put("k", "v");
 }
@@ -60,7 +60,7 @@ describe("an owner hint", () => {
     await putUntilAt(client, third);
   });
 
-  it("is abandoned, and not passed on, when the owner hints at another node", async () => {
+  it("is dropped when the owner hints at a third node, and that second hint is not followed", async () => {
     const { home: preferred, owner, third, client } = await startCluster();
     await putUntilAt(client, owner);
     [preferred.ownerUrl, owner.ownerUrl] = ["", third.url];

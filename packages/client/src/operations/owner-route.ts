@@ -35,12 +35,13 @@ export class OwnerRoute {
     const { pool } = this.network;
     const time = this.network.pool.platform.now();
     if (time < this.ignoreUntil) return;
-    // The owner forwards most writes itself now, so it has lost the keys.
+    // A hint from the owner means that it now forwards most writes, so it no longer owns the keys.
     if (from === this.owner) this.owner = undefined;
     if (from !== pool.preferredIfHealthy(time) || this.usableOwner(time) !== undefined) return;
     const owner = pool.find(parseEndpoint(url) ?? "");
     if (owner === undefined || owner === from) return;
-    // A node that once drained is avoided until it serves again, which the hint suggests. A recent failure still counts.
+    // A drained node is avoided until it serves again, and the hint suggests that it does. A node that failed recently
+    // is still avoided.
     if (owner.avoidUntil > time && Number.isFinite(owner.avoidUntil)) return;
     this.ignoreUntil = time + avoidMs;
     void this.followHint(owner);

@@ -56,7 +56,8 @@ export function parseWatchTarget(what: Watchable, options: WatchOptions): Target
       throw invalidArgument(`\`${duplicate}\` must be given only once, in the watch target or in the options`);
     return machineTarget(what.machine, what.id ?? id, what.prefix ?? prefix);
   }
-  // A key has no instances, but a prefix with an ID would select more than was meant.
+  // Unknown properties are harmless beside a key. Beside a prefix, ignoring one such as `id` would select more than was
+  // meant.
   requireOnly(what, ["key", "prefix"], what.key === undefined ? significant.all : []);
   if (id !== undefined || prefix !== undefined)
     throw invalidArgument("the `id` and `prefix` options apply only to state machine watches");

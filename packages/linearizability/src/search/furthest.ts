@@ -7,7 +7,7 @@ export interface DeadEnd<State> {
   readonly decision: number;
   /** The order with the most required operations that was found. */
   readonly path: Path<State> | undefined;
-  /** States that the object can have had when the operation was tried; the first 16 of them. */
+  /** Up to 16 states that the object could have had when the operation was tried. */
   readonly states: readonly State[];
 }
 

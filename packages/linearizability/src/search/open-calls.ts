@@ -31,7 +31,7 @@ export class OpenCalls {
     }
   }
 
-  /** Goes to a decision, forwards or backwards. */
+  /** Updates the lists to hold the operations that are open at `decision`, which may be earlier or later. */
   moveTo(decision: number): void {
     while (this.#decision < decision) this.#remove(this.#decision++);
     while (this.#decision > decision) this.#restore(--this.#decision);

@@ -1,6 +1,7 @@
 /**
- * Whether two values are the same plain data: equal primitives (NaN is not), or arrays and plain objects of the same data, whatever
- * the order of their properties. Anything else, such as a Map or an instance of a class, is the same only as itself.
+ * Deep equality for plain data. Primitives are compared with `===`, so NaN differs from itself. Arrays and plain
+ * objects are compared recursively, ignoring property order. Other values, such as Maps and class instances, are
+ * compared by identity.
  */
 export function sameData(a: unknown, b: unknown): boolean {
   if (a === b) return true;

@@ -9,14 +9,14 @@ export interface Entry<Input, Output> {
   /** Undefined matches any output. */
   readonly output: Output | undefined;
   readonly call: number;
-  /** Infinity: it may take effect at any time after its call, or never. */
+  /** Infinity if the operation may take effect at any time after its call, or never. */
   readonly return: number;
 }
 
 /**
- * The operations on one object, prepared for the search. The required ones (those that returned) are numbered by their
- * return, the optional ones by their call. The search decides the required ones one by one: decision `d` is the moment
- * at which number `d` returns.
+ * The operations on one object, prepared for the search. Required operations (those that returned) are numbered in
+ * return order, and optional ones in call order. The search makes one decision per required operation: decision `d`
+ * linearizes operation `d` no later than its return.
  */
 export interface Schedule<Input, Output> {
   readonly required: readonly Entry<Input, Output>[];

@@ -42,7 +42,10 @@ interface Frame<State> {
   head: number;
   /** The untried successors of the configuration at the head, or undefined if not computed yet. */
   successors: Configuration<State>[] | undefined;
-  /** Which configuration gets optional operations next, once all orders with fewer of them are tried. */
+  /**
+   * The index in `queue` of the next configuration to extend with an optional operation, once all orders with fewer of
+   * them have been tried.
+   */
   optionalHead: number;
 }
 
@@ -109,7 +112,7 @@ class Search<State, Input, Output> {
     return count;
   }
 
-  /** Opens a decision, unless this configuration is known to be a dead end. */
+  /** Pushes a backtracking point for a decision, unless this configuration is known to be a dead end. */
   #pushFrame(decision: number, configuration: Configuration<State>): void {
     const visited = this.#visited.get(decision);
     if (visited !== undefined && !visited.add(this.#keyOf(configuration), configuration)) return;

@@ -66,7 +66,7 @@ function detectStalledCopy(
     : `because ${formatNodes(without)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
 }
 
-/** The reason to abort if members that the commit needs have not answered for `reachMs`. */
+/** Returns the reason to abort if members that the commit needs have not responded for `reachMs`. */
 function detectLostFaultTolerance(state: ChangeState, stage: InJoint): string | undefined {
   const { task } = stage;
   if (task.kind !== "commit" || state.nowMs - task.sinceMs < state.limits.reachMs) return undefined;

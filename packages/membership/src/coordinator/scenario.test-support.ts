@@ -185,7 +185,7 @@ function formatEvent(event: ChangeEvent): string {
   }
 }
 
-/** One line for each run of effects that differ only in the store they go to. */
+/** Formats effects, with one line for each run of effects that differ only in their target store. */
 function formatEffects(effects: readonly Effect[]): readonly string[] {
   const lines: { readonly what: string; readonly targets: string[] }[] = [];
   for (const effect of effects) {

@@ -144,7 +144,7 @@ describe("T2: retirement", () => {
 });
 
 describe("T3: a jump over missing configurations", () => {
-  it("retires and is rejected by a store whose join was aborted, even if the store was added again", () => {
+  it("is rejected by a store whose join was aborted, and retires it even if it was added again", () => {
     const disk = diskWith(x, addedTwice.slice(0, 2));
     expect(disk.adopt(addedTwice.slice(-1)).answer).toMatchObject({ kind: "refused", why: "not-voting" });
     expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: false });

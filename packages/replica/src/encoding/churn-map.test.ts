@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ChurnMap } from "./churn-map.ts";
 
-test("a churn map keeps its entries and their order through many deletions", () => {
+test("a ChurnMap keeps its entries and their order through many deletions", () => {
   const map = new ChurnMap<number, string>();
   map.set(-9, "old");
   for (let key = 0; key < 2_000; key++) {
@@ -12,7 +12,7 @@ test("a churn map keeps its entries and their order through many deletions", () 
   expect(map.values()).toEqual(["old", "v1998", "v1999"]);
 });
 
-test("every entry of a churn map can be deleted while iterating over it", () => {
+test("every entry of a ChurnMap can be deleted while iterating over it", () => {
   const map = new ChurnMap<number, number>();
   for (let key = 0; key < 2_000; key++) map.set(key, key);
   expect(map.keys().filter((key) => map.delete(key))).toHaveLength(2_000);

@@ -53,7 +53,7 @@ it.each(stepNames)(
 );
 
 /**
- * Starts members a, b and c, and nodes d and e that wait to join. `killed` starts a change and resolves when its
+ * Starts members a, b and c, and nodes d and e that wait to join. `runUntilCrash` starts a change and resolves when its
  * coordinator c has crashed at `step`. Normally the change replaces a with d. To reach the abort steps, it also adds e,
  * and d and e are then isolated. To reach the consult step, c is asked to abort a change that b coordinates.
  */

@@ -15,7 +15,7 @@ export interface IdentityRounds {
 
 export interface CopyRoundsOptions extends Requester {
   readonly proposer: IdentityRounds;
-  /** How long to wait until the holders confirm that they have a key's value. */
+  /** How long to wait for the new members to confirm that they have a key's value. */
   readonly confirmTimeoutMs: number;
   readonly onCopied: (key: string) => void;
 }
@@ -51,7 +51,7 @@ export class CopyRounds {
   async #copy(key: string, holders: readonly Member[], epoch: number): Promise<boolean> {
     const { proposer, clock, confirmTimeoutMs } = this.#options;
     const { output: isAbsent } = await proposer.runStep(key, checkIsEmpty, clock.now() + roundMs);
-    // All holders must confirm in time that they have the value.
+    // All new members must confirm in time that they have the value.
     const missing = new Set(storesIn(holders));
     const resultOf = (body: ResponseBody, store: StoreId): boolean | undefined => {
       if (!hasCurrentValue(body, epoch, isAbsent)) return false;

@@ -119,7 +119,7 @@ export class FailoverMonitor {
     return isFull(store) ? "full" : "ready";
   };
 
-  /** Opens the heartbeats of the current epoch. Timeouts that began in an earlier epoch keep running. */
+  /** Restarts the heartbeats for the current epoch. Timeouts that began in an earlier epoch keep running. */
   #restart(): void {
     const { self, currentConfiguration, exchange, clock } = this.#options;
     this.#cancelTick?.();

@@ -151,7 +151,7 @@ describe("R17: a retry never applies an operation twice", () => {
     expect(again.steps[0]?.kind === "unknown" ? "unknown" : "applied").toBe(expected);
   });
 
-  it("returns the no-op result of a retry that a later operation number of the same round covers", () => {
+  it("returns a retry's no-op result if a later operation in the same round recorded a higher number", () => {
     const once: Change<string> = (current) =>
       current === undefined
         ? { kind: "write", payload: new Uint8Array([1]), output: "made" }

@@ -32,7 +32,7 @@ it("R24: a lease expires only after this node has observed the same revision for
   const { clock, leaseExpiry, ended } = setUp(0);
   leaseExpiry.stored(register, lease("r1"));
   await clock.advance(2_900);
-  // An identity round shows the same revision again, and renews nothing.
+  // A round that rewrites the value unchanged reports the same revision again, which is not a renewal.
   leaseExpiry.stored(register, lease("r1"));
   await clock.advance(50);
   leaseExpiry.stored(register, lease("r2"));

@@ -39,7 +39,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
     join: (by: string | number, lease?: string) => acquireLock(node, party(by, lease), 0),
     release: (by: string | number, lease?: string) => releaseLock(node, party(by, lease)),
     holder: () => readHolder(node, { name: "job", otherThan: undefined }, 0),
-    /** Queues the parties 0 to `count` - 1, which get the tokens 1 to `count`. */
+    /** Queues the callers 0 to `count` - 1, which get the tokens 1 to `count`. */
     fill: async (count: number, leaseOf: (index: number) => string = () => "a") => {
       await acquireLock(node, party(0, leaseOf(0)), 0);
       const rest = Array.from({ length: count - 1 }, (_, index) => party(index + 1, leaseOf(index + 1)));

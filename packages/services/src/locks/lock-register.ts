@@ -11,7 +11,8 @@ import { type EnterRequest, type LockStep, type LockStepResult, type QueuePositi
 // Reads and changes the register of a lock.
 
 /**
- * The number of waiters whose leases are checked together. It doubles while the holder keeps turning out to be expired.
+ * The initial number of waiters whose leases are checked together. The batch doubles each time the next holder has
+ * expired too.
  */
 const batchMax = 64;
 

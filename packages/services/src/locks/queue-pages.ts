@@ -32,7 +32,7 @@ export function countEntriesAhead(lock: Lock, fence: number): number {
   return fencingTokensOf(lock).filter((each) => each < fence).length;
 }
 
-/** The pages that may contain an entry of this party. */
+/** The pages that may contain an entry of this holder or waiter. */
 export function pagesForParty({ pages = [] }: Lock, party: Pick<QueueEntry, "lease" | "by">): readonly string[] {
   const hash = hashParty(party);
   const contains = ({ hashes }: PageIndex): boolean => {

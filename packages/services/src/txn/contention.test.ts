@@ -14,7 +14,7 @@ describe("a forwarded transaction on shared registers", () => {
     expect(hot.hasAny(["busy"], calm, 2_000)).toBe(false);
   });
 
-  it("makes a register hot that keeps accompanying a hot one", () => {
+  it("makes a register hot if it is repeatedly used together with a hot one", () => {
     const hot = new HotRegisters();
     for (const nowMs of [0, 10])
       hot.renew(["busy", "partner"], { isContended: (register) => register === "busy" }, nowMs);

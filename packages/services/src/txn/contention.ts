@@ -10,7 +10,10 @@ type Observations = Pick<PeerChannel, "isContended" | "phaseMs">;
 /** The number of registers that are tracked. The least recently updated ones are evicted. */
 const registersMax = 4_096;
 
-/** A register that is not hot becomes hot if it recurs among this many such registers of forwarded transactions. */
+/**
+ * How many cold registers of forwarded transactions are remembered. One that is used again while remembered becomes
+ * hot.
+ */
 const candidatesMax = 16;
 
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
@@ -30,8 +33,8 @@ export class HotRegisters {
   }
 
   /**
-   * Records that the coordinator found some of these registers shared with other nodes. If that made all of them hot,
-   * one hot register would spread until all transactions are forwarded, so the others must recur soon.
+   * Records that the coordinator found some of these registers shared with other nodes. A cold one becomes hot only if
+   * it is used again soon. Otherwise one hot register would spread until all transactions are forwarded.
    */
   renew(registers: readonly string[], peers: Observations, nowMs: number): void {
     for (const register of registers) {

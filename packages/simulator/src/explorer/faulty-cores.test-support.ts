@@ -19,7 +19,7 @@ export const flatBallots: Core = {
   },
 };
 
-/** Without R5: a listing counts from a store that has not adopted the joint configuration. */
+/** Without R5: a store serves a listing even if it has not adopted the joint configuration. */
 export const unfencedListing: Core = {
   ...shippedCore,
   stepStore: (store, request) =>
@@ -47,7 +47,7 @@ export const collectsPromises: Core = {
   },
 };
 
-/** Without R10: while joint, both majorities decide the configuration register. */
+/** Without R10: in a joint configuration, the configuration register uses the joint data quorum. */
 export const jointDecidesItself: Core = { ...shippedCore, registerQuorum: dataQuorum };
 
 /** Without R7: a copy in the joint epoch is stored regardless of higher promises. */

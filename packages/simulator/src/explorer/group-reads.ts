@@ -21,7 +21,7 @@ interface Reader {
 /** A state of the model of reads without locks. */
 export interface GroupReadState {
   readonly groups: GroupState;
-  /** The contents with which the group's commit leaves its locked keys. */
+  /** The values that the group's commit writes to its locked keys. */
   readonly draft: KeyValues;
   readonly isCommitted: boolean;
   readonly reader: Reader | "idle" | "done";

@@ -10,7 +10,10 @@ const stamp = { transaction: "t", previous: { ballot: ballot(3, 1), index: 0 } }
 const commitRecord = { transaction: "t", secondaryUpdates: [{ key: "y", write: { payload: Uint8Array.of(1) } }] };
 const committed = valueWith({ stamp, transactionState: { lock: undefined, commitRecord } });
 
-/** Three voters. Each of `votes` accepts the commit record on x, and then a proposes the transaction's write to y. */
+/**
+ * Returns the violations reported when, in a cluster of three voters, each node in `votes` accepts the commit record on
+ * key x, and node a then proposes the transaction's write to key y.
+ */
 function problemsAfter(votes: Readonly<Record<string, Ballot>>): readonly string[] {
   const harness = new InvariantHarness(commitRecordsAreChosen());
   for (const node of ["a", "b", "c"]) harness.adopt(node, historyTo("a", "b", "c"));

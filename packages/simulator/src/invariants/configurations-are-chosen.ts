@@ -40,7 +40,7 @@ function findAdoptionProblem(
   observer: ClusterObserver,
 ): string | undefined {
   const before = observer.links.get(configuration.epoch - 1)?.configuration;
-  // The first configuration is chosen without a vote (Birth).
+  // The first configuration is created at bootstrap, without a vote.
   if (before === undefined) return undefined;
   const hasAccepted = (id: StoreId) => {
     const accepted = observer.stores.get(id)?.image.registers.get(configurationKey)?.accepted ?? zeroBallot;

@@ -2,7 +2,9 @@ import { isReserved } from "@quorate/replica";
 import { absurdJump } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 
-/** R20, Configurations: ballot counters stay far from overflow, and listings never include a reserved key. */
+/**
+ * R20 and the configuration rules: ballot counters stay far from overflow, and listings never include a reserved key.
+ */
 export function framesAreValid(): Invariant {
   return {
     name: "counters and listings are sound",

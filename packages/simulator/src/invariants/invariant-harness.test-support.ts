@@ -43,7 +43,10 @@ function member(node: string, store: string = `store-${node}`): Member {
   return { node: node as NodeId, store: store as StoreId, address: `sim://${node}` };
 }
 
-/** stable({a})@1 → joint({a}, members)@2 → stable(members)@3. */
+/**
+ * Returns the configuration history that leads from `a` alone (epoch 1) through a joint configuration (epoch 2) to the
+ * given members (epoch 3).
+ */
 export function historyTo(
   ...nodes: readonly string[]
 ): readonly [ConfigurationEntry, ConfigurationEntry, ConfigurationEntry] {

@@ -1,6 +1,9 @@
 import type { Invariant } from "./invariant.ts";
 
-/** R12, Birth: all stores that belong to a cluster have the same cluster id, and no frame carries a different one. */
+/**
+ * R12 and the bootstrap rules: all stores that belong to a cluster have the same cluster id, and no frame carries a
+ * different one.
+ */
 export function oneCluster(): Invariant {
   let cluster: string | undefined;
   const check = (name: string | undefined, who: string): string | undefined => {

@@ -16,7 +16,8 @@ export function lineageMatchesHistory(): Invariant {
         const afterJoint = epochAfterLast(history, ({ kind }) => kind === "joint");
         const since = Math.min(epoch, afterJoint);
         if (configuration.since !== since) return `epoch ${epoch} has since ${configuration.since}, expected ${since}`;
-        // Members recorded the new level in the last epoch below it.
+        // Members from before the upgrade count as having joined in the last epoch whose format level did not support
+        // truncation.
         const noted = history.findLast((each) => !supports(each, "truncation"))?.epoch ?? 1;
         for (const { node, store } of membersOf(configuration)) {
           const afterAbsence = epochAfterLast(history, (each) => !includesStore(each, store));

@@ -39,7 +39,7 @@ export class Playback {
   #run: Run;
   #stage: Stage;
   #view: StageView;
-  /** The chronicle at the furthest step for which it was computed. */
+  /** The history of the run, at the furthest step for which it was computed. */
   #chronicle: { readonly step: number; readonly value: Chronicle };
   #last: number;
   #branches: readonly Branch[] = [];

@@ -267,7 +267,7 @@ export class Stage {
 /** Overrides of the seed's plan: no faults, a slow network and minimal background work. */
 const stagePlanOverrides = {
   formerDies: false,
-  // Every message on a stage belongs to a round.
+  // Disable forwarding, so that every message shown belongs to a Paxos round.
   forwarding: false,
   delayMs: 20,
   syncMs: 2,

@@ -6,5 +6,7 @@ export interface Guest
   readonly opened: (replica: Replica) => void;
 }
 
-/** Creates the guest of each new process of a node. `clock` is the clock that the process would use by default. */
+/**
+ * Creates the service that each new process of a node runs. `clock` is the clock that the process would use by default.
+ */
 export type GuestOf = (node: string, clock: Clock) => Guest;

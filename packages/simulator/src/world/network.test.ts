@@ -136,7 +136,7 @@ describe("simulated network", () => {
     expect(b.received).toEqual([1]);
   });
 
-  it("delivers a thrifty broadcast to only half of the peers", async () => {
+  it("delivers a broadcast to only half of the peers under the thrifty fault", async () => {
     const { join, pass } = openNetwork({ thrifty: 1 });
     const peers = ["a", "b", "c", "d", "e"].map((name) => join(name));
     for (const name of ["b", "c", "d", "e"]) peers[0]?.transport.connect(name);

@@ -22,7 +22,10 @@ export class Endpoint {
   readonly links: Map<string, PeerConnection> = new Map();
   readonly waysBack: Map<Endpoint, PeerConnection> = new Map();
   readonly #directions = new Map<string, string>();
-  /** The current broadcast: its turn, the addresses that it must not reach, and how many more frames it may send. */
+  /**
+   * The current broadcast: its event loop turn, the addresses that it must not reach, and how many more frames it may
+   * send.
+   */
   turn = -1;
   muted: readonly string[] = [];
   framesLeft: number = Number.POSITIVE_INFINITY;
@@ -34,7 +37,7 @@ export class Endpoint {
     this.protocol = protocol;
   }
 
-  /** The key `from>to` of a direction. Cached, because every frame needs it. */
+  /** Returns the key `from>to` of the link to `address`. Cached, because every frame needs it. */
   wayTo(address: string): string {
     return getOrInsert(this.#directions, address, () => `${this.address}>${address}`);
   }

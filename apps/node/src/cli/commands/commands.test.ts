@@ -281,7 +281,7 @@ describe("endpoint health", () => {
     ["blank", "has not joined a cluster yet (stage: blank)"],
     ["joining", "has not joined a cluster yet (stage: joining)"],
     ["retired", "was removed"],
-  ])("reports that a responding but non-serving node in stage %s %s", async (stage, words) => {
+  ])("reports a node that responds but does not serve in stage %s as: %s", async (stage, words) => {
     const answers = { health: "not-serving", status: { stage, members: 3 } };
     const { code, stdout } = await runCli(["endpoint", "health"], { answers });
     expect(code).toBe(5);

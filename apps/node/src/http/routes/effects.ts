@@ -13,7 +13,7 @@ const version = v.optional(integer("The version of the machine that the worker i
 const accepted = v.object({
   accepted: boolean("False if nothing changed, because the effect or the attempt had already ended."),
 });
-/** The instance is named in the body, which is read only for a caller that may write some instance. */
+/** The body names the instance, so it is read only if the caller has write permission for at least one instance. */
 const precheck = effectOperations.worker as AccessRule<unknown>;
 
 /**

@@ -150,7 +150,7 @@ export class Certificates {
     return auto ? this.#selfSigned : undefined;
   }
 
-  /** The flag that supplied a file, for messages; one side can inherit the other's files. */
+  /** The flag that supplied a file, for use in messages. Peer and client settings can inherit each other's files. */
   #flagOf(file: keyof typeof fileFlags, side: TlsRoleSettings): string {
     return `${this.settings.clients[file] === side[file] ? "--" : "--peer-"}${fileFlags[file]}`;
   }

@@ -13,8 +13,8 @@ export function parseCertificates(pem: string): readonly X509Certificate[] {
 }
 
 /**
- * The issuers of the first certificate of `chain`, up to the first one among `trusted`; undefined if the chain leads to
- * none of those. Where a CA was renewed with the same key, the copy that expires last counts.
+ * Returns the issuers of the first certificate of a chain, up to the first trusted one; undefined if the chain does not
+ * reach a certificate in `trusted`. If a CA was renewed with the same key, the copy that expires last is used.
  */
 export function issuersOf(
   [leaf, ...intermediates]: readonly X509Certificate[],
@@ -61,7 +61,7 @@ export function missingUsage(chain: string, authorities: string): string | undef
   return undefined;
 }
 
-/** Whether the peer CA also vouches for certificates that a client CA issues. */
+/** Whether the peer CA and the client CA overlap, so that one accepts certificates issued by the other. */
 export function sharesAuthority({ clients, peers }: Identities): boolean {
   const ofPeers = parseCertificates(peers.authorities?.text ?? "");
   const ofClients = parseCertificates(clients.authorities?.text ?? "");

@@ -18,7 +18,7 @@ import { type Bootstrap, selfOf } from "./context.ts";
 
 /** How often a node that waits to become a member checks its own stage. */
 const stagePollMs = 50;
-/** How often it checks whether other nodes have its name registered with another store. */
+/** How often a waiting node checks whether other nodes list its name with a different store. */
 const membershipPollMs = 1_000;
 
 /**

@@ -118,8 +118,8 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
     const next = JSON.parse(second.get("time/fence") ?? "") as { readonly least: number };
     expect(next.least, `at ${clockMs}`).toBeGreaterThan(given);
     expect(parseLock({ payload: text(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
-    // With a correct clock the minimum token follows the time, so a later restore of an older backup gets higher tokens
-    // still.
+    // With a correct clock, the minimum token is derived from the time, so a later restore of an older backup still
+    // gets higher tokens.
     if (isClockCorrect) expect(next.least).toBe(clockMs * 1_000);
   }
   clock.mockReturnValue(1_000);

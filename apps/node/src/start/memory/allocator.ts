@@ -1,5 +1,5 @@
 const mebibyte = 1024 * 1024;
-/** With more memory, what the allocator retains is harmless. */
+/** With more memory than this, the memory that the allocator retains is harmless. */
 const ampleMemoryBytes = 4096 * mebibyte;
 
 /**

@@ -7,10 +7,10 @@ import { replaceProcess } from "./replace-process.ts";
 const mebibyte = 1024 * 1024;
 /** Below this, memory outside the heap takes a larger share. */
 const smallMebibytes = 1024;
-/** From this much memory upwards, the heap may grow to `oldMebibytesMin` between full collections. */
+/** With at least this much memory, the heap may grow to `oldMebibytesMin` between full collections. */
 const mediumMebibytes = 2048;
 const oldMebibytesMin = 128;
-/** Above this, V8's default limit for the old generation leaves enough for the rest. */
+/** Above this, V8's default limit for the old generation leaves enough memory outside the heap. */
 const largeMebibytes = 4096;
 
 /**

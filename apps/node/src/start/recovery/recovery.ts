@@ -109,8 +109,8 @@ interface BlankStore {
 }
 
 /**
- * The lost member if a standby's directory was copied before its promotion. The copy has no data, so moving it aside
- * loses nothing. The members replace it only if they have a quorum without it.
+ * Returns the membership to recover if a standby's directory was copied before its promotion. The copy has no data, so
+ * moving it aside loses nothing. The members replace it only if they have a quorum without it.
  */
 async function membershipOfCopiedStandby(
   directory: string,
@@ -122,7 +122,9 @@ async function membershipOfCopiedStandby(
   return { node: blank.node, cluster, stores: [blank.store], address, others, isDispensable: true };
 }
 
-/** The lost member when a replacement store is itself damaged. The cluster may have either store id. */
+/**
+ * Returns the membership to recover when a replacement store is itself damaged. The cluster may list either store ID.
+ */
 function lostMemberOf(earlier: Damage | undefined): Membership | undefined {
   if (earlier === undefined || earlier.successor === null) return earlier?.lost;
   return { ...earlier.lost, stores: [...earlier.lost.stores, earlier.successor] };

@@ -67,8 +67,8 @@ export class PeerAuthenticator implements PeerAuthentication {
 
   /**
    * A joining node receives the data before it can read the users, so it adopts the keys of the member that admits it.
-   * They take effect once its store belongs to that cluster. So does a witness or suspended voter, which cannot read the
-   * users from a quorum.
+   * They take effect once its store belongs to that cluster. A witness or suspended voter adopts keys in the same way,
+   * because it cannot read the users from a quorum.
    */
   accepted({ credential }: PeerCaller, cluster: string | undefined): void {
     const own = this.#options.status();

@@ -80,7 +80,7 @@ export function requireBootstrapMode({ bootstrapMode, dataDirectory }: Directory
   }
 }
 
-/** Makes the same check before anything is opened, if the directory is empty or missing. */
+/** Calls {@link requireBootstrapMode} if the data directory is empty or missing, before anything is opened. */
 export function requireBootstrapModeIfEmpty(options: DirectoryOptions): void {
   if (isEmptyDirectory(options.dataDirectory)) requireBootstrapMode(options);
 }

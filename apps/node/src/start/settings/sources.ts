@@ -115,6 +115,6 @@ function parseConfigFile(file: string): object {
 function describeReadError(error: unknown): string {
   if (error instanceof SyntaxError) return `is not valid JSON: ${error.message}`;
   if (!(error instanceof Error)) return String(error);
-  // An error with a code comes from the system; the others already continue the sentence.
+  // An error with a code is a system error. The message of any other error already completes the sentence.
   return "code" in error ? `cannot be read: ${error.message}` : error.message;
 }

@@ -6,7 +6,10 @@ import type { GrpcServer } from "../../grpc/server.ts";
 import type { Host } from "../host.ts";
 import { standbyFile } from "../metadata-files.ts";
 
-/** How long an embedding program's own calls, and then the update of the directory, may delay a standby's shutdown. */
+/**
+ * How long the embedding program's pending calls, and then the update of the standby directory, may delay a standby's
+ * shutdown.
+ */
 const withdrawMs = 1_000;
 
 /** How long a voter that leaves waits for a standby to take over. */
@@ -41,7 +44,10 @@ export async function announceDeparture(
   log.warn(`${name} could not hand over its vote, and remains a member; ${next}`);
 }
 
-/** Lets a restart make this former voter a standby, even if no member can confirm its invitation by then (G8). */
+/**
+ * Records this former voter as a standby, so that it restarts as one even if no member can confirm by then that it may
+ * return (G8).
+ */
 async function saveStandbyRegistration(
   { replica, log }: Services,
   { dataDirectory }: DepartureContext,

@@ -8,7 +8,7 @@ import type { Contacts, StandbyNode } from "./serve.ts";
 
 /** The interval between polls of the members. */
 const retryMs = 500;
-/** How long the change that removed this node may take to report its end. */
+/** How long to wait for the membership change that removed this node to report its completion. */
 const coordinatingMsMax = 1_500;
 
 type RemovedNode = Pick<StandbyNode, "services" | "replica" | "options">;

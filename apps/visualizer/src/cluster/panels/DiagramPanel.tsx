@@ -9,7 +9,7 @@ import { labels } from "../labels.ts";
 /** The number of steps between redraws during playback. */
 const stepsPerRedraw = 40;
 
-/** The whole run as a space-time diagram; a click goes to the step. */
+/** Shows the whole run as a space-time diagram. Clicking a row moves the cursor to its step. */
 export function DiagramPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {
   const shown = controller.shown.value;
   const isRunning = controller.isRunning.value;

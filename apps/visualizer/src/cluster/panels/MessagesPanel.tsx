@@ -8,7 +8,7 @@ import { frameText, frameStyleOf, messageText, labels } from "../labels.ts";
 /** The maximum number of frames listed. */
 const listedMax = 40;
 
-/** The frames in flight: deliver, lose or duplicate each of them, in any order. */
+/** Lists the frames in flight. The user can deliver, drop or duplicate them in any order. */
 export function MessagesPanel({ state }: { readonly state: PageState }): JSX.Element | null {
   const { controller } = state;
   const view = controller.view.value;

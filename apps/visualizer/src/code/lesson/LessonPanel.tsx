@@ -77,7 +77,7 @@ function Step({ page, lesson }: Props): JSX.Element {
 function Summary({ lesson }: { readonly lesson: Lesson }): JSX.Element {
   const heading = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
-    // The button that had the focus is gone. The focus stays where it is if the user works in another panel.
+    // The focused button has been removed. Move the focus here, unless the user is working in another panel.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true });
   }, []);
   return (

@@ -6,10 +6,10 @@ import { isMissing, containsFunction, type Node, type Of } from "./syntax.ts";
 
 type Loop = Extract<Exit, { kind: "loop" | "switch" }>;
 
-/** Compiles one statement; passed in, because statements and loops contain each other. */
+/** Compiles one statement. It is passed as a parameter because statements and loops are mutually recursive. */
 export type CompileStatement = (builder: Builder, node: Node) => void;
 
-/** Compiles `while` and `do … while`; each test of the condition is a step. */
+/** Compiles `while` and `do … while`. Each evaluation of the condition is one debugger step. */
 export function compileWhile(
   builder: Builder,
   node: Of<"WhileStatement" | "DoWhileStatement">,
@@ -30,7 +30,10 @@ export function compileWhile(
   endLoop(builder, loop, node);
 }
 
-/** Compiles `for (start; test; update)`: start and first test are one step, update and test another. */
+/**
+ * Compiles `for (init; test; update)`. The initializer and the first test form one debugger step, as do each update and
+ * the following test.
+ */
 export function compileFor(builder: Builder, node: Of<"ForStatement">, statement: CompileStatement): void {
   const loop = beginLoop(builder, "loop");
   const hasOwnScope = containsFunction(node);

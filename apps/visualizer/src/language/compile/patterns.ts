@@ -2,7 +2,7 @@ import type { Builder } from "./builder.ts";
 import { checkFieldName, storeLocal, storeName } from "./names.ts";
 import { type Node, withoutTypes, type Of } from "./syntax.ts";
 
-/** Whether the names of a pattern are new variables, variables that exist, or names of the top level. */
+/** Whether a pattern declares new variables, assigns existing ones, or defines top-level names. */
 export type Binding = "const" | "let" | "assign" | "top";
 
 /** Destructures the top of the stack into the names of a pattern. */

@@ -29,12 +29,12 @@ export function joinText(machine: Machine, list: readonly Value[], separator: st
   return text;
 }
 
-/** An operand of `+`, comparisons and arithmetic: primitives as they are, arrays and objects as text. */
+/** Converts an operand of `+`, a comparison or arithmetic to a primitive. Arrays and objects become strings. */
 export function primitiveOf(machine: Machine, value: Value): Primitive {
   return isPrimitive(value) ? value : textOf(machine, value);
 }
 
-/** `value` as JSON, functions and undefined left out as in JavaScript. */
+/** Serializes `value` as JSON, omitting functions and undefined as JavaScript does. */
 export function jsonOf(machine: Machine, value: Value, indent: Value): string | undefined {
   const plain = toJsonValue(machine, value, 0);
   const text = JSON.stringify(plain, null, typeof indent === "number" ? Math.min(indent, 10) : 0) as string | undefined;

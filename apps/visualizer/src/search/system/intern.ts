@@ -3,7 +3,7 @@ export class InternTable<Item> {
   readonly #numbers = new Map<string, number>();
   readonly #items: Item[] = [];
 
-  /** The number of a key; `make` is called for a new one, with its number. */
+  /** Returns the number of a key. For a new key, calls `make` with the assigned number to create its item. */
   number(key: string, make: (number: number) => Item): number {
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;

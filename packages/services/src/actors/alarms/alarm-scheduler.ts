@@ -161,8 +161,8 @@ export class AlarmScheduler {
   }
 
   /**
-   * Runs the callback after the current task has finished. Otherwise the scheduler would record that another member
-   * completed the task late.
+   * Runs the callback after the running scheduler task has finished. Otherwise the scheduler would record that another
+   * member completed that task late.
    */
   #defer(task: () => void): void {
     this.#clock.after(0, task);

@@ -164,7 +164,7 @@ describe("an alarm that this node cannot run", () => {
   });
 
   it.each(["check", "change"] as const)(
-    "is retried if its %s never started, and dropped if that had to be killed",
+    "is retried if its %s never started, and dropped if the runner had to kill it",
     async (what) => {
       const { node, run, alarm } = setUp();
       const stopping = (isUntried: boolean) =>

@@ -25,7 +25,10 @@ export interface EffectIndexOptions {
 export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   /** The wall-clock time that a majority of the members have reached. */
   readonly time: () => number;
-  /** How much longer an effect of newer code, which became ready at this time, may wait before it becomes a failure. */
+  /**
+   * How much longer an effect that newer code started, and that became ready at `at`, may wait before it becomes a
+   * failure.
+   */
   readonly rolloutLeftMs: (at: number) => number;
   /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
   readonly expire: (register: string) => Promise<number | undefined>;
@@ -181,7 +184,7 @@ export class EffectIndex {
     const time = this.#time();
     const heads = new Map<string, Summary>();
     for (const effect of claimableEffects(effects)) {
-      // An effect that older workers may not claim must not hide one that they may.
+      // Effects are grouped by version, so that one that older workers may not claim does not hide one that they may.
       const group = `${effect.version} ${effect.isSuspect} ${effect.type}`;
       const head = heads.get(group);
       if (head === undefined || remainingBackoffMs(effect, time) < remainingBackoffMs(head, time))

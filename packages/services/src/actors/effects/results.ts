@@ -179,7 +179,8 @@ async function endAttempt(
   // This is how a worker of release 0.3.0 reports that its handler succeeded with an output that cannot be stored.
   const onError = isPermanent && code === invalidOutputCode && error.data === undefined ? undefined : effect.onError;
   const result = { effect, transition: onError, input, isCurrent, ...(!onError && { cause }) };
-  // The next check finds an expiry again, so it is not stored. Until then the effect must still accept a late output.
+  // An expiry is not stored as a result, because the next check detects it again. Until then the effect must still
+  // accept a late output.
   const apply = isExpiry ? applyResult : applyOrStoreResult;
   const isEnded = await apply(node, register, { ...result, mayHaveWaited: isExpiry }, deadline);
   if (isEnded) counts.failed++;
@@ -195,7 +196,10 @@ interface Result {
   readonly isCurrent: (effect: PendingEffect) => boolean;
   /** Set if the effect becomes a failure instead of running a transition. */
   readonly cause?: FailureCause;
-  /** Set if the voters retry the result until it can be applied. */
+  /**
+   * Set if the voters retry the result until it can be applied. It is then previewed first, so that a failed retry
+   * writes nothing.
+   */
   readonly mayHaveWaited?: boolean;
 }
 
@@ -219,8 +223,8 @@ async function applyOrStoreResult(
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
       effects.filter(isPending).map((each) => withResult({ ...each, code: call.code }, stored, now));
     if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
-    // A full instance or a busy runner is likely to recover while the worker repeats its report. Missing code is not,
-    // and an attempt that is about to time out would run the handler again.
+    // A full instance or a busy runner is likely to recover while the worker repeats its report. The effect fails
+    // instead if the code is missing, or if the attempt is about to time out, which would run the handler again.
     const hasTime = result.effect.claim !== undefined && now + node.requestTimeoutMs < result.effect.at;
     if (error.reason !== "MACHINE_OUTDATED" && hasTime) throw error;
     const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };

@@ -93,7 +93,7 @@ async function moveToFailures(
     return {
       writes: new Map([[register, payload], ...stored.map(([target, each]) => [target, encodeFailure(each)] as const)]),
       tags: new Map(tag === undefined ? [] : [[register, tag]]),
-      // The register of a failure sorts before that of its instance.
+      // The primary (lowest) key is that of a failure, because it sorts before the register of its instance.
       primaryBytesMax: failureBytesMax,
       output: stored,
     };

@@ -66,7 +66,8 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
     const tag = retryConflictError(current, failure.work) ?? withWork(parseTag(current?.tag), failure.work, retry);
     if (tag instanceof ServiceError) return { writes: new Map(), output: tag };
     const write = writeWithTag(current ?? { payload: new Uint8Array() }, tag);
-    // The new origin does not count, or work that was accepted exactly at a limit could never be retried.
+    // The size check ignores the new code stamp and user. Otherwise work that was accepted exactly at a limit could
+    // never be retried.
     const counted = withWork(parseTag(current?.tag), failure.work, { ...retry, origin: () => ({ code: "" }) });
     const excess =
       failure.work.kind === "alarm"

@@ -11,7 +11,10 @@ const anyObject = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as object }) },
 } as const;
 
-/** `run` returns its input as its result, on top of the current state, so that a test can spell out any result. */
+/**
+ * A machine whose `run` transition returns its input as the result, so that a test can specify any result. The state is
+ * unchanged by default.
+ */
 export const actor: AnyMachine = defineMachine({
   name: "actor",
   initial: 0,

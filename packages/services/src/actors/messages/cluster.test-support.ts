@@ -21,7 +21,10 @@ export interface Script {
   readonly reject?: string;
   readonly delete?: true;
   readonly alarm?: readonly [afterMs: number, script: Script];
-  /** Sends this script, with one hop less, to each of these instances. `ID` in an id stands for the own id; `OTHER` alternates between x and y. */
+  /**
+   * Sends this script to each of these instances, with the hop count decremented. `ID` in an id stands for the sender's
+   * id; `OTHER` alternates between x and y.
+   */
   readonly forward?: readonly [hops: number, ...ids: string[]];
 }
 

@@ -38,7 +38,7 @@ const attemptsMax = 3;
 /** A deadlock that has lasted this long, although outboxes may exceed their limit, is resolved by failing messages. */
 const deadlockMs = 5_000;
 
-/** The routes that this node took over share one flow. */
+/** The flow (fair-queuing group) shared by all routes that this node took over. */
 const takenOverFlow = -1;
 
 /** Whether a peer request comes from the dispatcher of another node. */
@@ -90,7 +90,7 @@ export class MessageDispatcher {
         // The coordinator is first, because it also delivers for contended registers.
         return node.replica().relay?.coordinator() === undefined ? 1 : ownRank + 2;
       },
-      // An inquiry must not occupy the scheduler, because it takes long while a voter is down.
+      // The task is not awaited, because an inquiry is slow while a voter is down and must not occupy the scheduler.
       act: async (name) => void this.#onRouteDue(node, this.#routes.findByName(name)),
     });
     this.#scheduleDispatch();

@@ -52,7 +52,7 @@ export class ReadyQueue {
 
   remove(route: Route): void {
     this.#drop(route);
-    // It may have held the turn of the other routes that waited for its registers.
+    // Other routes that waited for its registers may have been queued behind it.
     this.#resume(route.sender);
     this.#resume(route.receiver);
   }
@@ -94,8 +94,8 @@ export class ReadyQueue {
   }
 
   /**
-   * The senders of a batch that have sent to several further receivers meanwhile, but to too few for a full batch. An
-   * instance that also receives messages is excluded, because its next batch is what makes it send more.
+   * Returns the senders of a batch that have since sent to several more receivers, but too few to fill a batch. An
+   * instance that also receives messages is excluded, because it sends more only when its next batch runs.
    */
   activeSenders({ routes }: Batch): ReadonlySet<string> {
     const receivers = new Set(routes.map(({ receiver }) => receiver));

@@ -52,8 +52,8 @@ export async function prepareCall(node: MachineContext, call: InternalCall, dead
   const machine = node.machines.get(name);
   if (machine === undefined) {
     const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
-    // The sender's node had the machine, so another node is likely to have it now. A node that does not run the sender
-    // either cannot know whether the machine was removed, however old the call is.
+    // The sender's node had the machine, so another node is likely to have it now. If this node lacks the sender's
+    // machine too, it cannot tell whether the machine was removed, however old the call is.
     return isRollingOut(node, call) || !node.machines.has(call.sender ?? name)
       ? awaitRollout
       : { kind: "failed", reason: "UNKNOWN_MACHINE", message };

@@ -9,7 +9,9 @@ import { inlineMachines } from "./inline.ts";
 const names = ["n1", "n2", "n3"] as const;
 const optionsOf = () => ({ machines: inlineMachines([job]) });
 
-/** The instance "a" has as many effects as it may, and no worker. `more` is a result that needs space for two more. */
+/**
+ * The instance "a" has the maximum number of effects, and no worker. `more` is a result that needs space for two more.
+ */
 const effects = Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`e${n}`, { type: "t", onDone: "do" }]));
 const more = { effects: { x: { type: "t" }, y: { type: "t" } } };
 const send = [{ machine: "job", id: "a", transition: "do", input: more }];

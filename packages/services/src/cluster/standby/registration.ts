@@ -168,7 +168,8 @@ export class Registration {
     if (this.#isBusy || this.#isStopped) return;
     this.#isBusy = true;
     void this.#register().then((isDone) => {
-      // A request that arrived meanwhile may predate this attempt. If not, the next heartbeat repeats it.
+      // A request to register that arrived meanwhile is dropped, because this attempt may have satisfied it. If not,
+      // the next heartbeat repeats it.
       this.#isDue = !isDone;
       this.#failures = isDone ? 0 : this.#failures + 1;
       if (this.#isStopped) return;

@@ -133,7 +133,7 @@ export function responseSets<Kind extends ModelResponse["kind"]>(
   return sets.filter((set) => set.length > 0);
 }
 
-/** Returns what a prepare finds, once for each set of responses with which it succeeds. */
+/** Returns the result of a prepare for each set of responses with which it succeeds. */
 export function successfulPrepares(
   view: View,
   requestId: number,
@@ -182,7 +182,7 @@ export function currentConfiguration(history: ConfigurationHistory): Configurati
   return last.configuration;
 }
 
-/** Whether a round of this ballot, whose operations begin now, begins after a higher one was chosen. */
+/** Whether a higher ballot is already chosen, so that a round that starts now with `ballot` is stale. */
 export function isStale({ highest }: View, ballot: Ballot): boolean {
   return highest !== undefined && compareBallots(ballot, highest) < 0;
 }

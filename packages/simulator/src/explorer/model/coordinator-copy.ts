@@ -16,8 +16,8 @@ import { dataKey } from "./request.ts";
 import { ballotLabel } from "./text.ts";
 
 /**
- * Returns the steps of the catch-up of the data key: an identity round under the joint quorum, or a copy to a majority
- * of the new members.
+ * Returns the steps that transfer the data key to the new members: an identity round (which rewrites the current value)
+ * under the joint quorum, or a copy to a majority of the new members.
  */
 export function copySteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   if (agent.copy.kind === "none") return [];

@@ -23,7 +23,7 @@ export interface StoreTransition {
   readonly broken: string | undefined;
 }
 
-/** A move that changes nothing. */
+/** The result of a step that leaves the store unchanged. */
 type Idle = undefined;
 
 export type LocalStep = "sync" | "crash" | "sweep";

@@ -147,7 +147,7 @@ export const resizeScopes: readonly Scope[] = (
   system: systemOf({ history, kinds, first: o }, [coordinatorAgent({ target }), ...writersAround]),
 }));
 
-/** Whether the last configuration chosen, if any was, is a stable one. */
+/** Whether the last chosen configuration, if any, is stable. */
 function isStable({ configurations }: Chosen): boolean {
   const last = configurations.toSorted((a, b) => a.epoch - b.epoch).at(-1);
   return last === undefined || last.kind === "stable";

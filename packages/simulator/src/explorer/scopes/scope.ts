@@ -71,7 +71,10 @@ export function writerAgent(
   return (history) => createProposer({ ...defaults, name, counters, operations, ...overrides }, history);
 }
 
-/** The coordinator of the change to `bcd`. By default, stores process its requests in the step that sends them. */
+/**
+ * Returns a coordinator that changes the members to b, c and d. By default, stores process its requests in the step
+ * that sends them.
+ */
 export function coordinatorAgent(overrides: Partial<CoordinatorPlan> = {}): AgentFactory {
   const plan: CoordinatorPlan = {
     name: "C",

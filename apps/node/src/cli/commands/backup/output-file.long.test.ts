@@ -95,11 +95,15 @@ describe("a backup in a file", () => {
     ["secret\n", "secret\n\n", 0],
     ["secret\n\n", "secret", 0],
     ["secret\n", "secret \n", 3],
-  ])("saved with the passphrase %j and read with %j exits %i", { timeout: 30_000 }, async (saved, read, code) => {
-    await writeFile(pathOf("key"), saved);
-    await save("out", "--passphrase-file", pathOf("key"));
-    await writeFile(pathOf("key"), read);
-    const opened = await inspect("out", "--passphrase-file", pathOf("key"));
-    expect([opened.code, opened.stderr.includes("spaces")]).toEqual([code, code !== 0]);
-  });
+  ])(
+    "when saved with the passphrase %j and read with %j, gives exit code %i",
+    { timeout: 30_000 },
+    async (saved, read, code) => {
+      await writeFile(pathOf("key"), saved);
+      await save("out", "--passphrase-file", pathOf("key"));
+      await writeFile(pathOf("key"), read);
+      const opened = await inspect("out", "--passphrase-file", pathOf("key"));
+      expect([opened.code, opened.stderr.includes("spaces")]).toEqual([code, code !== 0]);
+    },
+  );
 });

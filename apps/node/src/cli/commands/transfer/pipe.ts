@@ -2,7 +2,7 @@ import { fstatSync } from "node:fs";
 
 // A pipe hides the exit code of the exporting program, so an import must detect a failed export from the bytes alone.
 
-/** What an export without keys writes to a pipe. JSON parsers ignore it, and it does not count as a line. */
+/** The output of an empty export to a pipe. JSON parsers ignore it, and it does not count as a line. */
 export const emptyExport = " ";
 
 /** Whether a standard stream leads to another program, rather than to a file or device. */
