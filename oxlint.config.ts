@@ -20,10 +20,12 @@ function higherLayerPattern(
   const higher = layers.slice(index + 1);
   const [parent, child] = layer.split("/");
   const siblings = higher.flatMap((each) => (each.startsWith(`${parent}/`) ? each.split("/").slice(1) : []));
-  const outside = (levels: number, names: readonly string[]) =>
+  const outsidePattern = (levels: number, names: readonly string[]) =>
     `(\\.\\./){${levels}}((${names.join("|") || "-"})/|[^/]+$)`;
   const patterns =
-    child === undefined ? [outside(depth + 1, higher)] : [outside(depth + 1, siblings), outside(depth + 2, higher)];
+    child === undefined
+      ? [outsidePattern(depth + 1, higher)]
+      : [outsidePattern(depth + 1, siblings), outsidePattern(depth + 2, higher)];
   return {
     regex: `^(${patterns.join("|")})`,
     message: `${layer} may import only the layers below it: ${layers.slice(0, index).join(", ") || "none"}.`,

@@ -167,18 +167,18 @@ it("forwards contended writes to one node under the caller's identity, and still
   const bob = clientsOf(await createUserToken("bob", "writer"));
   const eve = clientsOf(await createUserToken("eve"));
   // oxlint-disable-next-line unicorn/no-thenable -- a transaction has a list of that name
-  const both = (other: string) => ({ then: ["hot/a", other].map((key) => ({ put: { key, value: "x" } })) });
+  const twoKeyTxn = (other: string) => ({ then: ["hot/a", other].map((key) => ({ put: { key, value: "x" } })) });
   const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
   let rounds = 0;
-  const round = async (): Promise<void> => {
+  const runRound = async (): Promise<void> => {
     const once = { idempotencyKey: `round ${rounds++}` };
     const versionsOf = async (clients: readonly Client[]) =>
       new Set(await Promise.all(clients.map(async (one) => (await one.put("hot/a", "x", once)).version)));
     const [ofAnn, ofBob] = await Promise.all([
       versionsOf(ann),
       versionsOf(bob),
-      ...ann.map((one) => one.txn(both("hot/b"))),
-      ...ann.map((one) => expect(one.txn(both("cold"))).rejects.toMatchObject(denied)),
+      ...ann.map((one) => one.txn(twoKeyTxn("hot/b"))),
+      ...ann.map((one) => expect(one.txn(twoKeyTxn("cold"))).rejects.toMatchObject(denied)),
       ...eve.map((one) => expect(one.put("hot/a", "x", once)).rejects.toMatchObject(denied)),
     ]);
     // All nodes return one result for each user.
@@ -188,7 +188,7 @@ it("forwards contended writes to one node under the caller's identity, and still
   // node.
   for (let forwarded = 0; forwarded < 12; ) {
     expect(rounds).toBeLessThan(200);
-    await round();
+    await runRound();
     forwarded = (await Promise.all(names.map(forwardedTransactions))).reduce((sum, count) => sum + count);
   }
   const entries = await Promise.all(["hot/a", "hot/b", "cold"].map((key) => client.get(key)));

@@ -12,18 +12,18 @@ import { root } from "./workspace.ts";
 
 process.chdir(root);
 const minutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
-const bin = (name: string): string => join(root, "node_modules/.bin", name);
-const script = (name: string) => (): Promise<RunResult> =>
+const binPath = (name: string): string => join(root, "node_modules/.bin", name);
+const scriptCheck = (name: string) => (): Promise<RunResult> =>
   run(process.execPath, [join(root, "tools", name)], minutes(8));
 
 const checks: Readonly<Record<string, () => Promise<RunResult>>> = {
-  types: () => run(bin("tsc"), ["-p", "tsconfig.test.json"], minutes(3)),
-  lint: () => run(bin("oxlint"), [], minutes(3)),
-  format: () => run(bin("biome"), ["format", "--max-diagnostics=200", "."], minutes(3)),
-  unused: () => run(bin("knip"), ["--no-config-hints"], minutes(3)),
-  tidy: script("checks/tidy.ts"),
-  generated: script("checks/generated.ts"),
-  packages: script("checks/packages.ts"),
+  types: () => run(binPath("tsc"), ["-p", "tsconfig.test.json"], minutes(3)),
+  lint: () => run(binPath("oxlint"), [], minutes(3)),
+  format: () => run(binPath("biome"), ["format", "--max-diagnostics=200", "."], minutes(3)),
+  unused: () => run(binPath("knip"), ["--no-config-hints"], minutes(3)),
+  tidy: scriptCheck("checks/tidy.ts"),
+  generated: scriptCheck("checks/generated.ts"),
+  packages: scriptCheck("checks/packages.ts"),
 };
 
 const longChecks = new Set(["unused", "generated", "packages"]);
@@ -73,8 +73,8 @@ if (unknown.length > 0) {
   console.error(`unknown check ${unknown.join(", ")}; there are build, ${Object.keys(checks).join(", ")}, tests`);
   process.exit(64);
 }
-const inSuite = (name: string): boolean => !(name in checks) || longChecks.has(name) === isLong;
-const isSelected = (name: string): boolean => (selected.length === 0 ? inSuite(name) : selected.includes(name));
+const isInSuite = (name: string): boolean => !(name in checks) || longChecks.has(name) === isLong;
+const isSelected = (name: string): boolean => (selected.length === 0 ? isInSuite(name) : selected.includes(name));
 
 const selectedChecks = Object.entries(checks).filter(([name]) => isSelected(name));
 const counts = [

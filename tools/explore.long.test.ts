@@ -59,8 +59,8 @@ describe("a model-checking run", () => {
 });
 
 describe("the summary of model-checking runs", () => {
-  const named = (name: string) => runs.filter((each) => each.name === name);
-  const [s1, wrong, repaired] = ["S1", "2016", "2016 repaired"].flatMap(named);
+  const runsNamed = (name: string) => runs.filter((each) => each.name === name);
+  const [s1, wrong, repaired] = ["S1", "2016", "2016 repaired"].flatMap(runsNamed);
   if (s1 === undefined || wrong === undefined || repaired === undefined) throw new Error("a scope has another name");
 
   it("names what was checked, and which runs were cut short", () => {

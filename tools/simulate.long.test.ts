@@ -150,12 +150,14 @@ describe("the report of a multi-seed run", () => {
 
   it("explains why seeds were not run, and how to resume", () => {
     const summary = { ...emptySummary, findings: [finding, finding] };
-    const ending = (left: number, isInterrupted: boolean, resume?: string) =>
+    const endingFor = (left: number, isInterrupted: boolean, resume?: string) =>
       endingText(summary, { left, isInterrupted, resume });
-    expect(ending(0, true)).toEqual([]);
-    expect(ending(30, false)).toEqual(["stopped after 2 violations; 30 seeds were not run"]);
-    expect(ending(1, true)).toEqual(["interrupted; 1 seed was not run; --resume FILE keeps what is done"]);
-    expect(ending(2, true, "f.json")).toEqual(["interrupted; 2 seeds were not run; call again with --resume f.json"]);
+    expect(endingFor(0, true)).toEqual([]);
+    expect(endingFor(30, false)).toEqual(["stopped after 2 violations; 30 seeds were not run"]);
+    expect(endingFor(1, true)).toEqual(["interrupted; 1 seed was not run; --resume FILE keeps what is done"]);
+    expect(endingFor(2, true, "f.json")).toEqual([
+      "interrupted; 2 seeds were not run; call again with --resume f.json",
+    ]);
   });
 
   it("lists ten unreached situations for a short run, and all of them for a long one", () => {

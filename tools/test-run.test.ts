@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { countTests } from "./test-run.ts";
 
-function report(change: object): string {
+function reportJson(change: object): string {
   const good = {
     numPassedTests: 3,
     numFailedTests: 0,
@@ -15,14 +15,14 @@ function report(change: object): string {
 
 describe("countTests", () => {
   it("reads the numbers of passed, failed and skipped tests from the report", () => {
-    expect(countTests(report({}), 0)).toMatchObject({ passed: 3, failed: 0, skipped: 1, failures: [] });
-    const failing = countTests(report({ numFailedTests: 2, success: false }), 1);
+    expect(countTests(reportJson({}), 0)).toMatchObject({ passed: 3, failed: 0, skipped: 1, failures: [] });
+    const failing = countTests(reportJson({ numFailedTests: 2, success: false }), 1);
     expect(failing).toMatchObject({ passed: 3, failed: 2, skipped: 1 });
   });
 
   it("counts a skipped test as failed, and names it, if skips are not allowed", () => {
     const assertionResults = [{ fullName: "a proxy works", status: "skipped" }];
-    const text = report({ testResults: [{ name: "proxy.test.ts", status: "passed", assertionResults }] });
+    const text = reportJson({ testResults: [{ name: "proxy.test.ts", status: "passed", assertionResults }] });
     expect(countTests(text, 0, true)).toEqual({
       passed: 3,
       failed: 1,
@@ -40,21 +40,21 @@ describe("countTests", () => {
       { name: "thing.test.ts", status: "failed", assertionResults },
       { name: "other.test.ts", status: "failed", assertionResults: [] },
     ];
-    const { failed, failures } = countTests(report({ numFailedTests: 1, testResults, success: false }), 1);
+    const { failed, failures } = countTests(reportJson({ numFailedTests: 1, testResults, success: false }), 1);
     expect(failed).toBe(2);
     expect(failures).toEqual(["thing.test.ts: a thing lasts", "other.test.ts (did not load)"]);
   });
 
   it("counts a file that does not load as one failure", () => {
     const testResults = [{ name: "other.test.ts", status: "failed", assertionResults: [] }];
-    expect(countTests(report({ testResults, success: false }), 1).failed).toBe(1);
+    expect(countTests(reportJson({ testResults, success: false }), 1).failed).toBe(1);
   });
 
   it("counts one failure if the run crashed outside its tests, wrote no report or found no test", () => {
-    expect(countTests(report({ success: false }), 1).failed).toBe(1);
-    expect(countTests(report({}), 1).failed).toBe(1);
+    expect(countTests(reportJson({ success: false }), 1).failed).toBe(1);
+    expect(countTests(reportJson({}), 1).failed).toBe(1);
     expect(countTests(undefined, 0)).toMatchObject({ passed: 0, failed: 1, skipped: 0 });
     expect(countTests("{", 0).failed).toBe(1);
-    expect(countTests(report({ numPassedTests: 0 }), 0).failed).toBe(1);
+    expect(countTests(reportJson({ numPassedTests: 0 }), 0).failed).toBe(1);
   });
 });

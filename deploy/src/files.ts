@@ -6,21 +6,21 @@ import { dashboard } from "./monitoring/dashboard.ts";
 
 const head = "# Generated from deploy/src: npm run -s pnpm -- --filter @quorate/deploy run generate\n";
 
-function yaml(documents: readonly object[]): string {
+function toYaml(documents: readonly object[]): string {
   // The JSON round trip drops undefined fields and shared references, which YAML would write as anchors.
   const texts = documents.map((document) => stringify(JSON.parse(JSON.stringify(document)), { lineWidth: 0 }));
   return head + texts.join("---\n");
 }
 
-function manifests(): string {
+function renderManifests(): string {
   for (const object of objects) object.validate();
-  return yaml(objects);
+  return toYaml(objects);
 }
 
 /** The content of each generated file, by its path relative to `deploy/`. */
 export const files: ReadonlyMap<string, string> = new Map([
-  ["kubernetes/quorate.yaml", manifests()],
-  ["kubernetes/tls/encrypted.yaml", yaml([encrypted])],
-  ["monitoring/alerts.yaml", yaml([ruleFile()])],
+  ["kubernetes/quorate.yaml", renderManifests()],
+  ["kubernetes/tls/encrypted.yaml", toYaml([encrypted])],
+  ["monitoring/alerts.yaml", toYaml([ruleFile()])],
   ["monitoring/dashboard.json", `${JSON.stringify(dashboard(), null, 2)}\n`],
 ]);

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from "node:http2";
 import { CallCredentials, ChannelCredentials, Metadata, makeClientConstructor } from "@grpc/grpc-js";
 import type { ClientOptions, ServiceDefinition } from "@grpc/grpc-js";
 import type { ClientInstances } from "./gen/services.ts";
-import { byService } from "./services.ts";
+import { mapServices } from "./services.ts";
 
 /** The constructor of a grpc-js client class. */
 export type ClientConstructor<Client> = new (
@@ -15,7 +15,7 @@ export type ClientConstructor<Client> = new (
 export type Clients = { readonly [Name in keyof ClientInstances]: ClientConstructor<ClientInstances[Name]> };
 
 export function createClientClasses(services: Readonly<Record<keyof Clients, ServiceDefinition>>): Clients {
-  return byService((name) => createClientClass(services[name], name));
+  return mapServices((name) => createClientClass(services[name], name));
 }
 
 type Method = (this: unknown, ...args: readonly unknown[]) => unknown;

@@ -7,7 +7,7 @@ import { descriptors } from "./gen/descriptors.ts";
 import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
 import { schema } from "./gen/schema.ts";
 import type { Definitions } from "./gen/services.ts";
-import { byService } from "./services.ts";
+import { mapServices } from "./services.ts";
 
 // These options must match the `generate` script in package.json. uint64 fields decode to strings, and bytes fields to
 // views of the received message.
@@ -36,7 +36,7 @@ export const packageDefinition: PackageDefinition = Object.fromEntries(
 );
 
 /** The service definitions of `quorate.v1`, for servers and clients. */
-export const services: { readonly [Name in keyof Definitions]: Definitions[Name] } = byService((name) =>
+export const services: { readonly [Name in keyof Definitions]: Definitions[Name] } = mapServices((name) =>
   getDefinition(`quorate.v1.${name}`),
 );
 

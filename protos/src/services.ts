@@ -8,10 +8,10 @@ type Method<Loaded> = Omit<Loaded, "requestType" | "responseType" | "options">;
 type Service<Loaded> = { readonly [Name in keyof Loaded]: Method<Loaded[Name]> };
 
 /** The service definitions of `quorate.v1`, built from the generated schema without loading a protobuf library. */
-export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } = byService(serviceOf);
+export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } = mapServices(serviceOf);
 
 /** Creates a table with one entry for each service. The caller gives the type of the table. */
-export function byService<Table>(create: (name: keyof Definitions) => unknown): Table {
+export function mapServices<Table>(create: (name: keyof Definitions) => unknown): Table {
   return Object.fromEntries(serviceNames.map((name) => [name, create(name)])) as Table;
 }
 

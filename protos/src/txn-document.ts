@@ -41,13 +41,13 @@ const operations =
  */
 export function readTxnDocument(document: unknown, inputText: (input: unknown) => string): Txn<TxnStep> {
   const given = readObject("the transaction", document, ["compare", "then", "else"]);
-  const steps = (name: string): readonly TxnStep[] =>
+  const readSteps = (name: string): readonly TxnStep[] =>
     readArray(name, given[name]).map((step, index) => readStep(`${name}[${index}]`, step, inputText));
   return {
     kind: "txn",
     compare: readArray("compare", given["compare"]).map((one, index) => readComparison(`compare[${index}]`, one)),
-    success: steps("then"),
-    failure: steps("else"),
+    success: readSteps("then"),
+    failure: readSteps("else"),
     preview: false,
   };
 }

@@ -94,13 +94,13 @@ it("runs no animation if the user prefers reduced motion, even during a search",
 
 it("remembers the selected theme after a reload", async () => {
   const page = await browserFixture.visit("#code", { colorScheme: "light" });
-  const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
-  const light = await background();
+  const readBackground = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
+  const light = await readBackground();
   await page.getByRole("combobox", { name: "Theme" }).selectOption("Dark");
-  await expectEventually(background).not.toBe(light);
-  const dark = await background();
+  await expectEventually(readBackground).not.toBe(light);
+  const dark = await readBackground();
   await page.reload();
-  await expectEventually(background).toBe(dark);
+  await expectEventually(readBackground).toBe(dark);
 });
 
 /** Advances the run so that the panels show messages, state and operations. */

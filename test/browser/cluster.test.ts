@@ -175,9 +175,9 @@ async function nodeCenterY(page: Page, name: string): Promise<number> {
 async function openSharedLink(page: Page): Promise<Page> {
   await page.evaluate(() => navigator.clipboard.writeText(""));
   await page.getByRole("button", { name: "Share", exact: true }).click();
-  const copied = () => page.evaluate(() => navigator.clipboard.readText());
-  await expectEventually(copied).not.toBe("");
-  const other = await browserFixture.open(await copied());
+  const readClipboard = () => page.evaluate(() => navigator.clipboard.readText());
+  await expectEventually(readClipboard).not.toBe("");
+  const other = await browserFixture.open(await readClipboard());
   await expectText(other, "Membership", "stable:");
   return other;
 }

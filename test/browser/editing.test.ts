@@ -91,37 +91,37 @@ it("restores the original code on Reset code, including a deleted line", async (
 
 it("runs a full round with keyboard shortcuts, and ignores shortcuts while an editor has the focus", async () => {
   const page = await browserFixture.visit("#code", tall);
-  const keys = async (...names: readonly string[]): Promise<void> => {
+  const pressKeys = async (...names: readonly string[]): Promise<void> => {
     for (const name of names) await page.keyboard.press(name);
   };
-  await keys("s", "n");
+  await pressKeys("s", "n");
   await expectEventually(() => messagesInFlight(page)).toHaveLength(3);
-  await keys("j", "Alt+ArrowUp");
+  await pressKeys("j", "Alt+ArrowUp");
   await expectEventually(() => messagesInFlight(page)).toEqual(
     ["A1", "A0", "A2"].map((acceptor) => `prepare 100 · Lee → ${acceptor}`),
   );
-  await keys("u");
+  await pressKeys("u");
   await expectEventually(() => messagesInFlight(page)).toHaveLength(4);
-  await keys("l", "l", "d", "d");
+  await pressKeys("l", "l", "d", "d");
   await expectEventually(() => messagesInFlight(page)).toHaveLength(2);
-  await keys("d", "d");
-  await keys("n");
+  await pressKeys("d", "d");
+  await pressKeys("n");
   await expectText(page, "Lee", "waiting for 2 more to accept");
-  await keys("ArrowLeft");
+  await pressKeys("ArrowLeft");
   await expectText(page, "Lee", "promised: Lee may propose");
-  await keys("f", "d", "d", "d", "d", "d", "d", "ArrowRight", "n");
+  await pressKeys("f", "d", "d", "d", "d", "d", "d", "ArrowRight", "n");
   await expectText(page, "Lee", "finished:");
-  await keys("2", "s", "ArrowRight", "Shift+ArrowRight", "n", "c");
+  await pressKeys("2", "s", "ArrowRight", "Shift+ArrowRight", "n", "c");
   await expectText(page, "Ross", "crashed");
-  await keys("Shift+R");
+  await pressKeys("Shift+R");
   await expectText(page, "Ross", "not started");
 
   const timeline = await panelText(page, "Timeline");
   await editor(page, "Machine").click();
   await page.keyboard.press("ControlOrMeta+End");
-  await keys("s", "n", "Backspace", "Backspace");
+  await pressKeys("s", "n", "Backspace", "Backspace");
   expect(await panelText(page, "Timeline")).toBe(timeline);
-  await keys("Escape", "s");
+  await pressKeys("Escape", "s");
   await expectText(page, "Ross", "running");
 });
 
@@ -131,17 +131,17 @@ it("opens and closes the keyboard help, which describes every shortcut", async (
   await page.keyboard.press("?");
   const sheet = page.getByRole("dialog", { name: "Keyboard" });
   await sheet.waitFor();
-  const keys = await sheet.getByRole("term").allInnerTexts();
+  const pressKeys = await sheet.getByRole("term").allInnerTexts();
   const meanings = await sheet.getByRole("definition").allInnerTexts();
-  const descriptions = Object.fromEntries(keys.map((key, index) => [key.trim(), meanings[index]]));
+  const descriptions = Object.fromEntries(pressKeys.map((key, index) => [key.trim(), meanings[index]]));
   expect(descriptions).toMatchObject({
     S: "Start the selected general",
     D: "Deliver the selected message",
     Space: "Start or stop auto-run",
     "?": "Show this help",
   });
-  expect(keys.length).toBeGreaterThan(20);
-  expect(meanings).toHaveLength(keys.length);
+  expect(pressKeys.length).toBeGreaterThan(20);
+  expect(meanings).toHaveLength(pressKeys.length);
   await page.keyboard.press("Escape");
   await expectEventually(() => page.getByRole("dialog").count()).toBe(0);
   await page.getByRole("button", { name: "Help", exact: true }).click();

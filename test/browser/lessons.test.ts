@@ -123,7 +123,7 @@ it("shows a quiz after the third lesson and explains a wrong answer", async () =
 async function lessonLinks(page: Page): Promise<readonly string[]> {
   const links = page.getByRole("main").getByRole("list").first().getByRole("link");
   await links.first().waitFor();
-  const hrefs = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
+  const hrefs = await links.evaluateAll((queryAll) => queryAll.map((link) => link.getAttribute("href") ?? ""));
   expect(hrefs.length).toBeGreaterThanOrEqual(LESSONS_MIN);
   return hrefs;
 }
@@ -148,24 +148,24 @@ function isUncovered(element: Element): boolean {
 async function layoutProblems(page: Page, diagramMin: number): Promise<readonly string[]> {
   const { diagram, code, controls } = await measureLayout(page);
   const { problems, extraControls } = await page.evaluate((playbackControls) => {
-    const all = (selector: string) => [...document.querySelectorAll(selector)];
+    const queryAll = (selector: string) => [...document.querySelectorAll(selector)];
     const frame = document.querySelector(".diagram-drawing")?.getBoundingClientRect() ?? new DOMRect();
-    const boxes = all(".diagram-node, .diagram-disk").map((each) => each.getBoundingClientRect());
+    const boxes = queryAll(".diagram-node, .diagram-disk").map((each) => each.getBoundingClientRect());
     const span = Math.max(...boxes.map(({ right }) => right)) - Math.min(...boxes.map(({ left }) => left));
     const { scrollWidth, scrollHeight } = document.documentElement;
-    const isDone = all(".lesson.is-reached").length > 0;
+    const isDone = queryAll(".lesson.is-reached").length > 0;
     const isClipped = (element: Element) => element.scrollHeight > element.clientHeight + 1;
     const textBottom = document.querySelector(".lesson-words")?.getBoundingClientRect().bottom ?? Infinity;
     const bodyBottom = document.querySelector(".lesson-body")?.getBoundingClientRect().bottom ?? 0;
     const checks = {
       "the page scrolls": scrollWidth > innerWidth || scrollHeight > innerHeight,
       "the nodes use less than 80% of the diagram's width": span < 0.8 * frame.width,
-      "a disk is cut off": all(".diagram-disk").some(isClipped),
+      "a disk is cut off": queryAll(".diagram-disk").some(isClipped),
       "the text of the step is cut off": !isDone && textBottom > bodyBottom + 1,
     };
     return {
       problems: Object.entries(checks).flatMap(([problem, isPresent]) => (isPresent ? [problem] : [])),
-      extraControls: all(".timeline").length * playbackControls + all(".questions button").length,
+      extraControls: queryAll(".timeline").length * playbackControls + queryAll(".questions button").length,
     };
   }, PLAYBACK_CONTROLS);
   return [

@@ -104,10 +104,10 @@ it("pages through the instances, with one request per poll whatever the number o
   await Promise.all(ids.map((id) => execute("stock", id, "add")));
   const page = await open("ada");
   const panel = region(page, instances);
-  const shown = () => panel.getByRole("rowheader").allInnerTexts();
+  const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
   await panel.getByRole("combobox", { name: "Machine" }).selectOption("stock");
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p");
-  await expectEventually(shown).toEqual(ids.slice(0, 10));
+  await expectEventually(visibleIds).toEqual(ids.slice(0, 10));
   for (const [name, start] of [
     ["Next", 10],
     ["Next", 20],
@@ -115,10 +115,10 @@ it("pages through the instances, with one request per poll whatever the number o
     ["First", 0],
   ] as const) {
     await pressWithKeyboard(panel.getByRole("button", { name: `${name} page` }));
-    await expectEventually(shown).toEqual(ids.slice(start, start + 10));
+    await expectEventually(visibleIds).toEqual(ids.slice(start, start + 10));
   }
   await panel.getByRole("combobox", { name: "Rows" }).selectOption("100");
-  await expectEventually(shown).toEqual(ids.slice(0, 100));
+  await expectEventually(visibleIds).toEqual(ids.slice(0, 100));
 
   const requests: { readonly url: string; readonly at: number }[] = [];
   // Measure from now, not from the first request event, which may be delivered late.
@@ -131,7 +131,7 @@ it("pages through the instances, with one request per poll whatever the number o
   expect((requests[2]?.at ?? 0) - startedAt).toBeGreaterThan(3_000);
 
   await panel.getByRole("searchbox", { name: "ID prefix" }).fill("p12");
-  await expectEventually(shown).toEqual(ids.slice(120));
+  await expectEventually(visibleIds).toEqual(ids.slice(120));
   expect(await panel.getByRole("button", { name: "Next page" }).getAttribute("aria-disabled")).toBe("true");
 });
 
@@ -139,8 +139,8 @@ it("retries a failure, and discards one only after a confirmation", async () => 
   for (const id of ["f/1", "f/2"]) await execute("order", id, "ship");
   const page = await open("ada");
   const panel = region(page, "Failures");
-  const shown = () => panel.getByRole("rowheader").allInnerTexts();
-  await expectEventually(shown).toEqual(["order/f/1", "order/f/2"]);
+  const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
+  await expectEventually(visibleIds).toEqual(["order/f/1", "order/f/2"]);
   await expectText(page, "Failures", "stock/f/1: take()");
   await expectText(page, "Failures", markup);
   await expectText(page, "Failures", "SOLD_OUT");
@@ -150,7 +150,7 @@ it("retries a failure, and discards one only after a confirmation", async () => 
   await expectText(page, "Failures", "Queued the message take of order/f/1 for a retry.");
   expect(await hasFocus(panel.getByRole("status"))).toBe(true);
   await expectEventually(async () => (await request("machines/stock/f%2F1"))["state"]).toBe(4);
-  await expectEventually(shown).toEqual(["order/f/2"]);
+  await expectEventually(visibleIds).toEqual(["order/f/2"]);
 
   await panel.getByRole("button", { name: /^Discard/ }).dblclick();
   await panel.getByRole("button", { name: /^Discard/ }).click();

@@ -19,20 +19,20 @@ const browserFixture = useBrowser();
 it("restores every earlier state exactly when stepping back, and again when stepping forward", async () => {
   const page = await browserFixture.visit();
   const states = [await panelTexts(page, statePanels)];
-  const act = async (panel: string, name: string, at?: string): Promise<void> => {
+  const pressAndRecord = async (panel: string, name: string, at?: string): Promise<void> => {
     await press(page, panel, name, at);
     states.push(await panelTexts(page, statePanels));
   };
-  await act("Lee", "Start");
+  await pressAndRecord("Lee", "Start");
   for (let count = 0; await button(page, "Lee", "Step").isEnabled(); count++) {
     expect(count).toBeLessThan(60);
-    await act("Lee", "Step");
+    await pressAndRecord("Lee", "Step");
   }
-  await act("Network", "Deliver", "prepare 100 · Lee → A0");
-  await act("Acceptors", "Crash", "A0");
-  await act("Network", "Duplicate", "prepare 100 · Lee → A1");
-  await act("Network", "Drop", "prepare 100 · Lee → A2");
-  await act("Lee", "Crash");
+  await pressAndRecord("Network", "Deliver", "prepare 100 · Lee → A0");
+  await pressAndRecord("Acceptors", "Crash", "A0");
+  await pressAndRecord("Network", "Duplicate", "prepare 100 · Lee → A1");
+  await pressAndRecord("Network", "Drop", "prepare 100 · Lee → A2");
+  await pressAndRecord("Lee", "Crash");
 
   for (const wanted of states.toReversed().slice(1)) {
     await press(page, "Timeline", "Back");

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect, type NodeStatus, QuorateError } from "@quorate/client";
 import { type Cluster, startCluster, withTimeout } from "@quorate/demo";
 import { mapConcurrently } from "@quorate/primitives";
-import { sameUrl } from "../cluster/support/cluster-fixture.ts";
+import { sameUrlFlags } from "../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "./faults/processes.ts";
 
 /** The options of the deleted-keys test. */
@@ -66,7 +66,7 @@ async function killNodesInTurn(cluster: Cluster, stop: AbortSignal, echo: (line:
     echo(`${name} is killed and started again`);
     await cluster.node(name).kill();
     await sleep(DOWN_MS);
-    await withTimeout(`${name} to be back`, START_MS, cluster.start(name, sameUrl(cluster, name)));
+    await withTimeout(`${name} to be back`, START_MS, cluster.start(name, sameUrlFlags(cluster, name)));
   }
 }
 

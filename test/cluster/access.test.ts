@@ -6,29 +6,29 @@ const timeoutMs = 20_000;
 
 /** Creates a user with a role and returns a token for that user. */
 async function createUser(
-  client: Client,
+  connectTo: Client,
   user: string,
   role: string,
 ): Promise<{ readonly token: string; readonly id: string }> {
-  await client.auth.change({ addUser: user });
-  await client.auth.change({ giveRole: { user, role } });
-  const { token = "", tokenId: id = "" } = await client.auth.change({ addToken: user });
+  await connectTo.auth.change({ addUser: user });
+  await connectTo.auth.change({ giveRole: { user, role } });
+  const { token = "", tokenId: id = "" } = await connectTo.auth.change({ addToken: user });
   return { token, id };
 }
 
 it("enforces permissions on every node, including one added later, and ends the open watch of a revoked token", async () => {
   await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
     const clients: Client[] = [];
-    const client = (node: string, token?: string): Client => {
+    const connectTo = (node: string, token?: string): Client => {
       const made = connect({ endpoints: [cluster.node(node).info.grpcUrl], timeoutMs, token });
       clients.push(made);
       return made;
     };
     try {
-      const open = client("n1");
+      const open = connectTo("n1");
       await open.put("app/1", "x");
       const ada = await createUser(open, "ada", "admin");
-      const root = client("n1", ada.token);
+      const root = connectTo("n1", ada.token);
       await root.auth.change({ addRole: "app" });
       const grant = { role: "app", permission: { right: "read", on: "kv/app/", prefix: true } };
       await root.auth.change({ grant });
@@ -37,7 +37,7 @@ it("enforces permissions on every node, including one added later, and ends the 
       const rejectedWith = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
       await expect(open.put("app/1", "y")).rejects.toEqual(rejectedWith("UNAUTHENTICATED"));
 
-      const reader = client("n2", eve.token);
+      const reader = connectTo("n2", eve.token);
       await expect(reader.put("app/1", "y")).rejects.toEqual(rejectedWith("PERMISSION_DENIED"));
       const seen: string[] = [];
       const watching = (async () => {
@@ -53,9 +53,9 @@ it("enforces permissions on every node, including one added later, and ends the 
       // Users are replicated like data, so a new member has them whichever member leaves.
       const { grpcUrl } = (await cluster.start("n4", ["--standby"])).info;
       await root.replaceMember("n1", "n4", grpcUrl);
-      const late = client("n4", eve.token);
+      const late = connectTo("n4", eve.token);
       expect(Buffer.from((await late.get("app/1"))?.value ?? []).toString()).toBe("x");
-      await client("n4", ada.token).auth.change({ revokeToken: eve.id });
+      await connectTo("n4", ada.token).auth.change({ revokeToken: eve.id });
       await expect(watching).rejects.toEqual(rejectedWith("UNAUTHENTICATED"));
       await expect(late.get("app/1")).rejects.toEqual(rejectedWith("UNAUTHENTICATED"));
     } finally {

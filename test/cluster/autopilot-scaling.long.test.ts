@@ -98,12 +98,12 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
   const admin = clientWith(token);
   // No voter is ever unreachable for this long, so only handovers can keep the cluster available.
   await admin.autopilot.set({ voters: 3, replaceAfterMs: 3_600_000 });
-  const voters = async (): Promise<readonly string[]> => (await admin.members()).members.map(({ name }) => name);
+  const listVoters = async (): Promise<readonly string[]> => (await admin.members()).members.map(({ name }) => name);
   const sizes = new Set<number>();
   const sampling = new AbortController();
   onTestFinished(() => sampling.abort());
   const sampled = (async () => {
-    for (; !sampling.signal.aborted; await sleep(50)) sizes.add((await voters()).length);
+    for (; !sampling.signal.aborted; await sleep(50)) sizes.add((await listVoters()).length);
   })();
 
   await Promise.all(
@@ -118,7 +118,7 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
     [2, 1],
   ] as const) {
     const current = await eventually("three running voters", withinMs, async () => {
-      const found = await voters();
+      const found = await listVoters();
       return found.every((name) => service.running.has(name)) ? found : undefined;
     });
     const standbys = [...service.running.keys()].filter((name) => !current.includes(name));
@@ -135,7 +135,7 @@ it(`scales an embedded service from 3 to 12 processes and back, with three voter
     withinMs,
     async () => (await admin.autopilot.status()).reason === "healthy" || undefined,
   );
-  expect((await voters()).toSorted()).toEqual(remaining.toSorted());
+  expect((await listVoters()).toSorted()).toEqual(remaining.toSorted());
   sampling.abort();
   await sampled;
   expect([...sizes]).toEqual([3]);

@@ -60,39 +60,39 @@ describe("size limits", () => {
     const value = Buffer.from("v");
     for (const method of [services.KV.Put, services.KV.Get, services.KV.Delete, services.KV.CompareAndSet]) {
       const response = await n1.call<object, unknown>(method, { key, value, absent: {} });
-      expect(response).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+      expect(response).toEqual(grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     }
-    expect(await rest("PUT", `/v1/kv/${key}`, "v")).toEqual(problem(400, "INVALID_ARGUMENT"));
+    expect(await callRest("PUT", `/v1/kv/${key}`, "v")).toEqual(restProblem(400, "INVALID_ARGUMENT"));
     expect((await cli("put", key, "v")).code).toBe(3);
     // The limit is in bytes, not characters.
-    expect(await rest("PUT", `/v1/kv/${encodeURIComponent("é".repeat(513))}`, "v")).toEqual(
-      problem(400, "INVALID_ARGUMENT"),
+    expect(await callRest("PUT", `/v1/kv/${encodeURIComponent("é".repeat(513))}`, "v")).toEqual(
+      restProblem(400, "INVALID_ARGUMENT"),
     );
     const longest = "k".repeat(1024);
-    expect((await rest("PUT", `/v1/kv/${longest}`, "v")).status).toBe(201);
+    expect((await callRest("PUT", `/v1/kv/${longest}`, "v")).status).toBe(201);
     expect((await cli("del", longest)).stdout).toBe("1\n");
   });
 
   it("rejects an empty key with INVALID_ARGUMENT", async () => {
     const empty = await n1.call(services.KV.Put, { key: "", value: Buffer.from("v") });
-    expect(empty).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
-    expect(await rest("PUT", "/v1/kv/", "v")).toEqual(problem(400, "INVALID_ARGUMENT"));
+    expect(empty).toEqual(grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(await callRest("PUT", "/v1/kv/", "v")).toEqual(restProblem(400, "INVALID_ARGUMENT"));
   });
 
   it("rejects an oversized value with VALUE_TOO_LARGE", async () => {
     const value = Buffer.alloc(MEBIBYTE + 1);
     expect(await n1.call(services.KV.Put, { key: "large", value })).toEqual(
-      rejection("INVALID_ARGUMENT", "VALUE_TOO_LARGE"),
+      grpcRejection("INVALID_ARGUMENT", "VALUE_TOO_LARGE"),
     );
     const absent = await n1.call(services.KV.CompareAndSet, { key: "large", value, absent: {} });
-    expect(absent).toEqual(rejection("INVALID_ARGUMENT", "VALUE_TOO_LARGE"));
-    expect(await rest("PUT", "/v1/kv/large", value)).toEqual(problem(413, "VALUE_TOO_LARGE"));
+    expect(absent).toEqual(grpcRejection("INVALID_ARGUMENT", "VALUE_TOO_LARGE"));
+    expect(await callRest("PUT", "/v1/kv/large", value)).toEqual(restProblem(413, "VALUE_TOO_LARGE"));
     const put = await quorate(["put", "large", "-", "--endpoints", grpcUrl], { input: value });
     expect(put).toMatchObject({ code: 3, stdout: "" });
     expect(put.stderr).toContain("VALUE_TOO_LARGE");
     // A value of exactly the maximum size is accepted and replicated.
-    expect((await rest("PUT", "/v1/kv/large", value.subarray(1))).status).toBe(201);
-    expect((await rest("DELETE", "/v1/kv/large")).status).toBe(204);
+    expect((await callRest("PUT", "/v1/kv/large", value.subarray(1))).status).toBe(201);
+    expect((await callRest("DELETE", "/v1/kv/large")).status).toBe(204);
   });
 
   it("rejects an oversized gRPC message with RESOURCE_EXHAUSTED before decoding it", async () => {
@@ -113,9 +113,11 @@ describe("malformed input", () => {
       transition: "touch",
       inputJson: "{",
     });
-    expect(response).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(response).toEqual(grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     for (const body of [broken, "", "[]", '{"input":{}}', '{"transition":"touch","input":{"by":1},"more":1}']) {
-      expect(await rest("POST", "/v1/machines/fragile/one/execute", body)).toEqual(problem(400, "INVALID_ARGUMENT"));
+      expect(await callRest("POST", "/v1/machines/fragile/one/execute", body)).toEqual(
+        restProblem(400, "INVALID_ARGUMENT"),
+      );
     }
     expect((await cli("execute", "fragile", "one", "touch", "{")).code).toBe(3);
   });
@@ -123,9 +125,13 @@ describe("malformed input", () => {
   it("rejects a JSON number that would lose precision with INVALID_ARGUMENT", async () => {
     const input = '{"by":12345678901234567890}';
     const request = { machine: "fragile", id: "one", transition: "touch", inputJson: input };
-    expect(await n1.call(services.Machine.Execute, request)).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(await n1.call(services.Machine.Execute, request)).toEqual(
+      grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"),
+    );
     const body = `{"transition":"touch","input":${input}}`;
-    expect(await rest("POST", "/v1/machines/fragile/one/execute", body)).toEqual(problem(400, "INVALID_ARGUMENT"));
+    expect(await callRest("POST", "/v1/machines/fragile/one/execute", body)).toEqual(
+      restProblem(400, "INVALID_ARGUMENT"),
+    );
     const command = await cli("execute", "fragile", "one", "touch", input);
     expect(command.code).toBe(3);
     expect(command.stderr).toContain("12345678901234567890");
@@ -138,7 +144,7 @@ describe("malformed input", () => {
     for (const { path } of [KV, Machine, Cluster, Maintenance].flatMap((service) => Object.values(service))) {
       const responses = await Promise.all(malformed.map((bytes) => n1.send(path, bytes)));
       for (const response of responses)
-        expect(response, path).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+        expect(response, path).toEqual(grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
     }
   });
 
@@ -159,18 +165,18 @@ describe("error messages that quote the input", () => {
     for (const inputJson of inputs) {
       const request = { machine: "fragile", id: "one", transition: "touch", inputJson };
       expect(await n1.call(services.Machine.Execute, request)).toEqual(
-        rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"),
+        grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"),
       );
     }
-    expect(await execute({}, long)).toEqual(rejection("NOT_FOUND", "UNKNOWN_MACHINE"));
-    expect(await execute({}, "fragile", long)).toEqual(rejection("NOT_FOUND", "UNKNOWN_TRANSITION"));
+    expect(await execute({}, long)).toEqual(grpcRejection("NOT_FOUND", "UNKNOWN_MACHINE"));
+    expect(await execute({}, "fragile", long)).toEqual(grpcRejection("NOT_FOUND", "UNKNOWN_TRANSITION"));
     const key = `${"k".repeat(62)}${surrogatePair}${surrogatePair}`;
     const request = { key, value: Buffer.from("v"), revision: "1.1.x" };
     expect(await n1.call(services.KV.CompareAndSet, request)).toEqual(
-      rejection("FAILED_PRECONDITION", "REVISION_MISMATCH"),
+      grpcRejection("FAILED_PRECONDITION", "REVISION_MISMATCH"),
     );
-    expect(await rest("POST", "/v1/machines/fragile/one/execute", surrogatePair)).toEqual(
-      problem(400, "INVALID_ARGUMENT"),
+    expect(await callRest("POST", "/v1/machines/fragile/one/execute", surrogatePair)).toEqual(
+      restProblem(400, "INVALID_ARGUMENT"),
     );
   });
 });
@@ -193,9 +199,9 @@ describe("invalid state machine requests", () => {
   ])(
     "rejects %s with the same reason over gRPC, REST and the CLI",
     async (_, machine, transition, input, code, reason, http, exit) => {
-      expect(await execute(input, machine, transition)).toEqual(rejection(code, reason));
+      expect(await execute(input, machine, transition)).toEqual(grpcRejection(code, reason));
       const body = JSON.stringify({ transition, input });
-      expect(await rest("POST", `/v1/machines/${machine}/one/execute`, body)).toEqual(problem(http, reason));
+      expect(await callRest("POST", `/v1/machines/${machine}/one/execute`, body)).toEqual(restProblem(http, reason));
       const command = await cli("execute", machine, "one", transition, JSON.stringify(input));
       expect(command).toMatchObject({ code: exit, stdout: "" });
       expect(command.stderr).toContain(`[${reason}, outcome: not-applied]`);
@@ -207,7 +213,7 @@ describe("requests that the cluster rejects", () => {
   it("adding a node of another cluster fails with CLUSTER_ID_MISMATCH", async () => {
     const { grpcUrl: peerUrl } = other.node("alone").info;
     const response = await changeMembership(services.Cluster.MemberAdd, { name: "alone", peerUrl });
-    expect(response).toEqual(rejection("FAILED_PRECONDITION", "CLUSTER_ID_MISMATCH"));
+    expect(response).toEqual(grpcRejection("FAILED_PRECONDITION", "CLUSTER_ID_MISMATCH"));
     expect((await cli("member", "add", "alone", "--peer-urls", peerUrl)).code).toBe(4);
   });
 
@@ -221,32 +227,32 @@ describe("requests that the cluster rejects", () => {
   it("a membership change with a stale epoch fails with EPOCH_MISMATCH", async () => {
     const options = { expectedEpoch: 1 };
     const response = await changeMembership(services.Cluster.MemberRemove, { name: "n3", options });
-    expect(response).toEqual(rejection("FAILED_PRECONDITION", "EPOCH_MISMATCH"));
+    expect(response).toEqual(grpcRejection("FAILED_PRECONDITION", "EPOCH_MISMATCH"));
     expect((await cli("member", "remove", "n3", "--expected-epoch", "1")).code).toBe(4);
   });
 
   it("adding a duplicate member fails with MEMBER_EXISTS", async () => {
     const peerUrl = "http://127.0.0.1:1";
     const named = await changeMembership(services.Cluster.MemberAdd, { name: "n2", peerUrl });
-    expect(named).toEqual(rejection("ALREADY_EXISTS", "MEMBER_EXISTS"));
+    expect(named).toEqual(grpcRejection("ALREADY_EXISTS", "MEMBER_EXISTS"));
     const addressed = await changeMembership(services.Cluster.MemberAdd, {
       name: "n9",
       peerUrl: cluster.node("n2").info.grpcUrl,
     });
-    expect(addressed).toEqual(rejection("ALREADY_EXISTS", "MEMBER_EXISTS"));
+    expect(addressed).toEqual(grpcRejection("ALREADY_EXISTS", "MEMBER_EXISTS"));
     expect((await cli("member", "add", "n2", "--peer-urls", peerUrl)).code).toBe(4);
   });
 
   it("removing an unknown member fails with MEMBER_NOT_FOUND", async () => {
     const response = await changeMembership(services.Cluster.MemberRemove, { name: "n9" });
-    expect(response).toEqual(rejection("NOT_FOUND", "MEMBER_NOT_FOUND"));
+    expect(response).toEqual(grpcRejection("NOT_FOUND", "MEMBER_NOT_FOUND"));
     expect((await cli("member", "remove", "n9")).code).toBe(4);
   });
 
   it("adding an unreachable member fails with MEMBER_UNREACHABLE", async () => {
     const peerUrl = "http://127.0.0.1:1";
     const response = await changeMembership(services.Cluster.MemberAdd, { name: "n9", peerUrl });
-    expect(response).toEqual(rejection("FAILED_PRECONDITION", "MEMBER_UNREACHABLE"));
+    expect(response).toEqual(grpcRejection("FAILED_PRECONDITION", "MEMBER_UNREACHABLE"));
     const added = await cli("member", "add", "n9", "--peer-urls", peerUrl);
     expect(added.code).toBe(4);
     expect(added.stderr).toContain("n9");
@@ -256,11 +262,11 @@ describe("requests that the cluster rejects", () => {
     const alone = rawNode(other.node("alone").info.grpcUrl);
     const response = await alone.stream(services.Cluster.MemberRemove, { name: "alone" }, () => undefined);
     alone.close();
-    expect(response).toEqual(rejection("FAILED_PRECONDITION", "LAST_MEMBER"));
+    expect(response).toEqual(grpcRejection("FAILED_PRECONDITION", "LAST_MEMBER"));
     const command = await quorate(["member", "remove", "alone", "--endpoints", other.node("alone").info.grpcUrl]);
     expect(command.code).toBe(4);
     const empty = await changeMembership(services.Cluster.Reconfigure, { members: [] });
-    expect(empty).toEqual(rejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
+    expect(empty).toEqual(grpcRejection("INVALID_ARGUMENT", "INVALID_ARGUMENT"));
   });
 
   it("a removal that would lose the quorum fails with UNSAFE_RECONFIG", async () => {
@@ -268,7 +274,7 @@ describe("requests that the cluster rejects", () => {
     cluster.node("n3").pause();
     try {
       const response = await changeMembership(services.Cluster.MemberRemove, { name: "n2" });
-      expect(response).toEqual(rejection("FAILED_PRECONDITION", "UNSAFE_RECONFIG"));
+      expect(response).toEqual(grpcRejection("FAILED_PRECONDITION", "UNSAFE_RECONFIG"));
       const removed = await cli("member", "remove", "n2");
       expect(removed.code).toBe(4);
       expect(removed.stderr).toContain("n3");
@@ -278,7 +284,7 @@ describe("requests that the cluster rejects", () => {
   });
 });
 
-function rejection(code: string, reason: string): RawResult<never> {
+function grpcRejection(code: string, reason: string): RawResult<never> {
   return { kind: "refused", code, reason, outcome: "not-applied" };
 }
 
@@ -298,7 +304,7 @@ function cli(...args: readonly string[]): ReturnType<typeof quorate> {
 }
 
 /** Sends a REST request. Returns its status and, for a problem document, the reason and outcome. */
-async function rest(method: string, path: string, body?: string | Buffer<ArrayBuffer>): Promise<Partial<Problem>> {
+async function callRest(method: string, path: string, body?: string | Buffer<ArrayBuffer>): Promise<Partial<Problem>> {
   const response = await fetch(`${httpUrl}${path}`, { method, ...(body === undefined ? {} : { body }) });
   const text = await response.text();
   if (response.headers.get("content-type") !== "application/problem+json") return { status: response.status };
@@ -314,6 +320,6 @@ interface Problem {
   readonly outcome: string;
 }
 
-function problem(status: number, reason: string): Problem {
+function restProblem(status: number, reason: string): Problem {
   return { status, reason, outcome: "not-applied" };
 }

@@ -89,8 +89,9 @@ async function cancelRepeatedly(
 async function expectBaseline(): Promise<void> {
   await expectIdle(cluster, names);
   // Allow a few extra descriptors for LevelDB's tables and this test's metrics connections.
-  const growth = async () => Math.max(...(await countOpenFiles()).map((count, at) => count - (baseline[at] ?? 0)));
-  await expect.poll(growth, { timeout: 8_000 }).toBeLessThanOrEqual(3);
+  const countExtraFiles = async () =>
+    Math.max(...(await countOpenFiles()).map((count, at) => count - (baseline[at] ?? 0)));
+  await expect.poll(countExtraFiles, { timeout: 8_000 }).toBeLessThanOrEqual(3);
   for (const client of clients.values()) await client.put("alive", "");
 }
 
@@ -155,8 +156,8 @@ async function cancelLockWaiters(lock: string, wait: (call: Call) => Promise<unk
   const holder = await clientOf("n1").lock(lock);
   await cancelRepeatedly({ withinMs: 400 }, wait);
   const url = `${cluster.node("n2").info.httpUrl}/v1/locks/${lock}`;
-  const state = async (): Promise<unknown> => await (await fetch(url)).json();
-  await expect.poll(state, { timeout: 8_000 }).toMatchObject({ fence: holder.fence, waiting: 0 });
+  const fetchLockState = async (): Promise<unknown> => await (await fetch(url)).json();
+  await expect.poll(fetchLockState, { timeout: 8_000 }).toMatchObject({ fence: holder.fence, waiting: 0 });
   await holder.release();
   await (await clientOf("n3").lock(lock, { timeoutMs: 5_000 })).release();
   await expectBaseline();
@@ -275,12 +276,12 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
     const sockets = new Set<Socket>();
     const silentServer = createServer((socket) => void sockets.add(socket.on("error", () => undefined).resume()));
     await once(silentServer.listen(0, "127.0.0.1"), "listening");
-    const closeMute = (): void => {
+    const closeSilentServer = (): void => {
       silentServer.close();
       for (const socket of sockets) socket.destroy();
     };
-    onTestFinished(closeMute);
-    const muteUrl = `http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`;
+    onTestFinished(closeSilentServer);
+    const silentUrl = `http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`;
     const newcomers = await Promise.all(["n4", "n5"].map((name) => cluster.start(name, ["--standby"])));
     const tolerated = [
       "RECONFIG_IN_PROGRESS",
@@ -290,11 +291,11 @@ describe(`cancelling a call ${times} times at random points`, { timeout: 240_000
       "RECONFIG_ABORTED",
     ];
     await cancelRepeatedly({ withinMs: 60, concurrency: 2, tolerated }, ({ client, signal, random }) => {
-      if (random.chance(0.5)) return client.addMember("mute", muteUrl, { signal });
+      if (random.chance(0.5)) return client.addMember("mute", silentUrl, { signal });
       const { name, info } = random.pick(newcomers);
       return client.addMember(name, info.grpcUrl, { signal, dryRun: random.chance(0.7) });
     });
-    closeMute();
+    closeSilentServer();
     const isChanging = async (client: Client) => (await client.reconfigurationStatus()).inProgress;
     await expect
       .poll(() => Promise.all([...clients.values()].map(isChanging)), { timeout: 60_000 })

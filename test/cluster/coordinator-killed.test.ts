@@ -4,7 +4,7 @@ import { type ChangeProgressReceived, services } from "@quorate/protos";
 import { mapConcurrently } from "@quorate/primitives";
 import { describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "./support/cluster-fixture.ts";
-import { clientWrite, roundRobin, Ledger, paced, rawRead, readBack, startWriter } from "./support/load.ts";
+import { clientWrite, roundRobin, Ledger, withDelay, rawRead, readBack, startWriter } from "./support/load.ts";
 import { type RawNode, rawNode, fetchView } from "./support/raw.ts";
 
 /** Enough keys that copying them takes longer than stopping a process. */
@@ -52,7 +52,7 @@ describe("when the coordinator of a membership change is killed", () => {
         "a client",
         roundRobin(ledger.keys().slice(0, KEYS_WRITTEN)),
         ledger,
-        paced(clientWrite(client)),
+        withDelay(clientWrite(client)),
       );
       try {
         const { epoch } = await fetchView(cluster.node("n2").info.grpcUrl);
@@ -75,15 +75,15 @@ describe("when the coordinator of a membership change is killed", () => {
 
 /** Starts the members n1, n2 and n3 and the joining nodes. n3 is killed when it reaches the step. */
 async function startNodes(cluster: Cluster, step: string, scenario: Scenario): Promise<void> {
-  const hangs = scenario === "abort another's" ? failpoint("reconfig-list=sleep:60000") : {};
+  const hangs = scenario === "abort another's" ? failpointEnv("reconfig-list=sleep:60000") : {};
   await Promise.all([
-    cluster.form({ name: "n1" }, { name: "n2", env: hangs }, { name: "n3", env: failpoint(`${step}=exit`) }),
+    cluster.form({ name: "n1" }, { name: "n2", env: hangs }, { name: "n3", env: failpointEnv(`${step}=exit`) }),
     cluster.start("n4", ["--standby"]),
     ...(scenario === "replace by silent nodes" ? [cluster.start("n5", ["--standby"])] : []),
   ]);
 }
 
-function failpoint(setting: string): Readonly<Record<string, string>> {
+function failpointEnv(setting: string): Readonly<Record<string, string>> {
   return { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: setting };
 }
 
@@ -137,22 +137,22 @@ function reconfigure(
 async function waitUntilHealed(cluster: Cluster, scenario: Scenario, epoch: number): Promise<string> {
   const startedAt = performance.now();
   const silent = scenario === "replace by silent nodes" ? ["n4", "n5"] : [];
-  await eventually("one stable configuration", HEALED_MS, () => isAgreed(cluster, silent, epoch));
+  await eventually("one stable configuration", HEALED_MS, () => haveConverged(cluster, silent, epoch));
   const seconds = ((performance.now() - startedAt) / 1_000).toFixed(1);
   for (const name of silent) cluster.node(name).resume();
-  await eventually("agreement with those who were silent", HEALED_MS, () => isAgreed(cluster, [], epoch));
+  await eventually("agreement with those who were silent", HEALED_MS, () => haveConverged(cluster, [], epoch));
   return seconds;
 }
 
 /** Whether all running members have the same stable configuration, and all other nodes are blank or have exited. */
-async function isAgreed(cluster: Cluster, silent: readonly string[], wanted: number): Promise<true | undefined> {
+async function haveConverged(cluster: Cluster, silent: readonly string[], wanted: number): Promise<true | undefined> {
   const nodes = cluster.running().filter(({ name }) => !silent.includes(name));
   const views = await Promise.all(nodes.map(async ({ name, info }) => ({ name, ...(await fetchView(info.grpcUrl)) })));
   const sets = new Set(views.filter(({ epoch }) => epoch === wanted).map(({ members }) => members.join()));
   const [currentMembers = ""] = sets;
-  const isRight = ({ name, joint, epoch, stage }: (typeof views)[number]): boolean =>
+  const isAsExpected = ({ name, joint, epoch, stage }: (typeof views)[number]): boolean =>
     currentMembers.split(",").includes(name) ? !joint && epoch === wanted : stage === "blank";
-  if (sets.size !== 1 || !views.every(isRight)) throw new Error(JSON.stringify(views));
+  if (sets.size !== 1 || !views.every(isAsExpected)) throw new Error(JSON.stringify(views));
   expect([oldMembers, newMembers]).toContain(currentMembers);
   return true;
 }

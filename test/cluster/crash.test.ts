@@ -63,10 +63,10 @@ async function withRestartableCluster(
 ): Promise<void> {
   const ports = new Map<string, number>();
   for (const name of names) ports.set(name, await freePort());
-  const listen = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
+  const listenFlags = (name: string) => ["--listen-url", `http://127.0.0.1:${ports.get(name)}`];
   await withEmptyCluster({ flags: [] }, async (cluster) => {
-    await cluster.form(...names.map((name) => ({ name, flags: listen(name) })));
-    await body(cluster, (name) => cluster.start(name, listen(name)));
+    await cluster.form(...names.map((name) => ({ name, flags: listenFlags(name) })));
+    await body(cluster, (name) => cluster.start(name, listenFlags(name)));
   });
 }
 
@@ -90,8 +90,8 @@ function startLoad(cluster: Cluster, ledger: Ledger, round: number, names?: read
 
 async function waitForWrites(writers: readonly Writer[], count: number): Promise<void> {
   const enough = writers.map((writer) => writer.acknowledged() + count);
-  const haveAll = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
-  await eventually("the next writes", WRITES_MS, () => haveAll() || undefined);
+  const haveEnoughWrites = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
+  await eventually("the next writes", WRITES_MS, () => haveEnoughWrites() || undefined);
 }
 
 async function stopAll(writers: readonly Writer[], clients: readonly Client[]): Promise<readonly WriterReport[]> {

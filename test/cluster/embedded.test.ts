@@ -135,10 +135,10 @@ function startWorkers(url: string, taken: Set<string>): readonly Worker[] {
 
 async function waitForOrders(all: readonly Worker[], count: number): Promise<void> {
   const enough = all.map((worker) => worker.orders() + count);
-  const haveAll = () => all.every((worker, index) => worker.orders() >= (enough[index] ?? 0));
+  const haveEnoughOrders = () => all.every((worker, index) => worker.orders() >= (enough[index] ?? 0));
   const failed = await eventually(`${count} more orders of each client`, ORDERS_MS, () => {
     const failures = failuresOf(all);
-    return failures.length > 0 || haveAll() ? failures : undefined;
+    return failures.length > 0 || haveEnoughOrders() ? failures : undefined;
   });
   expect(failed).toEqual([]);
 }

@@ -45,8 +45,9 @@ describe("a bank with transfers from every node", () => {
       });
       const waitForChanges = (): Promise<unknown> => {
         const goals = observers.map(({ totals }) => totals.length + 100);
-        const isReached = () => observers.every(({ totals }, index) => totals.length >= (goals.at(index) as number));
-        return eventually("100 changes in every map", waitMs, () => isReached() || undefined);
+        const haveEnoughChanges = () =>
+          observers.every(({ totals }, index) => totals.length >= (goals.at(index) as number));
+        return eventually("100 changes in every map", waitMs, () => haveEnoughChanges() || undefined);
       };
 
       await waitForChanges();
@@ -64,8 +65,8 @@ describe("a bank with transfers from every node", () => {
 
       const stored = (await first.snapshot(accounts, { timeoutMs: waitMs })).map((entry) => entry?.revision).join();
       for (const { bank, totals } of observers) {
-        const followed = () => accounts.map((key) => bank.get(key)?.revision).join();
-        await eventually("the last transfer", waitMs, () => followed() === stored || undefined);
+        const followedRevisions = () => accounts.map((key) => bank.get(key)?.revision).join();
+        await eventually("the last transfer", waitMs, () => followedRevisions() === stored || undefined);
         expect(new Set(totals)).toEqual(new Set([total]));
       }
     });

@@ -62,17 +62,17 @@ describe("a key that clients of all nodes contend for", () => {
   it("is forwarded to one owner, so that proposers rarely conflict", async () => {
     await withCluster({ names: NODES, flags: FLAGS }, async (cluster) => {
       const loads = NODES.map((name) => new Load(cluster, name));
-      const total = () => loads.reduce((sum, { tally }) => sum + tally.acknowledged, 0);
-      await eventually("enough increments", LOAD_MS, () => (total() >= 6_000 ? true : undefined));
+      const countIncrements = () => loads.reduce((sum, { tally }) => sum + tally.acknowledged, 0);
+      await eventually("enough increments", LOAD_MS, () => (countIncrements() >= 6_000 ? true : undefined));
       const tallies = await Promise.all(loads.map((load) => load.stop()));
       expect(tallies.flatMap(({ failures }) => failures)).toEqual([]);
       await checkCount(cluster, "n1", tallies);
       const conflicts = await sumMetric(cluster, "quorate_proposer_conflicts_total");
       const forwarded = await sumMetric(cluster, 'quorate_proposer_forwarded_total{end="chosen"}');
-      console.log(`${total()} increments, ${forwarded} of them forwarded, ${conflicts} conflicts`);
+      console.log(`${countIncrements()} increments, ${forwarded} of them forwarded, ${conflicts} conflicts`);
       // Other nodes run their own rounds if the owner dies or is slow, which is rare even on a busy machine.
-      expect(conflicts).toBeLessThan(total() / 20);
-      expect(forwarded).toBeGreaterThan(total() / 4);
+      expect(conflicts).toBeLessThan(countIncrements() / 20);
+      expect(forwarded).toBeGreaterThan(countIncrements() / 4);
     });
   });
 

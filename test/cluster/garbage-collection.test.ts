@@ -22,7 +22,7 @@ describe.concurrent("garbage collection of deleted keys", () => {
   it("removes 2,000 deleted keys, and the registers of missing keys that were accessed, from every store", async () => {
     await withClients(async (cluster, clients) => {
       const startedAt = performance.now();
-      const client = (key: string): Client => pick(clients, key.length);
+      const client = (key: string): Client => clientAt(clients, key.length);
       await mapConcurrently(KEYS, WIDTH, async (key) => void (await client(key).put(key, "value")));
       expect(Math.min(...(await countRegisters(cluster, clients)))).toBeGreaterThanOrEqual(KEYS.length);
       await mapConcurrently(KEYS, WIDTH, async (key) => void (await client(`${key}.`).delete(key)));
@@ -33,20 +33,20 @@ describe.concurrent("garbage collection of deleted keys", () => {
       });
       const deletedAt = performance.now();
       await eventually("the collection of all keys", COLLECTED_MS, () => assertCollected(cluster, clients));
-      const seconds = (ms: number) => (ms / 1_000).toFixed(1);
-      const [written, collected] = [deletedAt - startedAt, performance.now() - deletedAt].map(seconds);
+      const formatSeconds = (ms: number) => (ms / 1_000).toFixed(1);
+      const [written, collected] = [deletedAt - startedAt, performance.now() - deletedAt].map(formatSeconds);
       console.log(`${KEYS.length} keys were written and deleted in ${written} s, and collected ${collected} s later`);
-      expect(await pick(clients, 1).get("orders/7")).toBeUndefined();
-      const again = await pick(clients, 2).put("orders/7", "again");
+      expect(await clientAt(clients, 1).get("orders/7")).toBeUndefined();
+      const again = await clientAt(clients, 2).put("orders/7", "again");
       expect(again).toMatchObject({ version: 1, created: true });
     });
   });
 
   it("waits for an unresponsive member, names it in the status and metrics, and completes when it responds", async () => {
     await withClients(async (cluster, clients) => {
-      await pick(clients, 0).put("key", "value");
+      await clientAt(clients, 0).put("key", "value");
       cluster.node("n3").pause();
-      await pick(clients, 0).delete("key");
+      await clientAt(clients, 0).delete("key");
       const endpoint = cluster.node("n1").info.grpcUrl;
       const status = () => quorate(["endpoint", "status", "--endpoints", endpoint, "-w", "json"]);
       const blocked = await eventually("a status that names n3", BLOCKED_MS, async () => {
@@ -88,7 +88,7 @@ async function withClients(body: (cluster: Cluster, clients: readonly Client[]) 
   });
 }
 
-function pick(clients: readonly Client[], index: number): Client {
+function clientAt(clients: readonly Client[], index: number): Client {
   const client = clients[index % clients.length];
   if (client === undefined) throw new Error("there is no client to pick");
   return client;
@@ -110,6 +110,6 @@ async function countRegisters(cluster: Cluster, clients: readonly Client[]): Pro
 }
 
 async function fetchStatuses(cluster: Cluster, clients: readonly Client[]): Promise<readonly NodeStatus[]> {
-  const statusOf = (name: string, index: number) => pick(clients, index).status(cluster.node(name).info.grpcUrl);
+  const statusOf = (name: string, index: number) => clientAt(clients, index).status(cluster.node(name).info.grpcUrl);
   return await Promise.all(NAMES.map(statusOf));
 }

@@ -102,7 +102,7 @@ it("imports 100,000 keys from etcd and exports identical keys and values", { tim
   const { kvs } = JSON.parse(dump) as { readonly kvs: readonly { key: string; value?: string }[] };
   expect(kvs).toHaveLength(keys);
 
-  const test = async (endpoints: string): Promise<void> => {
+  const checkRoundTrip = async (endpoints: string): Promise<void> => {
     const summary = await quorate(["import", "-", "--etcd-leases=1h", "-wjson", endpoints], dump);
     expect(JSON.parse(summary)).toMatchObject({ format: "etcd", written: keys });
     const exported = await quorate(["export", endpoints]);
@@ -112,7 +112,7 @@ it("imports 100,000 keys from etcd and exports identical keys and values", { tim
     expect(exported.match(/,"ttlMs":\d+\}\n/g)).toHaveLength(keys / 1_000);
   };
   const options = { names: ["n1", "n2", "n3"], flags: [] };
-  await withCluster(options, (cluster) => test(`--endpoints=${cluster.endpoints().join(",")}`), 480_000);
+  await withCluster(options, (cluster) => checkRoundTrip(`--endpoints=${cluster.endpoints().join(",")}`), 480_000);
 });
 
 it("imports an export of Consul over TLS while a node dies", async (context) => {
@@ -125,10 +125,10 @@ it("imports an export of Consul over TLS while a node dies", async (context) => 
     "-bind=127.0.0.1",
     `-hcl=disable_update_check=true connect { enabled=false } ${ports}`,
   ]);
-  const kv = (command: string, ...args: readonly string[]): Promise<string> =>
+  const consulKv = (command: string, ...args: readonly string[]): Promise<string> =>
     runProgram(consul, ["kv", command, `-http-addr=127.0.0.1:${http}`, ...args]);
-  await eventually("Consul", startMs, () => kv("put", "-flags=18446744073709551615", "flagged", "x"));
-  await kv("put", "folder/");
+  await eventually("Consul", startMs, () => consulKv("put", "-flags=18446744073709551615", "flagged", "x"));
+  await consulKv("put", "folder/");
   for (let from = 0; from < 6_400; from += 64) {
     const operations = Array.from({ length: 64 }, (_, offset) => ({
       KV: { Verb: "set", Key: `folder/${from + offset}`, Value: base64(valueOf(10 + from + offset)) },
@@ -139,7 +139,7 @@ it("imports an export of Consul over TLS while a node dies", async (context) => 
     });
     expect(await response.json()).toMatchObject({ Errors: null });
   }
-  const dump = await kv("export");
+  const dump = await consulKv("export");
   writeFileSync(join(folder, "consul.json"), dump);
   const expected = (JSON.parse(dump) as { key: string; value: string }[]).map(
     (one) => `${base64(one.key)} ${one.value}`,

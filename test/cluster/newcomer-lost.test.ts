@@ -47,15 +47,15 @@ describe("a membership change that loses a joining node", () => {
         await startNodes(cluster, change, n4, `${step}=sleep:${FAILPOINT_MS}`);
         const { epoch } = await fetchView(cluster.node("n2").info.grpcUrl);
         const ended = requestChange(cluster, change, url);
-        await eventually(step, STEP_MS, () => logs(cluster, "n2").includes(`: ${step}`) || undefined);
+        await eventually(step, STEP_MS, () => logsOf(cluster, "n2").includes(`: ${step}`) || undefined);
         const recover = await injectLoss(cluster, network, loss, n4);
         const end = await ended;
         if (loss === "paused") {
           expect(end).toMatchObject({ code: 0 });
         } else {
           expect(end).toMatchObject({ code: 4, stderr: expect.stringContaining(`n4 at ${url} did not answer`) });
-          expect(logs(cluster, "n2")).toContain(`n4 at ${url} did not answer`);
-          expect(logs(cluster, "n2")).not.toContain("reconfig-done");
+          expect(logsOf(cluster, "n2")).toContain(`n4 at ${url} did not answer`);
+          expect(logsOf(cluster, "n2")).not.toContain("reconfig-done");
         }
         await recover();
         const members = loss === "paused" ? targets[change] : ["n1", "n2", "n3"];
@@ -136,6 +136,6 @@ async function countRegisters(cluster: Cluster, name: string): Promise<number> {
   return registers;
 }
 
-function logs(cluster: Cluster, name: string): string {
+function logsOf(cluster: Cluster, name: string): string {
   return cluster.node(name).logs().join("\n");
 }

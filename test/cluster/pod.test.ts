@@ -21,7 +21,7 @@ describe.each([
   const urls: string[] = [];
   const logs: string[] = [];
   const adminTokenFile = (): string => join(cluster.directory, "admin.token");
-  const names = async (): Promise<string[]> => (await admin.members()).members.map(({ name }) => name).toSorted();
+  const memberNames = async (): Promise<string[]> => (await admin.members()).members.map(({ name }) => name).toSorted();
 
   function contextOf(ordinal: number): Context {
     const pod = { name: `quorate-${ordinal}`, url: urls[ordinal] ?? "" };
@@ -110,7 +110,7 @@ describe.each([
     if (tls) await cluster.node("quorate-1").kill();
     await Promise.all((tls ? [2] : [1, 2]).map(stop));
     await admin.put("alone", "yes");
-    expect(await names()).toEqual(["quorate-0"]);
+    expect(await memberNames()).toEqual(["quorate-0"]);
     expect(Buffer.from((await admin.get("greeting"))?.value ?? []).toString()).toBe("hello");
   });
 });

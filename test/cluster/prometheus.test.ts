@@ -15,7 +15,7 @@ const quorate = (...args: readonly string[]) => promisify(execFile)(process.exec
 it("Prometheus scrapes a node with TLS and authentication, and notices when it is down", async (context) => {
   const program = requireProgram(context, "prometheus");
   await withEmptyCluster({ flags: [] }, async (cluster) => {
-    const file = (name: string): string => join(cluster.directory, name);
+    const pathOf = (name: string): string => join(cluster.directory, name);
     await quorate("cert", "n1=127.0.0.1", "--out", cluster.directory);
     const node = await cluster.start("n1", [
       "--form",
@@ -24,26 +24,33 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
       "--listen-http-url",
       "https://127.0.0.1:0",
       "--cert-file",
-      file("n1.pem"),
+      pathOf("n1.pem"),
       "--key-file",
-      file("n1.key"),
+      pathOf("n1.key"),
       "--trusted-ca-file",
-      file("ca.pem"),
+      pathOf("ca.pem"),
     ]);
-    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", file("ca.pem"), "--timeout", "30s"];
-    await quorate("user", "add", "prometheus", "--out", file("prometheus.token"), ...flags);
-    await quorate("user", "add", "alice", "--role", "admin", "--out", file("alice.token"), ...flags);
-    await quorate("auth", "enable", "--token-file", file("alice.token"), ...flags);
+    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", "30s"];
+    await quorate("user", "add", "prometheus", "--out", pathOf("prometheus.token"), ...flags);
+    await quorate("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...flags);
+    await quorate("auth", "enable", "--token-file", pathOf("alice.token"), ...flags);
 
-    copyFileSync(join(root, "deploy/monitoring/alerts.yaml"), file("alerts.yaml"));
+    copyFileSync(join(root, "deploy/monitoring/alerts.yaml"), pathOf("alerts.yaml"));
     const config = readFileSync(join(root, "deploy/monitoring/prometheus.yaml"), "utf8");
     const targets = `targets: ["${new URL(node.info.httpUrl).host}"]`;
     const intervals = "global: { scrape_interval: 2s, evaluation_interval: 1s }\n";
-    writeFileSync(file("prometheus.yaml"), intervals + config.replace(/targets: .*/, targets));
+    writeFileSync(pathOf("prometheus.yaml"), intervals + config.replace(/targets: .*/, targets));
     const address = `127.0.0.1:${await freePort()}`;
     const prometheus = spawn(
       program,
-      ["--config.file", file("prometheus.yaml"), "--storage.tsdb.path", file("tsdb"), "--web.listen-address", address],
+      [
+        "--config.file",
+        pathOf("prometheus.yaml"),
+        "--storage.tsdb.path",
+        pathOf("tsdb"),
+        "--web.listen-address",
+        address,
+      ],
       { stdio: "ignore" },
     );
     const exited = once(prometheus, "exit");
@@ -58,7 +65,7 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
       expect(await queryValue("quorate_disk_size_bytes")).toBe(blocks * bsize);
       expect(await queryValue("quorate_disk_available_bytes")).toBeGreaterThan(0);
       for (const name of ["n1.pem", "ca.pem"]) {
-        const { serialNumber, validTo } = new X509Certificate(readFileSync(file(name)));
+        const { serialNumber, validTo } = new X509Certificate(readFileSync(pathOf(name)));
         const expiry = await queryValue(`quorate_tls_certificate_expiry_timestamp_seconds{serial="${serialNumber}"}`);
         expect(expiry * 1_000).toBe(Date.parse(validTo));
       }

@@ -17,7 +17,7 @@ const quorate = (...args: readonly string[]) => promisify(execFile)(process.exec
 
 let cluster: Cluster;
 let token: string | undefined;
-const file = (name: string): string => join(cluster.directory, name);
+const pathOf = (name: string): string => join(cluster.directory, name);
 
 async function createClusterAndCertificates(): Promise<void> {
   token = undefined;
@@ -34,10 +34,14 @@ interface Proxy {
 async function startProxy(context: TestContext, server: (address: string) => string): Promise<Proxy> {
   const program = requireProgram(context, "nginx");
   const address = `127.0.0.1:${await freePort()}`;
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${file(name)};`);
-  const main = `daemon off; master_process off; pid ${file("nginx.pid")}; events {}`;
-  writeFileSync(file("nginx.conf"), `${main} http { access_log off; ${paths.join(" ")}\n${server(address)} }`);
-  const nginx = spawn(program, ["-c", file("nginx.conf"), "-e", "stderr"], { stdio: ["ignore", "ignore", "inherit"] });
+  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
+    (name) => `${name}_temp_path ${pathOf(name)};`,
+  );
+  const main = `daemon off; master_process off; pid ${pathOf("nginx.pid")}; events {}`;
+  writeFileSync(pathOf("nginx.conf"), `${main} http { access_log off; ${paths.join(" ")}\n${server(address)} }`);
+  const nginx = spawn(program, ["-c", pathOf("nginx.conf"), "-e", "stderr"], {
+    stdio: ["ignore", "ignore", "inherit"],
+  });
   const exited = once(nginx, "exit");
   const stop = async (): Promise<void> => {
     nginx.kill("SIGKILL");
@@ -50,14 +54,14 @@ async function startProxy(context: TestContext, server: (address: string) => str
 }
 
 function clientOf({ url }: Proxy, options: Partial<ConnectOptions> = {}): Client {
-  const client = connect({ endpoints: [url], tls: { ca: file("ca.pem") }, token, timeoutMs: 60_000, ...options });
+  const client = connect({ endpoints: [url], tls: { ca: pathOf("ca.pem") }, token, timeoutMs: 60_000, ...options });
   onTestFinished(() => client.close());
   return client;
 }
 
 async function rest({ url }: Proxy, method: string, path: string, body?: string, headers: OutgoingHttpHeaders = {}) {
   const authorization = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const ca = readFileSync(file("ca.pem"));
+  const ca = readFileSync(pathOf("ca.pem"));
   const sent = request(url, { method, path, ca, agent: false, headers: { ...authorization, ...headers } });
   // Omit both length headers, as `curl -X POST` does.
   if (body === undefined) for (const name of ["content-length", "transfer-encoding"]) sent.removeHeader(name);
@@ -108,7 +112,7 @@ describe("nginx with default settings, in front of a plaintext node", () => {
     return startProxy(
       context,
       (address) => `server {
-        listen ${address} ssl http2; ssl_certificate ${file("proxy.pem")}; ssl_certificate_key ${file("proxy.key")};
+        listen ${address} ssl http2; ssl_certificate ${pathOf("proxy.pem")}; ssl_certificate_key ${pathOf("proxy.key")};
         location /quorate.v1. { grpc_pass ${new URL(grpcUrl).host}; }
         location /grpc. { grpc_pass ${new URL(grpcUrl).host}; }
         location / { proxy_pass ${httpUrl}; }
@@ -149,18 +153,18 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
       "--listen-http-url",
       "https://127.0.0.1:0",
       "--cert-file",
-      file("node.pem"),
+      pathOf("node.pem"),
       "--key-file",
-      file("node.key"),
+      pathOf("node.key"),
       "--trusted-ca-file",
-      file("ca.pem"),
+      pathOf("ca.pem"),
     ];
     const { grpcUrl } = (await cluster.start("n1", ["--form", ...flags])).info;
     for (const name of ["n2", "n3"]) await cluster.start(name, ["--join", grpcUrl, ...flags]);
-    const common = ["--endpoints", grpcUrl, "--cacert", file("ca.pem"), "--timeout", "30s"];
-    await quorate("user", "add", "alice", "--role", "admin", "--out", file("alice.token"), ...common);
-    await quorate("auth", "enable", "--token-file", file("alice.token"), ...common);
-    token = readFileSync(file("alice.token"), "utf8").trim();
+    const common = ["--endpoints", grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", "30s"];
+    await quorate("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...common);
+    await quorate("auth", "enable", "--token-file", pathOf("alice.token"), ...common);
+    token = readFileSync(pathOf("alice.token"), "utf8").trim();
   });
   afterAll(() => cluster.close());
 
@@ -197,7 +201,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
 
   it("the CLI contacts only the proxy with --no-discovery", async (context) => {
     const { url } = await start(context);
-    const flags = ["--endpoints", url, "--cacert", file("ca.pem"), "--token-file", file("alice.token")];
+    const flags = ["--endpoints", url, "--cacert", pathOf("ca.pem"), "--token-file", pathOf("alice.token")];
     await quorate("put", "greeting", "hello", "--no-discovery", ...flags);
     const { stdout } = await quorate("--no-discovery", "explain", "greeting", ...flags).catch(
       (error: { stdout: string }) => error,
@@ -221,11 +225,11 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
         "--listen-http-url",
         node.info.httpUrl,
         "--cert-file",
-        file("node.pem"),
+        pathOf("node.pem"),
         "--key-file",
-        file("node.key"),
+        pathOf("node.key"),
         "--trusted-ca-file",
-        file("ca.pem"),
+        pathOf("ca.pem"),
       ]);
     }
     expect(Buffer.from((await client.get("rolling"))?.value ?? []).toString()).toBe("n3");

@@ -105,8 +105,8 @@ class Load {
     const start = (kind: string, keyOf: KeyChooser, write: Write) =>
       startWriter(`${kind} ${name}`, keyOf, this.#ledger, write);
     const old = roundRobin(this.#ownKeys());
-    const oldOrNew = (turn: number) => (turn % 2 === 0 ? old(turn) : `new/${name}/${turn}`);
-    this.#clientWriters.push(start("client via", oldOrNew, clientWrite(client)));
+    const chooseKey = (turn: number) => (turn % 2 === 0 ? old(turn) : `new/${name}/${turn}`);
+    this.#clientWriters.push(start("client via", chooseKey, clientWrite(client)));
     this.#rawWriters.push(start("raw to", roundRobin(this.#ownKeys()), rawWrite(raw)));
   }
 

@@ -34,9 +34,9 @@ describe("when all joining nodes are lost right after the joint configuration is
         const writers = clients.map((client, index) =>
           startWriter(`client ${index}`, roundRobin(keysOf(index)), ledger, clientWrite(client)),
         );
-        const written = () => writers.reduce((sum, writer) => sum + writer.acknowledged(), 0);
+        const countWrites = () => writers.reduce((sum, writer) => sum + writer.acknowledged(), 0);
         try {
-          await eventually("the first writes", CHOSEN_MS, () => written() > 100 || undefined);
+          await eventually("the first writes", CHOSEN_MS, () => countWrites() > 100 || undefined);
           const ended = replaceAll(cluster);
           const isChosen = () =>
             cluster
@@ -51,8 +51,8 @@ describe("when all joining nodes are lost right after the joint configuration is
           };
           await eventually("the abort", ABORTED_MS, isAborted);
           expect(await ended).toMatchObject({ kind: "refused", reason: "RECONFIG_ABORTED", outcome: "not-applied" });
-          const enough = written() + 100;
-          await eventually("the next writes", CHOSEN_MS, () => written() > enough || undefined);
+          const enough = countWrites() + 100;
+          await eventually("the next writes", CHOSEN_MS, () => countWrites() > enough || undefined);
         } finally {
           const reports = await Promise.all(writers.map((writer) => writer.stop()));
           const longestMs = Math.max(...reports.map(({ longestPauseMs }) => longestPauseMs));

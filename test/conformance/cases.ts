@@ -106,7 +106,7 @@ const leaseRequests: readonly Request[] = [
 ];
 
 const singleRequestCase = (request: Request): Case => ({ exists: true, requests: [request] });
-const sequence = (...requests: readonly Request[]): Case => ({ exists: false, requests });
+const sequenceCase = (...requests: readonly Request[]): Case => ({ exists: false, requests });
 
 /** The cases for a cluster without authentication, by group. */
 export const cases: Readonly<Record<string, readonly Case[]>> = {
@@ -114,16 +114,16 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
   delete: allCombinations({ kind: "delete", ...key }),
   execute: allCombinations({ kind: "execute", ...add }),
   deleteState: allCombinations({ kind: "deleteState", ...instance }),
-  reads: reads.flatMap((read) => [sequence(read), { exists: true, requests: [{ ...put, key: "$b" }, read] }]),
+  reads: reads.flatMap((read) => [sequenceCase(read), { exists: true, requests: [{ ...put, key: "$b" }, read] }]),
   "leases and locks": [
-    ...leaseRequests.map((request) => sequence({ ...put, ...lease }, request)),
+    ...leaseRequests.map((request) => sequenceCase({ ...put, ...lease }, request)),
     ...leaseRequests.flatMap((request) =>
-      request.kind === "lock" ? [] : [sequence({ kind: "revokeLease", ...lease }, request)],
+      request.kind === "lock" ? [] : [sequenceCase({ kind: "revokeLease", ...lease }, request)],
     ),
     // A write replaces the expiry, and a failed condition keeps it.
     ...[{ ttlMs: leaseTtlMs }, lease].flatMap((expiry) =>
       [put, { ...put, ttlMs: leaseTtlMs }, { ...put, ...lease }, { ...put, ifAbsent: true } as const].map((next) =>
-        sequence({ ...put, ...expiry }, next),
+        sequenceCase({ ...put, ...expiry }, next),
       ),
     ),
   ],
@@ -136,9 +136,9 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
     { ...put, ifRevision: stale },
     { kind: "delete", ...key } as const,
     { kind: "revokeLease", ...lease } as const,
-  ].map((next) => sequence({ ...put, ...lease }, { ...put, ttlMs: leaseTtlMs }, next)),
+  ].map((next) => sequenceCase({ ...put, ...lease }, { ...put, ttlMs: leaseTtlMs }, next)),
   "sizes up to the limits": randomRequests(createSeededRandom(Number(process.env["SEED"]))).map((requests) =>
-    sequence(...requests),
+    sequenceCase(...requests),
   ),
   "invalid input": [
     ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)].map(singleRequestCase)),

@@ -177,8 +177,8 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     const [name, options] = ["q".repeat(512), { ttlMs, value: "v".repeat(4_096) }];
     const first = await clients[0].lock(name, options);
     const served = Promise.all(times(70, async () => (await clients[1].lock(name, options)).release()));
-    const holder = async (): Promise<unknown> => (await fetch(`${nodes[0].httpUrl}/v1/locks/${name}`)).json();
-    await expect.poll(holder).toMatchObject({ waiting: 70 });
+    const fetchLockState = async (): Promise<unknown> => (await fetch(`${nodes[0].httpUrl}/v1/locks/${name}`)).json();
+    await expect.poll(fetchLockState).toMatchObject({ waiting: 70 });
     await first.release();
     expect(await served).toHaveLength(70);
   },

@@ -69,10 +69,10 @@ export class Model {
   /** What an administrator must find afterwards. */
   state(): Result {
     return {
-      keys: sorted(this.#keys).map(([key, { value, version, ttlMs, lease }]) => {
+      keys: sortedEntries(this.#keys).map(([key, { value, version, ttlMs, lease }]) => {
         return { key, value, version, expires: (ttlMs ?? lease) !== undefined };
       }),
-      instances: sorted(this.#instances).map(([id, { value, version }]) => ({ id, state: value, version })),
+      instances: sortedEntries(this.#instances).map(([id, { value, version }]) => ({ id, state: value, version })),
       leased: this.#hasLease ? this.#leasedKeys() : null,
     };
   }
@@ -118,7 +118,7 @@ export class Model {
     },
     txn: (txn) => {
       const succeeded = txn.compare.every((comparison) => this.#isSatisfied(comparison));
-      return { succeeded, results: (succeeded ? txn.then : txn.else).map((step) => this.#step(step)) };
+      return { succeeded, results: (succeeded ? txn.then : txn.else).map((applyStep) => this.#applyStep(applyStep)) };
     },
     get: (input) => {
       const found = this.#find(input);
@@ -129,12 +129,12 @@ export class Model {
       return { state: found?.value ?? 0, version: found?.version ?? 0, revision: found === undefined ? "" : "stored" };
     },
     list: ({ prefix, reverse }) => {
-      const entries = sorted(this.#keys, prefix).map(([key, { value, version }]) => ({ key, value, version }));
+      const entries = sortedEntries(this.#keys, prefix).map(([key, { value, version }]) => ({ key, value, version }));
       return { entries: reverse === true ? entries.toReversed() : entries };
     },
     listStates: ({ machine, prefix }) => {
       check(machine === counter.name, "UNKNOWN_MACHINE");
-      return { states: sorted(this.#instances, prefix).map(([id, { value }]) => ({ id, state: value })) };
+      return { states: sortedEntries(this.#instances, prefix).map(([id, { value }]) => ({ id, state: value })) };
     },
     alarms: (input) => {
       this.#find(input);
@@ -177,10 +177,12 @@ export class Model {
     return "absent" in comparison ? found === undefined : found?.revision === comparison.revision;
   }
 
-  #step(step: Step): Result {
-    if ("get" in step) return { value: this.#find(step.get)?.value };
-    if ("put" in step) return { created: this.#put(step.put).created };
-    return "delete" in step ? this.#delete(step.delete, {}) : { output: this.#execute(step.execute).output };
+  #applyStep(applyStep: Step): Result {
+    if ("get" in applyStep) return { value: this.#find(applyStep.get)?.value };
+    if ("put" in applyStep) return { created: this.#put(applyStep.put).created };
+    return "delete" in applyStep
+      ? this.#delete(applyStep.delete, {})
+      : { output: this.#execute(applyStep.execute).output };
   }
 
   #put({ key, value, ttlMs, lease }: Inputs["put"]): { created: boolean; version: number } {
@@ -214,7 +216,7 @@ export class Model {
   }
 
   #leasedKeys(): readonly string[] {
-    return sorted(this.#keys).flatMap(([key, { lease }]) => (lease === undefined ? [] : [key]));
+    return sortedEntries(this.#keys).flatMap(([key, { lease }]) => (lease === undefined ? [] : [key]));
   }
 }
 
@@ -230,6 +232,6 @@ function checkTtl(ttlMs: number): void {
   check(ttlMs >= 1_000 && ttlMs <= 24 * 3_600_000, "INVALID_ARGUMENT");
 }
 
-function sorted(entries: ReadonlyMap<string, Entry>, prefix = ""): readonly (readonly [string, Entry])[] {
+function sortedEntries(entries: ReadonlyMap<string, Entry>, prefix = ""): readonly (readonly [string, Entry])[] {
   return [...entries].filter(([key]) => key.startsWith(prefix)).toSorted(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -45,7 +45,7 @@ function randomTransaction(random: Random, start: string, expiry: () => Expiry):
  * kinds of requests.
  */
 export function randomRequests(random: Random): readonly (readonly Request[])[] {
-  const single = (): readonly Request[] => {
+  const singleKeyCase = (): readonly Request[] => {
     const write = {
       kind: "put",
       ...randomPut(random, "p", randomExpiry(random)),
@@ -53,21 +53,21 @@ export function randomRequests(random: Random): readonly (readonly Request[])[] 
     } as const;
     return [write, write, { kind: "get", key: write.key }];
   };
-  const instance = (): readonly Request[] => {
+  const instanceCase = (): readonly Request[] => {
     const subject = { machine: "counter", id: randomName(random, "m", 1_024) };
     return [
       { kind: "execute", ...subject, transition: "add", input: 1 },
       { kind: "readState", ...subject },
     ];
   };
-  const listed = (): readonly Request[] => [
+  const listCase = (): readonly Request[] => [
     randomTransaction(random, "t", () => randomExpiry(random)),
     { kind: "list", prefix: "$", snapshot: true },
   ];
-  const leased = (): readonly Request[] => [
+  const leaseCase = (): readonly Request[] => [
     ...["t", "u"].map((start) => randomTransaction(random, start, () => ({ lease }))),
     { kind: "showLease", lease },
     { kind: "revokeLease", lease },
   ];
-  return [single, listed, instance, single, leased].map((draw) => draw());
+  return [singleKeyCase, listCase, instanceCase, singleKeyCase, leaseCase].map((draw) => draw());
 }

@@ -46,7 +46,7 @@ export function whyUnsupported(driver: Driver, { user, requests }: Case): string
  */
 export function conformanceSuite(cluster: () => Cluster, stride = 1): void {
   const tokens = new Map<User | undefined, string>();
-  const declare = (groups: typeof cases): void => {
+  const declareTests = (groups: typeof cases): void => {
     for (const [offset, driver] of drivers.entries()) {
       for (const [group, all] of Object.entries(groups)) {
         const supported = all
@@ -60,11 +60,11 @@ export function conformanceSuite(cluster: () => Cluster, stride = 1): void {
     }
   };
   describe("without authentication", () => {
-    declare(cases);
+    declareTests(cases);
   });
   describe("with authentication", () => {
     beforeAll(() => enableAuthentication(cluster().node, tokens));
-    declare(casesByUser);
+    declareTests(casesByUser);
   });
 }
 

@@ -37,18 +37,18 @@ const listsWorkloads = { before: "use_scripts --list", prints: /^put\/256\/128B/
 
 const importDefineMachine = `import { defineMachine } from "@quorate/machine";`;
 const copyIcbm = `cp "$REPOSITORY/packages/machine/examples/icbm.ts" .`;
-const script = (name: string, body: string): string =>
+const saveScript = (name: string, body: string): string =>
   `printf '#!/bin/sh\\n%s\\n' '${body}' >${name}; chmod +x ${name}`;
 
 /** A machine definition with one transition, which accepts and stores any input. */
-function machine(name: string, initial: object, transition: string): string {
+function machineSource(name: string, initial: object, transition: string): string {
   const anyInput = `{ "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } }`;
   const transitions = `{ ${transition}: { input: ${anyInput}, apply: (state, input) => ({ state: { ...state, input } }) } }`;
   return `defineMachine({ name: "${name}", initial: ${JSON.stringify(initial)}, transitions: ${transitions} })`;
 }
 
 function saveMachine(name: string, initial: object, transition: string): string {
-  return `cat >${name}.ts <<'END'\n${importDefineMachine}\nexport default ${machine(name, initial, transition)};\nEND`;
+  return `cat >${name}.ts <<'END'\n${importDefineMachine}\nexport default ${machineSource(name, initial, transition)};\nEND`;
 }
 
 /** The contexts of all pages, by path. */
@@ -109,7 +109,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "const peers": {
         before: "export NAME=a",
         prelude: `${importDefineMachine}
-          const order = ${machine("order", {}, "pay")};
+          const order = ${machineSource("order", {}, "pay")};
           const all = { a: "http://10.0.0.1:4270", b: "http://10.0.0.2:4270", c: "http://10.0.0.3:4270" };
           const others = ["b", "c"].map((name) => open({ name, peers: all, machines: [order], insecure: true }));`,
         epilogue: `
@@ -177,7 +177,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   "docs/guides/locks.md": {
     setup: "start_node",
     blocks: {
-      "./report.sh": { before: script("report.sh", "echo fence=$QUORATE_FENCE"), prints: /fence=\d+/ },
+      "./report.sh": { before: saveScript("report.sh", "echo fence=$QUORATE_FENCE"), prints: /fence=\d+/ },
       "election.observe": { until: "undefined" },
     },
   },
@@ -242,7 +242,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     blocks: {
       "client.watch(": { until: "config/limit" },
       "client.follow(": { prints: /put config\/limit/ },
-      "./reload.sh": { before: script("reload.sh", "echo reloaded $(cat)"), prints: /reloaded 10/ },
+      "./reload.sh": { before: saveScript("reload.sh", "echo reloaded $(cat)"), prints: /reloaded 10/ },
       EventSource: {
         before: "export NODE_OPTIONS=--experimental-eventsource",
         // A browser resolves the URL against its page.

@@ -60,13 +60,13 @@ it("runs no more handlers than the worker's concurrency, and refills a free slot
   const { cluster, work, start } = await setUp();
   await Promise.all(Array.from({ length: 30 }, (_, id) => start(String(id), { type: "slow" })));
   let [running, most, runs] = [0, 0, 0];
-  const slow = async (): Promise<void> => {
+  const slowHandler = async (): Promise<void> => {
     most = Math.max(most, ++running);
     await cluster.sleep(1_000);
     [running, runs] = [running - 1, runs + 1];
   };
   const startedAt = cluster.now;
-  work({ slow }, { concurrency: 3 });
+  work({ slow: slowHandler }, { concurrency: 3 });
   await cluster.settle();
   expect([most, runs]).toEqual([3, 30]);
   expect(cluster.now - startedAt).toBeLessThan(12_000);

@@ -115,7 +115,7 @@ it("stores an actor's output as it was returned, even if the object is mutated l
 
 it("migrates a delayed event and the input of an actor from an earlier version", async () => {
   const echo = fromPromise(async ({ input }) => input);
-  const chart = (type: string) =>
+  const createChart = (type: string) =>
     createMachine(
       {
         id: "m",
@@ -126,13 +126,13 @@ it("migrates a delayed event and the input of an actor from an earlier version",
       } as never,
       { actors: { echo } },
     );
-  const next = fromXState(chart("NEW"), {
+  const next = fromXState(createChart("NEW"), {
     version: 2,
     migrate: (state) => state,
     migrateEvent: () => ({ type: "NEW" }),
     migrateEffectInput: { echo: (cents: number) => ({ cents }) },
   });
-  await using cluster = await testCluster({ machines: [fromXState(chart("OLD"))] });
+  await using cluster = await testCluster({ machines: [fromXState(createChart("OLD"))] });
   await cluster.client.machine("m", "1").execute("start");
   cluster.deploy([next]);
   cluster.client.work(next);

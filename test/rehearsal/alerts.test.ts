@@ -19,16 +19,16 @@ type Changes = Readonly<Record<string, Samples>>;
 
 const minutes = 30;
 const constant = (value: number): Samples => `${value}x${minutes}`;
-const growing = (by: number): Samples => `0+${by}x${minutes}`;
+const risingSeries = (by: number): Samples => `0+${by}x${minutes}`;
 /** A series that has `value` for `during` minutes, and `otherwise` before and after. */
-const briefly = (value: number, during: number, otherwise: number): Samples =>
+const pulseSeries = (value: number, during: number, otherwise: number): Samples =>
   `${otherwise}x4 ${value}x${during - 1} ${otherwise}x${minutes - 5 - during}`;
 
 const fsync = "quorate_disk_batch_fsync_duration_seconds_bucket";
 
 const [hour, day, gibibyte] = [3_600, 86_400, 2 ** 30];
 /** The samples begin at Unix time 0. */
-const validity = (from: number, until: number): Changes => ({
+const certificateSeries = (from: number, until: number): Changes => ({
   quorate_tls_certificate_start_timestamp_seconds: constant(from),
   quorate_tls_certificate_expiry_timestamp_seconds: constant(until),
 });
@@ -54,7 +54,7 @@ function nodeSeries(name: string, peers: Readonly<Record<string, Samples>>, chan
     quorate_cluster_standbys: constant(0),
     quorate_disk_size_bytes: constant(100 * gibibyte),
     quorate_disk_available_bytes: constant(20 * gibibyte),
-    ...validity(-300 * day, 65 * day),
+    ...certificateSeries(-300 * day, 65 * day),
     quorate_cluster_epoch: constant(3),
     quorate_cluster_joint: constant(0),
     quorate_cluster_level: constant(2),
@@ -63,9 +63,9 @@ function nodeSeries(name: string, peers: Readonly<Record<string, Samples>>, chan
     quorate_disk_full: constant(0),
     quorate_absurd_counters_total: constant(0),
     quorate_proposer_outcome_unknown_total: constant(0),
-    'quorate_proposer_requests_total{op="read",outcome="applied"}': growing(60),
-    [`${fsync}{le="0.01"}`]: growing(600),
-    [`${fsync}{le="+Inf"}`]: growing(600),
+    'quorate_proposer_requests_total{op="read",outcome="applied"}': risingSeries(60),
+    [`${fsync}{le="0.01"}`]: risingSeries(600),
+    [`${fsync}{le="+Inf"}`]: risingSeries(600),
     ...changes,
   };
   return Object.entries(series).map(([written, values]) => {
@@ -94,11 +94,11 @@ const withWitness = (changes: Changes): object[] => [
   ...nodeSeries("n3", { n1: up, n2: up }, proxyingNode("witness", changes)),
 ];
 /** A standby has no configuration and no peers. */
-const standby = (changes: Changes = {}): object[] => {
+const standbySeries = (changes: Changes = {}): object[] => {
   const blank = { quorate_cluster_epoch: down, quorate_cluster_level: down, quorate_cluster_members: down };
   return nodeSeries("s1", {}, proxyingNode("standby", { ...blank, ...changes }));
 };
-const autopilot = (state: string, reason: string, changes: Changes = {}): object[] =>
+const autopilotSeries = (state: string, reason: string, changes: Changes = {}): object[] =>
   clusterWith({
     [`quorate_autopilot_state{state="${state}",reason="${reason}"}`]: up,
     quorate_cluster_standbys: up,
@@ -156,11 +156,15 @@ const cases: readonly Case[] = [
     }),
     [],
   ],
-  ["a certificate with ten days left", clusterWith(validity(-355 * day, 10 * day)), ["QuorateCertificateExpiresSoon"]],
-  ["a one-day certificate with half of it left", clusterWith(validity(-12 * hour, 12 * hour)), []],
+  [
+    "a certificate with ten days left",
+    clusterWith(certificateSeries(-355 * day, 10 * day)),
+    ["QuorateCertificateExpiresSoon"],
+  ],
+  ["a one-day certificate with half of it left", clusterWith(certificateSeries(-12 * hour, 12 * hour)), []],
   [
     "an expired certificate",
-    clusterWith(validity(-365 * day, -hour)),
+    clusterWith(certificateSeries(-365 * day, -hour)),
     ["QuorateCertificateExpiresSoon", "QuorateCertificateExpiryImminent"],
   ],
   [
@@ -170,7 +174,10 @@ const cases: readonly Case[] = [
   ],
   [
     "a member that restarts",
-    [...nodeSeries("n1", { n2: up, n3: briefly(0, 3, 1) }), ...nodeSeries("n2", { n1: up, n3: briefly(0, 3, 1) })],
+    [
+      ...nodeSeries("n1", { n2: up, n3: pulseSeries(0, 3, 1) }),
+      ...nodeSeries("n2", { n1: up, n3: pulseSeries(0, 3, 1) }),
+    ],
     [],
   ],
   [
@@ -200,7 +207,7 @@ const cases: readonly Case[] = [
     [],
   ],
   ["a member that keeps lagging", clusterWith({ 'quorate_repair_behind{member="n3"}': up }), ["QuorateMemberBehind"]],
-  ["a member that catches up", clusterWith({ 'quorate_repair_behind{member="n3"}': briefly(1, 6, 0) }), []],
+  ["a member that catches up", clusterWith({ 'quorate_repair_behind{member="n3"}': pulseSeries(1, 6, 0) }), []],
   [
     "a write with an unknown outcome",
     clusterWith({ quorate_proposer_outcome_unknown_total: `0x${minutes - 5} 1x4` }),
@@ -208,7 +215,7 @@ const cases: readonly Case[] = [
   ],
   [
     "a slow disk",
-    clusterWith({ [`${fsync}{le="0.01"}`]: constant(0), [`${fsync}{le="0.5"}`]: growing(600) }),
+    clusterWith({ [`${fsync}{le="0.01"}`]: constant(0), [`${fsync}{le="0.5"}`]: risingSeries(600) }),
     ["QuorateHighFsyncDurations"],
   ],
   ["a full disk", clusterWith({ quorate_disk_full: up }), ["QuorateDiskLowSpace"]],
@@ -218,12 +225,12 @@ const cases: readonly Case[] = [
     clusterWith({ quorate_absurd_counters_total: `0x${minutes - 5} 1x4` }),
     ["QuorateAbsurdCounters"],
   ],
-  ["a membership change that finishes", clusterWith({ quorate_cluster_joint: briefly(1, 8, 0) }), []],
+  ["a membership change that finishes", clusterWith({ quorate_cluster_joint: pulseSeries(1, 8, 0) }), []],
   ["a membership change that is stuck", clusterWith({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
   ["an interrupted upgrade", clusterWith({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
   [
     "a failure that is retried",
-    clusterWith({ 'quorate_machine_failures_stored{kind="effect"}': briefly(1, 3, 0) }),
+    clusterWith({ 'quorate_machine_failures_stored{kind="effect"}': pulseSeries(1, 3, 0) }),
     [],
   ],
   [
@@ -235,7 +242,7 @@ const cases: readonly Case[] = [
   [
     "a rolling restart with a witness",
     withWitness({
-      quorate_cluster_suspended_voters: briefly(1, 3, 0),
+      quorate_cluster_suspended_voters: pulseSeries(1, 3, 0),
       quorate_cluster_failovers_total: "0x4 1x4 2x20",
     }),
     [],
@@ -254,26 +261,26 @@ const cases: readonly Case[] = [
     clusterWith({ quorate_cluster_failures_tolerated: constant(0) }),
     ["QuorateNoFaultToleranceLeft"],
   ],
-  ["a flapping voter", withWitness({ quorate_cluster_failovers_total: growing(1) }), ["QuorateFrequentFailovers"]],
-  ["a standby", [...clusterWith({}), ...standby()], []],
+  ["a flapping voter", withWitness({ quorate_cluster_failovers_total: risingSeries(1) }), ["QuorateFrequentFailovers"]],
+  ["a standby", [...clusterWith({}), ...standbySeries()], []],
   [
     "a standby that reaches no voter",
-    [...clusterWith({}), ...standby({ quorate_node_ready: down })],
+    [...clusterWith({}), ...standbySeries({ quorate_node_ready: down })],
     ["QuorateNoQuorum"],
   ],
-  ["an idle autopilot", autopilot("idle", "healthy"), []],
-  ["a blocked autopilot", autopilot("blocked", "no-standby"), ["QuorateAutopilotBlocked"]],
-  ["autopilot paused for half an hour", autopilot("paused", "paused"), []],
-  ["autopilot paused for 90 minutes", autopilot("paused", "paused"), ["QuorateAutopilotPaused"], 3],
+  ["an idle autopilot", autopilotSeries("idle", "healthy"), []],
+  ["a blocked autopilot", autopilotSeries("blocked", "no-standby"), ["QuorateAutopilotBlocked"]],
+  ["autopilot paused for half an hour", autopilotSeries("paused", "paused"), []],
+  ["autopilot paused for 90 minutes", autopilotSeries("paused", "paused"), ["QuorateAutopilotPaused"], 3],
   [
     "autopilot without a standby",
-    autopilot("idle", "healthy", { quorate_cluster_standbys: down }),
+    autopilotSeries("idle", "healthy", { quorate_cluster_standbys: down }),
     ["QuorateAutopilotNoStandby"],
   ],
-  ["one failed change by autopilot", autopilot("idle", "healthy", { [failedChanges]: "0x4 1x25" }), []],
+  ["one failed change by autopilot", autopilotSeries("idle", "healthy", { [failedChanges]: "0x4 1x25" }), []],
   [
     "three failed changes by autopilot",
-    autopilot("waiting", "backoff", { [failedChanges]: "0x4 1 2 3x23" }),
+    autopilotSeries("waiting", "backoff", { [failedChanges]: "0x4 1 2 3x23" }),
     ["QuorateAutopilotChangesFailing"],
   ],
 ];

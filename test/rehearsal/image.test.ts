@@ -13,7 +13,7 @@ const image = `localhost/quorate:rehearsal-${process.pid}`;
 const folder = mkdtempSync(join(tmpdir(), "quorate-image-"));
 const containers: string[] = [];
 
-async function command(name: string, ...args: readonly string[]): Promise<RunResult> {
+async function runOrFail(name: string, ...args: readonly string[]): Promise<RunResult> {
   const ended = await run(name, args, { deadlineMs: 120_000 });
   expect(ended.code, `${name} ${args.join(" ")}\n${ended.output}`).toBe(0);
   return ended;
@@ -28,7 +28,7 @@ async function start(name: string, flags: readonly string[], args: readonly stri
   const limits = ["--memory=256m", "--ulimit=nofile=1024:1024", "--ulimit=nproc=4096:4096"];
   const settings = ["--env=QUORATE_INSECURE=true", "--env=QUORATE_ADVERTISE_URL=http://127.0.0.1:4270"];
   const own = ["--network=none", "--volume", `${id}:/data`, ...settings, ...flags];
-  await command(
+  await runOrFail(
     "podman",
     "--runtime=runc",
     "run",
@@ -44,14 +44,14 @@ async function start(name: string, flags: readonly string[], args: readonly stri
   return id;
 }
 
-const quorate = (id: string, ...args: readonly string[]) => command("podman", "exec", id, "quorate", ...args);
+const quorate = (id: string, ...args: readonly string[]) => runOrFail("podman", "exec", id, "quorate", ...args);
 
 beforeAll(async () => {
   await ensureDebianPrograms(["buildah", "podman", "runc"], ["buildah", "podman", "runc"]);
   const context = await prepareBuildContext(folder);
   // A new network namespace has no external access.
   const build = ["buildah", "build", "--format=docker", "--isolation=chroot", "--tag", image, context];
-  await command("unshare", "--net", ...build);
+  await runOrFail("unshare", "--net", ...build);
 });
 
 afterAll(async () => {
@@ -69,18 +69,18 @@ describe("the image", () => {
       return code === 0 || undefined;
     });
     await quorate(id, "put", "greeting", "hello");
-    const processes = await command("podman", "top", id, "pid", "user", "args");
+    const processes = await runOrFail("podman", "top", id, "pid", "user", "args");
     expect(processes.stdout).toMatch(/^1\s+65532\s+.*quorate start --form/m);
     // V8's heap limit is derived from the container's 256 MiB, not from the host's memory.
     expect(processes.stdout).toMatch(/--max-old-space-size=1\d\d /);
-    await command("podman", "exec", id, "quorate-pod", "live");
+    await runOrFail("podman", "exec", id, "quorate-pod", "live");
 
     const startedAt = performance.now();
-    await command("podman", "stop", "--time", "15", id);
+    await runOrFail("podman", "stop", "--time", "15", id);
     expect(performance.now() - startedAt).toBeLessThan(12_000);
-    expect((await command("podman", "inspect", "--format", "{{.State.ExitCode}}", id)).stdout.trim()).toBe("0");
+    expect((await runOrFail("podman", "inspect", "--format", "{{.State.ExitCode}}", id)).stdout.trim()).toBe("0");
 
-    await command("podman", "start", id);
+    await runOrFail("podman", "start", id);
     await eventually("the node again", 30_000, async () => {
       const ended = await run("podman", ["exec", id, "quorate", "get", "greeting"], { deadlineMs: 20_000 });
       return ended.stdout === "greeting\nhello\n" || undefined;
@@ -97,12 +97,12 @@ describe("the image", () => {
 
   it("exits with 64 and lists the bootstrap flags if started without arguments", async () => {
     const id = await start("told-nothing", [], []);
-    expect((await command("podman", "wait", id)).stdout.trim()).toBe("64");
-    expect((await command("podman", "logs", id)).output).toContain("--initial-cluster");
+    expect((await runOrFail("podman", "wait", id)).stdout.trim()).toBe("64");
+    expect((await runOrFail("podman", "logs", id)).output).toContain("--initial-cluster");
   });
 
   it("declares the liveness probe as its health check", async () => {
-    const inspected = await command("podman", "inspect", "--type=image", "--format", "{{json .HealthCheck}}", image);
+    const inspected = await runOrFail("podman", "inspect", "--type=image", "--format", "{{json .HealthCheck}}", image);
     expect(JSON.parse(inspected.stdout)).toMatchObject({ Test: ["CMD", "quorate-pod", "live"] });
   });
 });

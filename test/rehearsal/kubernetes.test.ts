@@ -38,7 +38,7 @@ async function createTlsSecret(): Promise<void> {
   await kubernetes.shell(`cd ${folder}; ${quorate}\n${readmeCommands("kubernetes")}`);
 }
 
-async function members(): Promise<readonly string[]> {
+async function listMembers(): Promise<readonly string[]> {
   const list = await quorateIn("quorate-0", "member", "list");
   return list
     .trim()
@@ -69,7 +69,7 @@ function expectNoFailedWrites({ reports, wrong }: LoadResult): void {
 it("three pods form one cluster", async () => {
   await kubernetes.deploy();
   await waitForRollout();
-  expect(await members()).toEqual(["quorate-0", "quorate-1", "quorate-2"]);
+  expect(await listMembers()).toEqual(["quorate-0", "quorate-1", "quorate-2"]);
 });
 
 it("a rollout restarts the pods one at a time without a failed write", async () => {
@@ -78,17 +78,17 @@ it("a rollout restarts the pods one at a time without a failed write", async () 
     await waitForRollout();
   });
   expectNoFailedWrites(loadResult);
-  expect(await members()).toHaveLength(3);
+  expect(await listMembers()).toHaveLength(3);
 });
 
 it("scales to 5, 1 and 3 pods without a failed write", async () => {
   const loadResult = await kubernetes.runUnderLoad(async () => {
     await scale(5);
-    expect(await members()).toHaveLength(5);
+    expect(await listMembers()).toHaveLength(5);
     await scale(1);
-    expect(await members()).toEqual(["quorate-0"]);
+    expect(await listMembers()).toEqual(["quorate-0"]);
     await scale(3);
-    expect(await members()).toHaveLength(3);
+    expect(await listMembers()).toHaveLength(3);
   });
   expectNoFailedWrites(loadResult);
 });
@@ -106,7 +106,7 @@ it("pod 0 with an empty volume copies the data from the others instead of formin
   rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
   await kubectl("uncordon", "machine");
   await waitForRollout();
-  expect(await members()).toHaveLength(3);
+  expect(await listMembers()).toHaveLength(3);
   expect(await kubectl("exec", "quorate-0", "--", "quorate", "get", "greeting")).toBe("greeting\nhello\n");
   expect(readdirSync(kubernetes.volumeOf(0))).toEqual(["store"]);
 });
@@ -164,10 +164,10 @@ describe("with TLS and authentication", () => {
 
   it("keeps its quorum when it is scaled to 1 and back to 3", async () => {
     await scale(1);
-    expect(await members()).toEqual(["quorate-0"]);
+    expect(await listMembers()).toEqual(["quorate-0"]);
     await quorateIn("quorate-0", "put", "alone", "yes");
     await scale(3);
-    expect(await members()).toHaveLength(3);
+    expect(await listMembers()).toHaveLength(3);
   });
 
   it("a pod with an empty volume rejoins", async () => {
@@ -176,7 +176,7 @@ describe("with TLS and authentication", () => {
     rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
     await kubectl("uncordon", "machine");
     await waitForRollout();
-    expect(await members()).toHaveLength(3);
+    expect(await listMembers()).toHaveLength(3);
     expect(await quorateIn("quorate-0", "get", "greeting")).toBe("greeting\nhello\n");
   });
 
@@ -195,6 +195,6 @@ describe("with TLS and authentication", () => {
       await waitForRollout();
     }, credentials);
     expectNoFailedWrites(loadResult);
-    expect(await members()).toHaveLength(3);
+    expect(await listMembers()).toHaveLength(3);
   });
 });

@@ -10,7 +10,7 @@ import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { unpack } from "./support/archive.ts";
 import { type Contents, readContents, type Stored } from "./support/contents.ts";
 import {
-  authorization,
+  authHeaders,
   backupFile,
   callRest,
   observeFeatures,
@@ -52,7 +52,7 @@ describe.each(releases)("data stored by release %s", (release) => {
       await unpack(dataArchivePath(release), cluster.directory);
       const { directory } = cluster;
       const { members, features, pendingWork, ...expected } = readExpectedData(directory);
-      const root = features === undefined ? {} : authorization(directory);
+      const root = features === undefined ? {} : authHeaders(directory);
       const listening = new Map<string, number>();
       for (const name of Object.keys(members)) listening.set(name, await freePort());
       const portMapping = Object.entries(members).map(([name, url]) => [new URL(url).port, listening.get(name)]);

@@ -4,7 +4,15 @@ import { type Client, type ListOptions, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/demo";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
-import { clientWrite, Ledger, paced, rawRead, readBack, startWriter, type Writer } from "../cluster/support/load.ts";
+import {
+  clientWrite,
+  Ledger,
+  withDelay,
+  rawRead,
+  readBack,
+  startWriter,
+  type Writer,
+} from "../cluster/support/load.ts";
 import { rawNode } from "../cluster/support/raw.ts";
 import { createProject, releases } from "./support/release.ts";
 
@@ -18,8 +26,8 @@ const rolloutMs = 400_000;
 
 async function waitForWrites(writers: readonly Writer[]): Promise<void> {
   const enough = writers.map((writer) => writer.acknowledged() + writesEach);
-  const haveAll = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
-  await eventually("the next writes", writesMs, () => haveAll() || undefined);
+  const haveEnoughWrites = () => writers.every((writer, index) => writer.acknowledged() >= (enough[index] ?? 0));
+  await eventually("the next writes", writesMs, () => haveEnoughWrites() || undefined);
 }
 
 async function waitUntilReady(url: string): Promise<void> {
@@ -44,7 +52,7 @@ describe.each(releases)("a cluster of release %s", (release) => {
         const ledger = new Ledger();
         const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name) }));
         const writers = clients.map((client, index) =>
-          startWriter(`w${index}`, (turn) => `w${index}/${turn % 20}`, ledger, paced(clientWrite(client))),
+          startWriter(`w${index}`, (turn) => `w${index}/${turn % 20}`, ledger, withDelay(clientWrite(client))),
         );
         for (const name of isRollback ? names.toReversed() : names) {
           const { grpcUrl } = cluster.node(name).info;
@@ -78,14 +86,14 @@ describe.each(releases)("a cluster of release %s", (release) => {
  * not support comparisons.
  */
 async function expectAllKeysListed(client: Client, keys: ReadonlySet<string>): Promise<void> {
-  const listed = async (options: ListOptions): Promise<readonly string[]> => {
+  const listKeys = async (options: ListOptions): Promise<readonly string[]> => {
     const all: string[] = [];
     for await (const key of client.listKeys(options)) all.push(key);
     return all;
   };
-  const inOrder = await listed({});
+  const inOrder = await listKeys({});
   expect(new Set(inOrder)).toEqual(keys);
-  expect(await listed({ reverse: true })).toEqual(inOrder.toReversed());
+  expect(await listKeys({ reverse: true })).toEqual(inOrder.toReversed());
   // The writers of these keys are still running.
   const [first = "", second = ""] = inOrder;
   expect(await client.snapshot([first, second])).toMatchObject([{ version: expect.any(Number) }, {}]);

@@ -25,7 +25,7 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     const client = connect({ endpoints: cluster.endpoints() });
     onTestFinished(() => client.close());
     const endpoints = (): readonly string[] => ["--endpoints", cluster.endpoints().join()];
-    const ttls = async (): Promise<Readonly<Record<string, number | undefined>>> => {
+    const readTtls = async (): Promise<Readonly<Record<string, number | undefined>>> => {
       const found: Record<string, number | undefined> = {};
       for await (const { key, ttlMs } of client.list({ withTtl: true })) found[key] = ttlMs;
       return found;
@@ -49,8 +49,8 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     await cli(script, "put", "new", "v", "--ttl", "10m", ...endpoints());
     await client.put("made permanent", "v");
     await client.put("shortened", "v", { ttlMs: 1_000 });
-    await eventually("the expiry", 60_000, async () => Object.keys(await ttls()).length === 3 || undefined);
-    expect(await ttls()).toStrictEqual({
+    await eventually("the expiry", 60_000, async () => Object.keys(await readTtls()).length === 3 || undefined);
+    expect(await readTtls()).toStrictEqual({
       "made permanent": undefined,
       new: expect.any(Number),
       old: expect.any(Number),

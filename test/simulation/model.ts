@@ -186,7 +186,7 @@ function formatStore(store: Store): string {
 
 /** A request as one line, for traces and violations. */
 export function requestText({ id, conditions, success, failure }: Request): string {
-  const steps = (list: readonly Step[]): string => list.map((step) => Object.values(step).join(" ")).join(", ");
+  const formatSteps = (list: readonly Step[]): string => list.map((step) => Object.values(step).join(" ")).join(", ");
   const tests = conditions.map(({ subject, value }) => `${subject} is ${value}`).join(" and ");
-  return `#${id} ${tests && `if ${tests}: `}${steps(success)}${failure.length > 0 ? `; else ${steps(failure)}` : ""}`;
+  return `#${id} ${tests && `if ${tests}: `}${formatSteps(success)}${failure.length > 0 ? `; else ${formatSteps(failure)}` : ""}`;
 }

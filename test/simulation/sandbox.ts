@@ -9,7 +9,7 @@ import { momentOf } from "@quorate/services/runner";
  */
 export function simulateSandbox(machine: AnyMachine, delay: () => Promise<void>): Machines {
   const inline = inlineMachines([machine]).get(machine.name)!;
-  const runOf =
+  const createRunner =
     (id: string): Run =>
     async (start, steps) => {
       await delay();
@@ -25,10 +25,11 @@ export function simulateSandbox(machine: AnyMachine, delay: () => Promise<void>)
   const hosted: HostedMachine = {
     ...inline,
     check: (...args) => delay().then(() => inline.check(...args)),
-    change: (id, step, host) => remoteChange({ run: runOf(id), isForwarded: false, version, fingerprint }, step, host),
+    change: (id, step, host) =>
+      remoteChange({ run: createRunner(id), isForwarded: false, version, fingerprint }, step, host),
     mayTravel: () => true,
     forwardedChange: (id, step, host) =>
-      remoteChange({ run: runOf(id), isForwarded: true, version, fingerprint }, step, host),
+      remoteChange({ run: createRunner(id), isForwarded: true, version, fingerprint }, step, host),
   };
   return new Map([[machine.name, hosted]]);
 }

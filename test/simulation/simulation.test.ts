@@ -11,8 +11,14 @@ it("finds no violation in a few seeds", async () => {
 });
 
 it("reproduces a seed exactly, and restores the timers, clocks and randomness", async () => {
-  const globals = () => [setTimeout, setImmediate, Date.now, Math.random, Reflect.get(performance, "now") as unknown];
-  const before = globals();
+  const captureGlobals = () => [
+    setTimeout,
+    setImmediate,
+    Date.now,
+    Math.random,
+    Reflect.get(performance, "now") as unknown,
+  ];
+  const before = captureGlobals();
   expect((await runTwice(firstSeed)).violation).toBeUndefined();
-  expect(globals()).toEqual(before);
+  expect(captureGlobals()).toEqual(before);
 });

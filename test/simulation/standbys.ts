@@ -56,10 +56,10 @@ export async function runStandbyLifecycle(
 function isKnownToMajority({ cluster, watch }: Simulation, epoch: number, removed: string): boolean {
   const stores = cluster.nodes.flatMap(({ disk }) => watch.witness.storeOn(disk) ?? []);
   const adopted = stores.filter(({ configuration }) => (configuration?.epoch ?? 0) >= epoch);
-  const confirms = (configuration: Configuration | undefined): boolean => {
+  const confirmsRemoval = (configuration: Configuration | undefined): boolean => {
     const members = configuration?.kind === "stable" ? configuration.members : (configuration?.old ?? []);
     const confirming = members.filter(({ store }) => cluster.isLost(store) || adopted.some(({ id }) => id === store));
     return members.every(({ store }) => store !== removed) && 2 * confirming.length > members.length;
   };
-  return adopted.some(({ configuration }) => confirms(configuration));
+  return adopted.some(({ configuration }) => confirmsRemoval(configuration));
 }

@@ -11,9 +11,9 @@ import { root } from "../workspace.ts";
 const options = { deadlineMs: 60_000 };
 
 async function checkTarball(tarball: string): Promise<string> {
-  const tool = (name: string): string => join(root, "node_modules/.bin", name);
-  const linted = await run(tool("publint"), [tarball, "--strict"], options);
-  const typed = await run(tool("attw"), [tarball, "--profile", "esm-only", "--no-emoji"], options);
+  const binPath = (name: string): string => join(root, "node_modules/.bin", name);
+  const linted = await run(binPath("publint"), [tarball, "--strict"], options);
+  const typed = await run(binPath("attw"), [tarball, "--profile", "esm-only", "--no-emoji"], options);
   const listed = await run("tar", ["-tzf", tarball], options);
   const files = listed.stdout.split("\n");
   const missing = ["package/LICENSE", "package/README.md"].filter((file) => !files.includes(file));

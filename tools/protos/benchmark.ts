@@ -32,7 +32,7 @@ function measure(items: number, tasks: Readonly<Record<string, () => unknown>>):
   return best;
 }
 
-function alternatives(
+function alternativeCodecs(
   type: string,
   bytes: Buffer,
   convert = (message: never): object => message,
@@ -47,11 +47,11 @@ function alternatives(
   };
 }
 
-function session(
+function measureSession(
   type: "SessionRequests" | "SessionResponses",
   write: (codec: typeof protos, writer: protos.WireWriter, id: number) => void,
 ): Record<string, number> {
-  const encoder = (codec: typeof protos): (() => Buffer) => {
+  const createEncoder = (codec: typeof protos): (() => Buffer) => {
     const writer = new codec.WireWriter();
     return () => {
       for (let id = 1; id <= batch; id++) write(codec, writer, id);
@@ -59,14 +59,18 @@ function session(
     };
   };
   const roundTrip = (codec: typeof protos): (() => unknown) => {
-    const encode = encoder(codec);
+    const encode = createEncoder(codec);
     return () => (type === "SessionRequests" ? codec.readRequests : codec.readResponses)(encode());
   };
   const baseline = other === undefined ? {} : { other: roundTrip(other) };
-  return measure(batch, { "in use": roundTrip(protos), ...alternatives(type, encoder(protos)()), ...baseline });
+  return measure(batch, {
+    "in use": roundTrip(protos),
+    ...alternativeCodecs(type, createEncoder(protos)()),
+    ...baseline,
+  });
 }
 
-function peer(
+function measurePeer(
   messages: readonly Message[],
   items = messages.length,
   convert?: (frame: protos.FrameReceived) => object,
@@ -74,7 +78,7 @@ function peer(
   const frame = frameWith(messages);
   return measure(items, {
     "in use": () => decodeFrame(encodeFrame(frame)),
-    ...alternatives("Frame", encodeFrame(frame), convert),
+    ...alternativeCodecs("Frame", encodeFrame(frame), convert),
   });
 }
 
@@ -101,24 +105,24 @@ function acceptsOf({ messages, processes }: protos.FrameReceived): object {
 
 const [key, value, revision] = ["users/000123", Buffer.alloc(256, 1), "3.1234.0123456789abcdef.0"];
 const ballot = { epoch: 3, counter: 1234, proposer: "0123456789abcdef" as ProposerId };
-const page = <Item>(item: Item): Item[] => Array.from({ length: 1_000 }, () => item);
-const copies = { keys: page(key), ballots: page(ballot), values: page(value) };
+const fillPage = <Item>(item: Item): Item[] => Array.from({ length: 1_000 }, () => item);
+const copies = { keys: fillPage(key), ballots: fillPage(ballot), values: fillPage(value) };
 
 console.table({
-  "session put request": session("SessionRequests", (codec, writer, id) =>
+  "session put request": measureSession("SessionRequests", (codec, writer, id) =>
     codec.writeRequest(writer, id, 9_500, { kind: "put", key, value }),
   ),
-  "session get request": session("SessionRequests", (codec, writer, id) =>
+  "session get request": measureSession("SessionRequests", (codec, writer, id) =>
     codec.writeRequest(writer, id, 9_500, { kind: "get", key }),
   ),
-  "session put response": session("SessionResponses", (codec, writer, id) =>
+  "session put response": measureSession("SessionResponses", (codec, writer, id) =>
     codec.writeResponse(writer, id, { kind: "put", revision, version: 7, created: false }),
   ),
-  "session get response": session("SessionResponses", (codec, writer, id) =>
+  "session get response": measureSession("SessionResponses", (codec, writer, id) =>
     codec.writeResponse(writer, id, { kind: "get", value, revision, version: 7 }),
   ),
-  "peer accept": peer(batchOf("accept"), batch, acceptsOf),
-  "peer prepare": peer(batchOf("prepare")),
-  "peer forward": peer(batchOf("forward")),
-  "peer copied register": peer([{ kind: "question", attempt: 1, body: { kind: "fill", copies } }], 1_000),
+  "peer accept": measurePeer(batchOf("accept"), batch, acceptsOf),
+  "peer prepare": measurePeer(batchOf("prepare")),
+  "peer forward": measurePeer(batchOf("forward")),
+  "peer copied register": measurePeer([{ kind: "question", attempt: 1, body: { kind: "fill", copies } }], 1_000),
 });

@@ -43,13 +43,15 @@ export const descriptors: Readonly<Record<string, Readonly<Record<string, string
 
 /** One part per declaration, so that a diff names what changed. */
 function partsOf(header: object, declarations: readonly ReflectionObject[]): Record<string, string> {
-  const encoded = (part: object): string =>
+  const toBase64 = (part: object): string =>
     Buffer.from(FileDescriptorProto.encode(FileDescriptorProto.fromObject(part)).finish()).toString("base64");
-  const parts = declarations.map((declaration) => [declaration.name, encoded(grouped([declaration]))] as const);
-  return { "": encoded({ ...header, syntax: "proto3" }), ...Object.fromEntries(parts) };
+  const parts = declarations.map((declaration) => [declaration.name, toBase64(groupByKind([declaration]))] as const);
+  return { "": toBase64({ ...header, syntax: "proto3" }), ...Object.fromEntries(parts) };
 }
 
-function grouped(declarations: readonly ReflectionObject[]): Record<"messageType" | "enumType" | "service", object[]> {
+function groupByKind(
+  declarations: readonly ReflectionObject[],
+): Record<"messageType" | "enumType" | "service", object[]> {
   return {
     messageType: declarations.filter((one) => one instanceof protobuf.Type).map(messageOf),
     enumType: declarations.filter((one) => one instanceof protobuf.Enum).map(enumOf),
@@ -64,7 +66,7 @@ function messageOf(message: Type): object {
     .filter((field) => field.getOption("proto3_optional") === true)
     .map(({ partOf }) => partOf?.name);
   const oneofs = [...oneofsArray.map(({ name }) => name).filter((name) => !synthetic.includes(name)), ...synthetic];
-  const { messageType, enumType } = grouped(nestedArray);
+  const { messageType, enumType } = groupByKind(nestedArray);
   return {
     name,
     field: fields.map((field) => ({

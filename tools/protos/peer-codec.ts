@@ -18,7 +18,7 @@ export function peerCodecModule(roots: readonly Type[]): string {
   }
   const parts = [...messages].flatMap((message) => {
     const keyword = roots.includes(message) ? "export function" : "function";
-    return [writer(message, keyword), reader(message, keyword)];
+    return [emitWriter(message, keyword), emitReader(message, keyword)];
   });
   return `// Generated from quorate/v1/peer.proto by tools/protos/peer-codec.ts. Do not edit.
 
@@ -64,13 +64,13 @@ function defaultOf(field: Field): string {
   return field.partOf !== null || isMessage(field.resolvedType) ? "undefined" : scalarOf(field).zero;
 }
 
-function writer(message: Type, keyword: string): string {
+function emitWriter(message: Type, keyword: string): string {
   const { name, fieldsArray: fields } = message;
   // The last size of each nested message predicts the width of its next length prefix.
   const sizes = fields
     .filter(({ resolvedType }) => isMessage(resolvedType))
     .map(({ id }) => `let size${name}${id} = 0;`);
-  const write = (field: Field): string => {
+  const emitWrite = (field: Field): string => {
     const { id, resolvedType: nested } = field;
     const value = `m.${field.name}`;
     if (field.repeated) return `for (const item of ${value}) writer.${scalarOf(field).method}(${id}, item);`;
@@ -79,15 +79,15 @@ function writer(message: Type, keyword: string): string {
     return `{ writer.begin(${id}, size${name}${id}); ${content} size${name}${id} = writer.end(); }`;
   };
   const properties = fields.map((field) => `readonly ${field.name}?: ${typeOf(field, "")} | undefined;`);
-  const statements = fields.map((field) => `if (m.${field.name} !== undefined) ${write(field)}`);
+  const statements = fields.map((field) => `if (m.${field.name} !== undefined) ${emitWrite(field)}`);
   const parameters = `writer: WireWriter, m: ${name}${processesArgument(message, ": ProcessTable")}`;
   const type = block(`export interface ${name} {`, properties);
   return [type, ...sizes, block(`${keyword} write${name}(${parameters}): void {`, statements)].join("\n\n");
 }
 
-function reader(message: Type, keyword: string): string {
+function emitReader(message: Type, keyword: string): string {
   const { name, fieldsArray: fields } = message;
-  const read = (field: Field): string => {
+  const emitRead = (field: Field): string => {
     const { resolvedType: nested } = field;
     const value = isMessage(nested)
       ? `read${nested.name}(reader${processesArgument(nested)})`
@@ -99,7 +99,7 @@ function reader(message: Type, keyword: string): string {
     return `readonly ${field.name}: ${typeOf(field, "Received")}${absent};`;
   });
   const parameters = `reader: WireReader${processesArgument(message, ": Processes")}`;
-  const cases = block("switch (field) {", [...fields.map(read), "default: reader.skip();"]);
+  const cases = block("switch (field) {", [...fields.map(emitRead), "default: reader.skip();"]);
   const body = block(`${keyword} read${name}(${parameters}): ${name}Received {`, [
     `const m: any = { ${fields.map((field) => `${field.name}: ${defaultOf(field)}`).join(", ")} };`,
     "const outer = reader.enter();",

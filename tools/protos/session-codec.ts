@@ -27,10 +27,10 @@ const elementsMax: Readonly<Record<string, number>> = { TxnRequest: 4_096 };
 export function sessionCodecModule(roots: readonly Type[]): string {
   const parts = modelsOf(roots).flatMap((message) => [
     typeDeclaration(message),
-    reader(message),
-    writer(message),
-    fromWire(message),
-    toWire(message),
+    emitReader(message),
+    emitWriter(message),
+    emitFromWire(message),
+    emitToWire(message),
   ]);
   return `// Generated from quorate/v1/session.proto by tools/protos/session-codec.ts. Do not edit.
 
@@ -48,7 +48,7 @@ export function block(head: string, lines: readonly string[], tail = "}"): strin
   return [head, ...lines.flatMap((line) => line.split("\n")).map((line) => `  ${line}`), tail].join("\n");
 }
 
-function doc(comment: string | null): string {
+function docComment(comment: string | null): string {
   return comment === null ? "" : `/** ${comment.replaceAll("\n", " ")} */\n`;
 }
 
@@ -60,7 +60,7 @@ function typeOf(type: ValueType): string {
 
 function propertyType({ shape, fields }: Property): string {
   const type = typeOf(fields[0].type);
-  const member = ({ name, type }: Field): string =>
+  const memberType = ({ name, type }: Field): string =>
     type.kind === "message"
       ? `({ readonly kind: "${name}" } & ${type.message.name})`
       : `{ readonly kind: "${name}"; readonly ${name}: ${typeOf(type)} }`;
@@ -69,20 +69,20 @@ function propertyType({ shape, fields }: Property): string {
     explicit: `${type} | undefined`,
     repeated: `readonly ${type}[]`,
     map: "Readonly<Record<string, string>>",
-    oneof: [...fields.map(member), "undefined"].join(" | "),
+    oneof: [...fields.map(memberType), "undefined"].join(" | "),
   }[shape];
 }
 
 function typeDeclaration(message: Message): string {
   const { name, comment, properties } = message;
   const sole = soleOneof(message);
-  if (sole !== undefined) return `${doc(comment)}export type ${name} = ${propertyType(sole)};`;
+  if (sole !== undefined) return `${docComment(comment)}export type ${name} = ${propertyType(sole)};`;
   const lines = properties.map((property) => {
     const type = propertyType(property);
     const declared = property.isOmittable ? `?: ${type.replace(/( \| undefined)?$/, " | undefined")}` : `: ${type}`;
-    return `${doc(property.comment)}readonly ${property.name}${declared};`;
+    return `${docComment(property.comment)}readonly ${property.name}${declared};`;
   });
-  return block(`${doc(comment)}export interface ${name} {`, lines);
+  return block(`${docComment(comment)}export interface ${name} {`, lines);
 }
 
 function zeroOf(type: ValueType): string {
@@ -91,10 +91,12 @@ function zeroOf(type: ValueType): string {
 }
 
 /** The object literal of an empty message. Inlining it gives each kind of object one hidden class. */
-function empty({ properties }: Message, tag?: string): string {
-  const initial = ({ shape, fields }: Property): string =>
+function emptyLiteral({ properties }: Message, tag?: string): string {
+  const initialValue = ({ shape, fields }: Property): string =>
     ({ implicit: zeroOf(fields[0].type), repeated: "[]", map: "Object.create(null)" })[shape as string] ?? "undefined";
-  const entries = properties.filter(({ isOmittable }) => !isOmittable).map((one) => `${one.name}: ${initial(one)}`);
+  const entries = properties
+    .filter(({ isOmittable }) => !isOmittable)
+    .map((one) => `${one.name}: ${initialValue(one)}`);
   return `{ ${[...(tag === undefined ? [] : [`kind: "${tag}"`]), ...entries].join(", ")} }`;
 }
 
@@ -106,14 +108,14 @@ function readValue(type: ValueType, previous?: string): string {
     return `(${JSON.stringify(names)} as Record<number, string>)[reader.varint()]`;
   }
   const { message } = type;
-  const initial = soleOneof(message) === undefined ? empty(message) : "undefined";
-  return `read${message.name}(reader, ${previous === undefined ? initial : `${previous} ?? ${initial}`})`;
+  const initialValue = soleOneof(message) === undefined ? emptyLiteral(message) : "undefined";
+  return `read${message.name}(reader, ${previous === undefined ? initialValue : `${previous} ?? ${initialValue}`})`;
 }
 
 function readField({ shape, isOmittable }: Property, { name, type }: Field, target: string): string {
-  const container = (initial: string): string => (isOmittable ? `(${target} ??= ${initial})` : target);
-  if (shape === "repeated") return `${container("[]")}.push(${readValue(type)});`;
-  if (shape === "map") return `readStringEntry(reader, ${container("Object.create(null)")});`;
+  const containerOf = (initialValue: string): string => (isOmittable ? `(${target} ??= ${initialValue})` : target);
+  if (shape === "repeated") return `${containerOf("[]")}.push(${readValue(type)});`;
+  if (shape === "map") return `readStringEntry(reader, ${containerOf("Object.create(null)")});`;
   if (shape === "implicit" && isOmittable) {
     // Some encoders send default values, which mean the same as an absent field.
     const assign = `if (${isSet(type, "value")}) ${target} = value; else delete ${target};`;
@@ -121,19 +123,21 @@ function readField({ shape, isOmittable }: Property, { name, type }: Field, targ
   }
   if (shape !== "oneof") return `${target} = ${readValue(type, target)};`;
   if (type.kind !== "message") return `${target} = { kind: "${name}", ${name}: ${readValue(type)} };`;
-  const previous = `${target}?.kind === "${name}" ? ${target} : ${empty(type.message, name)}`;
+  const previous = `${target}?.kind === "${name}" ? ${target} : ${emptyLiteral(type.message, name)}`;
   return `${target} = read${type.message.name}(reader, ${previous});`;
 }
 
 /** The expression for a property of the object `m`. */
-function access(message: Message, { name }: Property): string {
+function propertyAccess(message: Message, { name }: Property): string {
   return soleOneof(message) === undefined ? `m.${name}` : "m";
 }
 
-function reader(message: Message): string {
+function emitReader(message: Message): string {
   const { name, properties } = message;
   const cases = properties.flatMap((property) =>
-    property.fields.map((field) => `case ${field.id}: ${readField(property, field, access(message, property))} break;`),
+    property.fields.map(
+      (field) => `case ${field.id}: ${readField(property, field, propertyAccess(message, property))} break;`,
+    ),
   );
   const loop = [block("switch (field) {", [...cases, "default: reader.skip();"])];
   const limit = elementsMax[name];
@@ -143,8 +147,8 @@ function reader(message: Message): string {
       `if (${lengths.join(" + ")} > ${limit}) throw new DecodeError("${name} must have at most ${limit} elements");`,
     );
   }
-  const initial = soleOneof(message) === undefined ? ` = ${empty(message)}` : "";
-  return block(`export function read${name}(reader: WireReader, m: any${initial}, isNested = true): ${name} {`, [
+  const initialValue = soleOneof(message) === undefined ? ` = ${emptyLiteral(message)}` : "";
+  return block(`export function read${name}(reader: WireReader, m: any${initialValue}, isNested = true): ${name} {`, [
     "const outer = isNested ? reader.enter() : 0;",
     block("for (let field = reader.next(); field !== 0; field = reader.next()) {", loop),
     "if (isNested) reader.leave(outer);",
@@ -157,10 +161,10 @@ function isSet(type: ValueType, value: string): string {
   return type.kind === "scalar" && type.scalar === "bytes" ? `${value}.length !== 0` : `${value} !== ${zeroOf(type)}`;
 }
 
-function writer(message: Message): string {
+function emitWriter(message: Message): string {
   // The last size of each nested message predicts the width of its next length prefix, which saves moving its content.
   const sizes: string[] = [];
-  const write = ({ id, type }: Field, value: string): string => {
+  const emitWrite = ({ id, type }: Field, value: string): string => {
     if (type.kind === "scalar") return `writer.${scalars[type.scalar].method}(${id}, ${value});`;
     if (type.kind === "enum") return `writer.varint(${id}, ${JSON.stringify(type.values)}[${value}!]);`;
     const size = `size${message.name}${id}`;
@@ -168,22 +172,22 @@ function writer(message: Message): string {
     return `{ writer.begin(${id}, ${size}); write${type.message.name}(writer, ${value}); ${size} = writer.end(); }`;
   };
   const lines = message.properties.map((property) => {
-    const value = access(message, property);
+    const value = propertyAccess(message, property);
     const [field] = property.fields;
-    const member = (one: Field): string =>
-      `case "${one.name}": ${write(one, one.type.kind === "message" ? value : `${value}.${one.name}`)} break;`;
+    const memberType = (one: Field): string =>
+      `case "${one.name}": ${emitWrite(one, one.type.kind === "message" ? value : `${value}.${one.name}`)} break;`;
     const present = `${value} !== undefined`;
     switch (property.shape) {
       case "implicit":
-        return `if (${present} && ${isSet(field.type, value)}) ${write(field, value)}`;
+        return `if (${present} && ${isSet(field.type, value)}) ${emitWrite(field, value)}`;
       case "explicit":
-        return `if (${present}) ${write(field, value)}`;
+        return `if (${present}) ${emitWrite(field, value)}`;
       case "repeated":
-        return `if (${present}) for (const item of ${value}) ${write(field, "item")}`;
+        return `if (${present}) for (const item of ${value}) ${emitWrite(field, "item")}`;
       case "map":
         return `if (${present}) writeStringMap(writer, ${field.id}, ${value});`;
       case "oneof":
-        return block(`switch (${value}?.kind) {`, property.fields.map(member));
+        return block(`switch (${value}?.kind) {`, property.fields.map(memberType));
     }
   });
   const parameters = lines.length === 0 ? ["_writer", "_m"] : ["writer", "m"];
@@ -198,9 +202,9 @@ function fromWireValue(type: ValueType, value: string): string {
   return type.scalar === "uint64" ? `Number(${value})` : value;
 }
 
-function fromWire(message: Message): string {
+function emitFromWire(message: Message): string {
   const lines = message.properties.flatMap((property) => {
-    const target = access(message, property);
+    const target = propertyAccess(message, property);
     return property.fields.map(({ name, type }) => {
       const source = `wire.${name}`;
       const value = fromWireValue(type, source);
@@ -219,20 +223,20 @@ function fromWire(message: Message): string {
       }
     });
   });
-  const initial = soleOneof(message) === undefined ? `const m: any = ${empty(message)};` : "let m: any;";
+  const initialValue = soleOneof(message) === undefined ? `const m: any = ${emptyLiteral(message)};` : "let m: any;";
   const head = `export function fromWire${message.name}(${lines.length === 0 ? "_" : ""}wire: any): ${message.name} {`;
-  return block(head, [initial, ...lines, "return m;"]);
+  return block(head, [initialValue, ...lines, "return m;"]);
 }
 
 /**
  * Idempotency records hash the encoding of a converted transaction, so it must not change between releases: required
  * properties are always set, and omittable ones only when they differ from the default.
  */
-function toWire(message: Message): string {
+function emitToWire(message: Message): string {
   const convert = (type: ValueType, value: string): string =>
     type.kind === "message" ? `toWire${type.message.name}(${value})` : value;
   const lines = message.properties.flatMap((property) => {
-    const source = access(message, property);
+    const source = propertyAccess(message, property);
     const { shape, fields, isOmittable } = property;
     return fields.map(({ name, type }) => {
       if (shape === "oneof") {

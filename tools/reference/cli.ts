@@ -31,7 +31,7 @@ function epilogueOf(command: Command): string {
   return epilogue === "" ? "" : `\`\`\`text\n${epilogue}\n\`\`\``;
 }
 
-function section(command: Command, globalFlags: ReadonlySet<string>): readonly string[] {
+function commandSection(command: Command, globalFlags: ReadonlySet<string>): readonly string[] {
   const help = command.createHelp();
   const heading = `${command.parent?.parent === null ? "##" : "###"} ${nameOf(command)}`;
   if (command.name() === "start") return [heading, "Runs a node. See [Server flags](server-flags.md)."];
@@ -69,7 +69,7 @@ export function cliPage(): string {
     "These flags go before or after the subcommand. They do not apply to `start` and `dev`. Put a value that begins with a dash after `--`.",
     table(["Flag", "Description"], globalFlags),
     "An error is three lines on stderr (problem, subject, next step), or one object with `-w json`. See [exit codes](errors.md#exit-codes).",
-    ...descendantsOf(program).flatMap((command) => section(command, listed)),
+    ...descendantsOf(program).flatMap((command) => commandSection(command, listed)),
   ]);
 }
 

@@ -42,17 +42,17 @@ async function runRange({ from, seeds, jobs }: SimulateArguments): Promise<numbe
   let summary = emptySummary;
   let isInterrupted = false;
   process.once("SIGINT", () => (isInterrupted = true));
-  const report = (): void => {
+  const reportProgress = (): void => {
     const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
     console.log(`${summary.seeds} of ${seeds} seeds in ${seconds} s, ${summary.violations.length} violations`);
   };
-  const timer = setInterval(report, progressMs);
-  const next = (): Range | undefined =>
+  const timer = setInterval(reportProgress, progressMs);
+  const nextRange = (): Range | undefined =>
     isInterrupted || summary.violations.length >= violationsMax ? undefined : slices.next().value;
-  await runInWorkers<Summary>(new URL("clients-worker.ts", import.meta.url), jobs, next, (_, part) => {
+  await runInWorkers<Summary>(new URL("clients-worker.ts", import.meta.url), jobs, nextRange, (_, part) => {
     summary = merge(summary, part);
   }).finally(() => clearInterval(timer));
-  report();
+  reportProgress();
   console.log(countsText(summary.counts));
   for (const violation of summary.violations) console.log(violationText(violation));
   if (summary.violations.length > 0) return 1;

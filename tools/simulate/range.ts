@@ -48,12 +48,12 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
   const timer = setInterval(reportProgress, progressMs);
   let isStopped = false;
   process.once("SIGINT", () => (isStopped = true));
-  const next = (): Range | undefined =>
+  const nextRange = (): Range | undefined =>
     isStopped || progress.summary.findings.length >= findingsMax ? undefined : slices.next().value;
   if (before.summary.findings.length >= findingsMax) {
     console.log(`no seed is run: ${resume} holds ${findingsMax} violations or more already; begin with another file`);
   }
-  await runInWorkers<Summary>(new URL("worker.ts", import.meta.url), jobs, next, (done, summary) => {
+  await runInWorkers<Summary>(new URL("worker.ts", import.meta.url), jobs, nextRange, (done, summary) => {
     progress = withRange(progress, done, summary);
   }).finally(() => clearInterval(timer));
   reportProgress();

@@ -11,7 +11,7 @@ export async function runInWorkers<Summary>(
   next: () => Range | undefined,
   onDone: (range: Range, summary: Summary) => void,
 ): Promise<void> {
-  const worker = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     let range = next();
     if (range === undefined) return;
     const thread = new Worker(script, { resourceLimits });
@@ -21,7 +21,7 @@ export async function runInWorkers<Summary>(
       await thread.terminate();
     }
   };
-  await Promise.all(Array.from({ length: count }, worker));
+  await Promise.all(Array.from({ length: count }, runWorker));
 }
 
 function requestSummary<Summary>(thread: Worker, range: Range): Promise<Summary> {

@@ -69,13 +69,13 @@ it(
   async () => {
     for (const [name, driver] of await createDrivers()) {
       const accounts = Array.from({ length: 3 }, (_, index) => `${name}/few/${index}`);
-      const balances = async (): Promise<readonly Uint8Array[]> =>
+      const readBalances = async (): Promise<readonly Uint8Array[]> =>
         (await driver.list(`${name}/few/`)).map(({ value }) => value);
       await Promise.all(accounts.map((account) => driver.put(account, Buffer.alloc(16, 7))));
-      const before = await balances();
+      const before = await readBalances();
       const [first = "", ...others] = accounts;
       await Promise.all(others.map((other) => driver.transfer([first, other], () => false)));
-      const after = await balances();
+      const after = await readBalances();
       expect(after, name).not.toEqual(before);
       expect(totalBalance(after), name).toBe(totalBalance(before));
       driver.close();

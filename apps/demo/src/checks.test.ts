@@ -17,10 +17,10 @@ const ONCE = "no increment was applied twice";
 const NONE_UNEXPECTED = "no rejected or unsent increment was applied";
 const SUMS = "every counter equals the number of its increments";
 
-const sent = (book: Partial<SentIncrements> = {}): SentIncrements[] => [
+const sentIncrements = (book: Partial<SentIncrements> = {}): SentIncrements[] => [
   { client: "a", counter: "c", acknowledged: [1, 2, 4], unknown: [3, 5], refused: [6], ...book },
 ];
-const state = (changes: Partial<CounterState> = {}): Record<string, CounterState> => ({
+const counterStates = (changes: Partial<CounterState> = {}): Record<string, CounterState> => ({
   c: { value: 4, applied: { a: [[1, 4]] }, doubled: 0, doubledFirst: [], ...changes },
 });
 const failedClaims = (checks: readonly Check[]): string[] =>
@@ -28,30 +28,32 @@ const failedClaims = (checks: readonly Check[]): string[] =>
 
 describe("checkIncrements", () => {
   it("passes whether or not increments with an unknown outcome were applied", () => {
-    expect(failedClaims(checkIncrements(sent(), state()))).toEqual([]);
-    expect(failedClaims(checkIncrements(sent(), state({ value: 5, applied: { a: [[1, 5]] } })))).toEqual([]);
+    expect(failedClaims(checkIncrements(sentIncrements(), counterStates()))).toEqual([]);
+    expect(
+      failedClaims(checkIncrements(sentIncrements(), counterStates({ value: 5, applied: { a: [[1, 5]] } }))),
+    ).toEqual([]);
   });
 
   it("fails and names the increment if an acknowledged increment is lost", () => {
-    const checks = checkIncrements(sent(), state({ value: 3, applied: { a: [[1, 3]] } }));
+    const checks = checkIncrements(sentIncrements(), counterStates({ value: 3, applied: { a: [[1, 3]] } }));
     expect(failedClaims(checks)).toEqual([ALL_APPLIED]);
     expect(checks.find(({ claim }) => claim === ALL_APPLIED)?.detail).toBe("1: c a/4");
   });
 
   it("fails if an entire counter is lost", () => {
-    expect(failedClaims(checkIncrements(sent(), {}))).toEqual([ALL_APPLIED]);
+    expect(failedClaims(checkIncrements(sentIncrements(), {}))).toEqual([ALL_APPLIED]);
   });
 
   it("fails if any increment was applied twice", () => {
     for (const doubledFirst of [["a/2"], ["a/3"]]) {
-      const checks = checkIncrements(sent(), state({ value: 5, doubled: 1, doubledFirst }));
+      const checks = checkIncrements(sentIncrements(), counterStates({ value: 5, doubled: 1, doubledFirst }));
       expect(failedClaims(checks)).toEqual([ONCE]);
       expect(checks.find(({ claim }) => claim === ONCE)?.detail).toBe(`1: c ${doubledFirst[0]}`);
     }
   });
 
   it("fails if a rejected or unsent increment was applied", () => {
-    const refused = state({
+    const refused = counterStates({
       value: 5,
       applied: {
         a: [
@@ -60,28 +62,28 @@ describe("checkIncrements", () => {
         ],
       },
     });
-    expect(failedClaims(checkIncrements(sent(), refused))).toEqual([NONE_UNEXPECTED]);
-    const stranger = state({ value: 5, applied: { a: [[1, 4]], b: [[1, 1]] } });
-    expect(failedClaims(checkIncrements(sent(), stranger))).toEqual([NONE_UNEXPECTED]);
+    expect(failedClaims(checkIncrements(sentIncrements(), refused))).toEqual([NONE_UNEXPECTED]);
+    const stranger = counterStates({ value: 5, applied: { a: [[1, 4]], b: [[1, 1]] } });
+    expect(failedClaims(checkIncrements(sentIncrements(), stranger))).toEqual([NONE_UNEXPECTED]);
   });
 
   it("fails if a counter's value differs from the number of its increments", () => {
-    expect(failedClaims(checkIncrements(sent(), state({ value: 3 })))).toEqual([SUMS]);
+    expect(failedClaims(checkIncrements(sentIncrements(), counterStates({ value: 3 })))).toEqual([SUMS]);
   });
 });
 
 describe("checkLaunches", () => {
   const reported = { Lee: ["l1"], Ross: ["l1"] };
-  const launch = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
+  const launchesBy = (launchedBy: readonly string[] | null) => [{ id: "l1", state: { signed: [], launchedBy } }];
 
   it("passes if two different generals signed the launch", () => {
-    expect(failedClaims(checkLaunches(launch(["Ross", "Lee"]), reported))).toEqual([]);
+    expect(failedClaims(checkLaunches(launchesBy(["Ross", "Lee"]), reported))).toEqual([]);
   });
 
   it.each([[["Lee"]], [["Lee", "Lee"]], [["Lee", "Ross", "Lee"]], [["Lee", "Kong"]], [[]]])(
     "fails if a launch was signed by %j",
     (by) => {
-      expect(failedClaims(checkLaunches(launch(by), reported))).toEqual([
+      expect(failedClaims(checkLaunches(launchesBy(by), reported))).toEqual([
         "every launch had sign-offs from two different clients",
       ]);
     },
@@ -89,7 +91,7 @@ describe("checkLaunches", () => {
 
   it("fails if a launch that was reported to a general is undone or missing", () => {
     const claim = "every launch reported to a client happened";
-    expect(failedClaims(checkLaunches(launch(null), reported))).toContain(claim);
+    expect(failedClaims(checkLaunches(launchesBy(null), reported))).toContain(claim);
     expect(
       failedClaims(checkLaunches([{ id: "l2", state: { signed: [], launchedBy: ["Lee", "Ross"] } }], reported)),
     ).toEqual([claim]);
@@ -102,9 +104,12 @@ describe("checkLaunches", () => {
 
 describe("final cluster checks", () => {
   it("fail if the nodes return different counters, or only one node was read", () => {
-    expect(checkAgreement({ n1: state(), n2: state() }).passed).toBe(true);
-    expect(checkAgreement({ n1: state(), n2: state({ value: 3 }) })).toMatchObject({ passed: false, detail: "1: n2" });
-    expect(checkAgreement({ n1: state() }).passed).toBe(false);
+    expect(checkAgreement({ n1: counterStates(), n2: counterStates() }).passed).toBe(true);
+    expect(checkAgreement({ n1: counterStates(), n2: counterStates({ value: 3 }) })).toMatchObject({
+      passed: false,
+      detail: "1: n2",
+    });
+    expect(checkAgreement({ n1: counterStates() }).passed).toBe(false);
   });
 
   it("fail if the membership is not as expected, or a change is in progress", () => {
@@ -116,7 +121,7 @@ describe("final cluster checks", () => {
 });
 
 describe("checkLoad", () => {
-  const phase = (changes: Partial<Phase>): Phase => ({
+  const createPhase = (changes: Partial<Phase>): Phase => ({
     name: "p",
     startedAtMs: 0,
     endedAtMs: 1,
@@ -130,12 +135,12 @@ describe("checkLoad", () => {
   });
 
   it("fails if a client made no progress in a phase or paused too long, and names the client and the phase", () => {
-    expect(failedClaims(checkLoad([phase({})], ["Lee"], 1_000))).toEqual([]);
-    expect(checkLoad([phase({})], ["Lee", "Ross"], 1_000)[0]).toMatchObject({
+    expect(failedClaims(checkLoad([createPhase({})], ["Lee"], 1_000))).toEqual([]);
+    expect(checkLoad([createPhase({})], ["Lee", "Ross"], 1_000)[0]).toMatchObject({
       passed: false,
       detail: '1: Ross in "p"',
     });
-    expect(checkLoad([phase({ longestPauseMs: 1_001 })], ["Lee"], 1_000)[1]).toMatchObject({ passed: false });
+    expect(checkLoad([createPhase({ longestPauseMs: 1_001 })], ["Lee"], 1_000)[1]).toMatchObject({ passed: false });
   });
 });
 

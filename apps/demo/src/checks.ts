@@ -31,15 +31,15 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   let unknownApplied = 0;
   for (const increments of sent) {
     const applied = appliedIntervals(counters, increments);
-    const label = (sequence: number): string => `${increments.counter} ${increments.client}/${sequence}`;
-    lost.push(...increments.acknowledged.filter((sequence) => !contains(applied, sequence)).map(label));
+    const formatIncrement = (sequence: number): string => `${increments.counter} ${increments.client}/${sequence}`;
+    lost.push(...increments.acknowledged.filter((sequence) => !contains(applied, sequence)).map(formatIncrement));
     const settled = increments.unknown.filter((sequence) => contains(applied, sequence));
     unknownApplied += settled.length;
     const allowed = new Set([...increments.acknowledged, ...settled]);
     unexpected.push(
       ...expandIntervals(applied)
         .filter((sequence) => !allowed.has(sequence))
-        .map(label),
+        .map(formatIncrement),
     );
   }
   unexpected.push(...findUnknownSenders(sent, counters));
@@ -47,12 +47,12 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   const doubled = states.flatMap(([id, { doubledFirst }]) => doubledFirst.map((one) => `${id} ${one}`));
   const doubledCount = states.reduce((sum, [, state]) => sum + state.doubled, 0);
   const wrongSums = states.flatMap(([id, state]) => {
-    const sum = Object.values(state.applied).reduce((total, intervals) => total + size(intervals), 0) + state.doubled;
+    const sum = Object.values(state.applied).reduce((sumOf, intervals) => sumOf + size(intervals), 0) + state.doubled;
     return sum === state.value ? [] : [`${id} is ${state.value}, but has ${sum} increments`];
   });
-  const acknowledged = total(sent.map((increments) => increments.acknowledged.length));
-  const unknown = total(sent.map((increments) => increments.unknown.length));
-  const refused = total(sent.map((increments) => increments.refused.length));
+  const acknowledged = sumOf(sent.map((increments) => increments.acknowledged.length));
+  const unknown = sumOf(sent.map((increments) => increments.unknown.length));
+  const refused = sumOf(sent.map((increments) => increments.refused.length));
   return [
     check("every acknowledged increment was applied", lost.length, lost, `${acknowledged} acknowledged`),
     check(
@@ -195,6 +195,6 @@ function expandIntervals(intervals: Intervals): number[] {
   return intervals.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
 }
 
-function total(numbers: readonly number[]): number {
+function sumOf(numbers: readonly number[]): number {
   return numbers.reduce((sum, number) => sum + number, 0);
 }

@@ -5,7 +5,7 @@ import { messageOf } from "@quorate/primitives";
 import { type Cluster, createCluster } from "./cluster.ts";
 import { withTimeout } from "./deadline.ts";
 import { machineFiles } from "./machine-files.ts";
-import { formatCheck, formatPhase, totals, writeReport } from "./report.ts";
+import { formatCheck, formatPhase, summarizePhases, writeReport } from "./report.ts";
 import { COUNTERS, type RunResult, runScenario } from "./scenario.ts";
 
 interface Options {
@@ -86,7 +86,7 @@ async function runMainJob(cluster: Cluster, options: Options, stop: AbortSignal)
 }
 
 function printSummary({ phases, checks, load }: RunResult): boolean {
-  const { operations, longestPauseMs, longestPauseClient } = totals(phases);
+  const { operations, longestPauseMs, longestPauseClient } = summarizePhases(phases);
   const pause = `${Math.round(longestPauseMs)} ms (${longestPauseClient})`;
   log(`${operations} operations in total; the longest client pause was ${pause}`);
   const failures = checks.filter(({ passed }) => !passed).length;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Phase } from "./statistics.ts";
-import { formatCheck, formatPhase, totals, writeReport } from "./report.ts";
+import { formatCheck, formatPhase, summarizePhases, writeReport } from "./report.ts";
 
 const PHASES: readonly Phase[] = [
   {
@@ -41,7 +41,7 @@ describe("demo report", () => {
   });
 
   it("finds the longest pause of all phases", () => {
-    expect(totals(PHASES)).toEqual({ operations: 105, longestPauseMs: 900, longestPauseClient: "Ross" });
+    expect(summarizePhases(PHASES)).toEqual({ operations: 105, longestPauseMs: 900, longestPauseClient: "Ross" });
   });
 
   it("is written as JSON into a new directory, and passes only if every check passed", async () => {

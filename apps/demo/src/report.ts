@@ -20,7 +20,7 @@ export function formatPhase(phase: Phase): string {
 }
 
 /** Aggregates all phases. */
-export function totals(phases: readonly Phase[]): {
+export function summarizePhases(phases: readonly Phase[]): {
   readonly operations: number;
   readonly longestPauseMs: number;
   readonly longestPauseClient: string;
@@ -39,7 +39,7 @@ export async function writeReport(file: string, result: RunResult, durationMs: n
   const report = {
     passed: checks.every(({ passed }) => passed),
     durationMs: Math.round(durationMs),
-    totals: totals(phases),
+    totals: summarizePhases(phases),
     phases: phases.map((phase) => ({ ...phase, lengthMs: Math.round(lengthMs(phase)) })),
     checks,
     launches: Object.fromEntries(Object.entries(load.launchedByGeneral).map(([general, ids]) => [general, ids.length])),

@@ -95,7 +95,7 @@ async function runPhases(
   exitMonitor: ExitMonitor,
 ): Promise<Changes> {
   const { cluster } = context;
-  const phase = phaseRunner(context, statistics);
+  const phase = createPhaseRunner(context, statistics);
   const startStandby = async (name: string): Promise<string> => {
     const node = await cluster.start(name, ["--standby"]);
     exitMonitor.add(node);
@@ -151,7 +151,7 @@ async function runPhases(
 }
 
 /** Returns a function that runs one phase for at least `lengthMs`, and reports its statistics. */
-function phaseRunner({ now, stop, log, onPhase }: ScenarioContext, statistics: Statistics) {
+function createPhaseRunner({ now, stop, log, onPhase }: ScenarioContext, statistics: Statistics) {
   return async <Result>(name: string, lengthMs: number, act: () => Promise<Result>): Promise<Result> => {
     stop.throwIfAborted();
     const endsAtMs = now() + lengthMs;

@@ -39,7 +39,7 @@ export function createStatistics(): Statistics {
   const entries: Entry[] = [];
   const lastSeen = new Map<string, number>();
 
-  const current = (): Entry => {
+  const currentEntry = (): Entry => {
     const entry = entries.at(-1);
     if (entry === undefined) throw new Error("no phase has begun");
     return entry;
@@ -66,13 +66,13 @@ export function createStatistics(): Statistics {
     },
     addClient: (client, atMs) => void lastSeen.set(client, atMs),
     acknowledge(client, atMs) {
-      const entry = current();
+      const entry = currentEntry();
       entry.operations += 1;
       entry.operationsByClient[client] = (entry.operationsByClient[client] ?? 0) + 1;
       recordPause(client, atMs);
     },
     recordFailure(outcome) {
-      current()[outcome === "unknown" ? "unknown" : "notApplied"] += 1;
+      currentEntry()[outcome === "unknown" ? "unknown" : "notApplied"] += 1;
     },
     removeClient(client, atMs) {
       recordPause(client, atMs);

@@ -22,7 +22,7 @@ const loadLive = async () => (await import("./live/index.tsx")).LivePage;
 export function App(): JSX.Element {
   const [route, setRoute] = useState<Route>(() => parseRoute(location.hash));
   const [isHelpOpen, setHelpOpen] = useState(false);
-  const live = useLive();
+  const live = useLiveStatus();
   const page = useMemo(() => new Page(() => setHelpOpen(true)), []);
   const sharing = useRef<Sharing["current"]>(undefined);
   useEffect(() => {
@@ -103,7 +103,7 @@ const probeTimeoutMs = 2000;
 type LiveStatus = "asking" | "there" | "absent";
 
 /** Probes the status endpoint to detect whether a node serves this page under `/ui/`. */
-function useLive(): LiveStatus {
+function useLiveStatus(): LiveStatus {
   const [live, setLive] = useState<LiveStatus>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
   useEffect(() => {
     if (live !== "asking") return;

@@ -16,7 +16,7 @@ export const podIdentityEnv: NonNullable<IContainer["env"]> = [
   { name: "NAMESPACE", ...fromPodField("metadata.namespace") },
   { name: "QUORATE_NAME", ...fromPodField("metadata.name") },
 ];
-const probe = (path: string) => ({ httpGet: { path, port: "http" } });
+const httpProbe = (path: string) => ({ httpGet: { path, port: "http" } });
 
 /**
  * The URL includes the namespace, so that it resolves from other namespaces and one wildcard certificate covers all
@@ -43,11 +43,11 @@ export const container: IContainer = {
     { name: "http", containerPort: httpPort },
   ],
   // A rollout continues once the node has caught up. Until then, the node may wait for its peers indefinitely.
-  startupProbe: { ...probe("/healthz"), periodSeconds: 2, timeoutSeconds: 3, failureThreshold: never },
-  readinessProbe: { ...probe("/readyz"), periodSeconds: 5, timeoutSeconds: 3, failureThreshold: 2 },
+  startupProbe: { ...httpProbe("/healthz"), periodSeconds: 2, timeoutSeconds: 3, failureThreshold: never },
+  readinessProbe: { ...httpProbe("/readyz"), periodSeconds: 5, timeoutSeconds: 3, failureThreshold: 2 },
   // Liveness ignores the quorum: restarting a node that has lost quorum would only delay recovery.
   livenessProbe: {
-    ...probe("/livez"),
+    ...httpProbe("/livez"),
     periodSeconds: 10,
     timeoutSeconds: 5,
     failureThreshold: 6,

@@ -4,7 +4,7 @@ import { advertiseUrl, podIdentityEnv } from "./container.ts";
 import { httpPort, name, peerPort } from "./names.ts";
 
 const folder = "/certificates";
-const probe = (port: string) => ({ httpGet: { port, scheme: "HTTPS" as const } });
+const httpsProbe = (port: string) => ({ httpGet: { port, scheme: "HTTPS" as const } });
 
 /** The node uses one certificate for clients and peers, and the CLI in its container uses the same one. */
 const container: IContainer = {
@@ -22,9 +22,9 @@ const container: IContainer = {
     { name: "QUORATE_CERT", value: `${folder}/tls.crt` },
     { name: "QUORATE_KEY", value: `${folder}/tls.key` },
   ],
-  startupProbe: probe("http"),
-  readinessProbe: probe("http"),
-  livenessProbe: probe("http"),
+  startupProbe: httpsProbe("http"),
+  readinessProbe: httpsProbe("http"),
+  livenessProbe: httpsProbe("http"),
   volumeMounts: [{ name: "certificates", mountPath: folder, readOnly: true }],
 };
 

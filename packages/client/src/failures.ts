@@ -87,12 +87,12 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
   requireOptions(options, "machine", "id", "kind", "limit");
   const { machine, id, kind, limit = Number.POSITIVE_INFINITY } = options;
   requireLimit(limit);
-  const optional = (what: string, text: unknown): string => (text === undefined ? "" : requireText(what, text));
+  const optionalText = (what: string, text: unknown): string => (text === undefined ? "" : requireText(what, text));
   const filter = {
     machine:
       machine === undefined ? "" : requireText("machine name", typeof machine === "string" ? machine : machine?.name),
-    id: optional("instance id", id),
-    kind: optional("kind", kind),
+    id: optionalText("instance id", id),
+    kind: optionalText("kind", kind),
   };
   for (let left = limit, after = ""; left > 0; ) {
     const request = { ...filter, after, limit: left < pageMax ? left : 0 };

@@ -111,12 +111,12 @@ describe("an operation's AbortSignal", () => {
     const stop = new AbortController();
     let firedAt = 0;
     node.on["Put"] = () => {
-      const fire = (): void => {
+      const abortNow = (): void => {
         firedAt = performance.now();
         stop.abort(abortReason);
       };
       // By the fifth attempt the backoff is long enough that the signal fires during it.
-      if (node.callCount("Put") === 5) setTimeout(fire, 100);
+      if (node.callCount("Put") === 5) setTimeout(abortNow, 100);
       throw new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
     };
     const error = await rejectionOf(connectTo([node]).put("k", "v", { signal: stop.signal }));

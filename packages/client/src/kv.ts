@@ -138,11 +138,12 @@ export function revisionCondition(ifRevision: string | undefined): ExpectedConte
 export function requireExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
   const has = (name: string): boolean => (Object(expected) as Readonly<Record<string, unknown>>)[name] !== undefined;
-  const misplaced = (name: string): string =>
+  const describeMisplaced = (name: string): string =>
     `${name} must be passed in the options argument, not in the expected condition`;
   const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(has);
-  if (unapplied !== undefined) throw invalidArgument(misplaced(unapplied));
-  for (const name of ["timeoutMs", "signal"]) if (has(name)) warnOnce(`${misplaced(name)}, where it is ignored`);
+  if (unapplied !== undefined) throw invalidArgument(describeMisplaced(unapplied));
+  for (const name of ["timeoutMs", "signal"])
+    if (has(name)) warnOnce(`${describeMisplaced(name)}, where it is ignored`);
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };

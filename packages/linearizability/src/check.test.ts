@@ -72,12 +72,16 @@ describe("checkHistory", () => {
     const history: Operation<CounterInput, number | null>[] = Array.from({ length: 40 }, (_, call) => {
       return { client: `c${call}`, input: { kind: "add", amount: 1 }, call, outcome: "unknown" };
     });
-    const total = (output: number, call: number): (typeof history)[number] => {
+    const readTotal = (output: number, call: number): (typeof history)[number] => {
       return { client: "r", input: { kind: "read" }, output, call, return: call + 1, outcome: "applied" };
     };
     const options = { statesMax: 5000 };
-    expect(checkHistory(counterModel(), [...history, total(17, 50), total(40, 60)], options).kind).toBe("linearizable");
-    expect(checkHistory(counterModel(), [...history, total(17, 50), total(16, 60)], options).kind).toBe("violation");
+    expect(checkHistory(counterModel(), [...history, readTotal(17, 50), readTotal(40, 60)], options).kind).toBe(
+      "linearizable",
+    );
+    expect(checkHistory(counterModel(), [...history, readTotal(17, 50), readTotal(16, 60)], options).kind).toBe(
+      "violation",
+    );
   });
 
   it("decides a register with 40 unknown writes, of which any may have been the last", () => {

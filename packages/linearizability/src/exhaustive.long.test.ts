@@ -166,14 +166,14 @@ describe("counterexample shrinking", () => {
           if (verdict.kind !== "violation") continue;
           violations++;
           const { part, stuck, history: prefix, isMinimal } = verdict;
-          const others = (kept: typeof part) =>
+          const relaxAllExcept = (kept: typeof part) =>
             prefix.map((operation) => (kept.includes(operation) ? operation : withUnknownOutcome(operation)));
           expect(isMinimal && part.includes(stuck)).toBe(true);
           expect(isLinearizable(model, part)).toBe(false);
-          expect(isLinearizable(model, others(part))).toBe(false);
+          expect(isLinearizable(model, relaxAllExcept(part))).toBe(false);
           for (const operation of part) {
             // Operations that were still open when the stuck operation returned need not be linearized yet.
-            const freed = others(part.filter((other) => other !== operation));
+            const freed = relaxAllExcept(part.filter((other) => other !== operation));
             const until = freed.filter(
               ({ outcome, return: end }) => outcome === "unknown" || (end ?? 0) <= endOf(stuck),
             );

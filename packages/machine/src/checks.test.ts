@@ -24,11 +24,14 @@ import {
 
 const count = z.object({ count: z.number() });
 const base = { name: "m", initial: 0 };
-const keep = (state: number) => ({ state });
+const keepState = (state: number) => ({ state });
 const targets = {
-  plain: { apply: keep },
-  add: { input: count, apply: keep },
-  paint: { input: z.object({ color: z.enum(["red", "blue"]), tags: z.array(z.string()).optional() }), apply: keep },
+  plain: { apply: keepState },
+  add: { input: count, apply: keepState },
+  paint: {
+    input: z.object({ color: z.enum(["red", "blue"]), tags: z.array(z.string()).optional() }),
+    apply: keepState,
+  },
 };
 
 const article = defineMachine({
@@ -161,16 +164,21 @@ describe("the compiler", () => {
 });
 
 it("infers machines that message each other and their own kind", () => {
-  const toPong = (id: string, left: number): Message => message(pong, id, "hit", { count: left });
-  const toPing = (id: string): Message => message(ping, id, "hit", { count: 0 });
+  const messageToPong = (id: string, left: number): Message => message(pong, id, "hit", { count: left });
+  const messageToPing = (id: string): Message => message(ping, id, "hit", { count: 0 });
   // @ts-expect-error the message is still checked
-  const wrong = (id: string): Message => message(ping, id, "hit", { count: "0" });
+  const invalidMessage = (id: string): Message => message(ping, id, "hit", { count: "0" });
   const ping = defineMachine({
     name: "ping",
     initial: 0,
     transitions: {
-      hit: { input: count, apply: (state, input, { id }) => ({ state, send: [toPong(id, input.count), toPing("b")] }) },
-      other: { apply: (state, _, { machine }) => ({ state, send: [wrong("b"), message(machine, "c", "other")] }) },
+      hit: {
+        input: count,
+        apply: (state, input, { id }) => ({ state, send: [messageToPong(id, input.count), messageToPing("b")] }),
+      },
+      other: {
+        apply: (state, _, { machine }) => ({ state, send: [invalidMessage("b"), message(machine, "c", "other")] }),
+      },
     },
   });
   const pong = defineMachine({
@@ -244,7 +252,7 @@ describe("programs written for release 0.2.0", () => {
   });
 
   it("may define machines in generic functions", () => {
-    const cell = <Value>(initial: Value, input: StandardSchema<Value>) =>
+    const defineCell = <Value>(initial: Value, input: StandardSchema<Value>) =>
       defineMachine({
         name: "cell",
         initial: { value: initial },
@@ -257,17 +265,20 @@ describe("programs written for release 0.2.0", () => {
           },
         },
       });
-    const named = <Name extends string>(name: Name) =>
+    const defineWithAlarm = <Name extends string>(name: Name) =>
       defineMachine({
         ...base,
         transitions: { t: { apply: (state) => ({ state, alarms: { a: { at: 1, transition: name } } }) } },
       });
-    const given = <Given extends Record<string, { apply: typeof keep }>>(transitions: Given) =>
+    const defineWith = <Given extends Record<string, { apply: typeof keepState }>>(transitions: Given) =>
       defineMachine({ ...base, transitions });
-    expectTypeOf<TransitionName<ReturnType<typeof given<{ t: { apply: typeof keep } }>>>>().toEqualTypeOf<"t">();
-    const erased = <Value>(initial: Value, input: StandardSchema<Value>): AnyMachine => cell(initial, input);
-    const numbers = cell(0, z.number());
+    expectTypeOf<
+      TransitionName<ReturnType<typeof defineWith<{ t: { apply: typeof keepState } }>>>
+    >().toEqualTypeOf<"t">();
+    const defineUntyped = <Value>(initial: Value, input: StandardSchema<Value>): AnyMachine =>
+      defineCell(initial, input);
+    const numbers = defineCell(0, z.number());
     expectTypeOf<OutputOf<typeof numbers, "get">>().toEqualTypeOf<number>();
-    expect([named("t").name, erased(0, z.number()).name]).toEqual(["m", "cell"]);
+    expect([defineWithAlarm("t").name, defineUntyped(0, z.number()).name]).toEqual(["m", "cell"]);
   });
 });

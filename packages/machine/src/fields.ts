@@ -127,7 +127,7 @@ export function resembles(field: string, name: string): boolean {
   if (b.length < 4) return false;
   let same = 0;
   while (a[same] === b[same]) same++;
-  const restsMatch = (skipA: number, skipB: number): boolean => a.slice(same + skipA) === b.slice(same + skipB);
+  const suffixesMatch = (skipA: number, skipB: number): boolean => a.slice(same + skipA) === b.slice(same + skipB);
   const isSwapped = a[same] === b[same + 1] && a[same + 1] === b[same];
-  return restsMatch(1, 0) || restsMatch(0, 1) || restsMatch(1, 1) || (isSwapped && restsMatch(2, 2));
+  return suffixesMatch(1, 0) || suffixesMatch(0, 1) || suffixesMatch(1, 1) || (isSwapped && suffixesMatch(2, 2));
 }

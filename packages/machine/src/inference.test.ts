@@ -15,8 +15,8 @@ interface Order {
 type Door = { readonly kind: "open"; readonly since: number } | { readonly kind: "shut" };
 
 const initial: Order = { status: "open", history: [], range: [0, 0] };
-const shut = (): Door => ({ kind: "shut" });
-const off = (): "on" | "off" => "off";
+const shutDoor = (): Door => ({ kind: "shut" });
+const switchedOff = (): "on" | "off" => "off";
 
 it("defineMachine infers states with literal unions and tuples", () => {
   const order = defineMachine({
@@ -46,7 +46,7 @@ it("defineMachine infers states with literal unions and tuples", () => {
 it("defineMachine infers discriminated unions and bare literals", () => {
   const door = defineMachine({
     name: "door",
-    initial: shut(),
+    initial: shutDoor(),
     version: 2,
     migrate: () => ({ kind: "shut" }),
     transitions: {
@@ -57,7 +57,7 @@ it("defineMachine infers discriminated unions and bare literals", () => {
   });
   const light = defineMachine({
     name: "light",
-    initial: off(),
+    initial: switchedOff(),
     transitions: {
       on: { apply: () => ({ state: "on" }) },
       flip: { apply: (state) => ({ state: state === "on" ? "off" : "on" }) },

@@ -2,12 +2,12 @@ import { expect, it } from "vitest";
 import { fromReducer } from "./reducer.ts";
 import { checkTransition, runTransition } from "./transition.ts";
 
-const sum = (state = 0, { type, by }: { readonly type: string; readonly by?: number }) =>
+const sumReducer = (state = 0, { type, by }: { readonly type: string; readonly by?: number }) =>
   type === "add" ? state + (by ?? 1) : state;
 
 it("fromReducer creates a machine with the reducer's initial state, or the one given", () => {
-  const machine = fromReducer(sum);
-  expect([machine.name, machine.initial, fromReducer(sum, 7, { name: "sum" })]).toMatchObject([
+  const machine = fromReducer(sumReducer);
+  expect([machine.name, machine.initial, fromReducer(sumReducer, 7, { name: "sum" })]).toMatchObject([
     "reducer",
     0,
     { name: "sum", initial: 7 },

@@ -27,12 +27,12 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks());
 
 /** Each machine has its own name, because a warning is logged only once. */
-function machineOf(make: (context: InstanceContext) => object): AnyMachine {
+function createMachine(make: (context: InstanceContext) => object): AnyMachine {
   const apply = (_state: number, _input: undefined, context: InstanceContext) => ({ state: 0, ...make(context) });
   return defineMachine({ name: `result${++machines}`, initial: 0, transitions: { t: { apply } } });
 }
 
-const machineReturning = (fields: object) => machineOf(() => fields);
+const machineReturning = (fields: object) => createMachine(() => fields);
 const run = (fields: object) => runTransition(machineReturning(fields), "t", "0", undefined, moment);
 const expectedApplied = (work: object) => ({ kind: "applied", state: "0", output: "null", ...work });
 const expectedMistake = (text: string) => ({
@@ -68,7 +68,7 @@ describe("the send field of a transition's result", () => {
   });
 
   it("fails the transition if a message to its own machine names an unknown transition", () => {
-    const machine = machineOf((context) => ({ send: [message(context.machine, "b", "toString")] }));
+    const machine = createMachine((context) => ({ send: [message(context.machine, "b", "toString")] }));
     expect(runTransition(machine, "t", "0", undefined)).toEqual(expectedMistake("send[0] must name a transition of"));
   });
 
@@ -202,17 +202,17 @@ it.each([
 
 describe("a transition's context", () => {
   it("identifies the instance and the finished effect", () => {
-    const machine = machineOf((context) => ({ output: [context.machine, context.id, context.effect] }));
+    const machine = createMachine((context) => ({ output: [context.machine, context.id, context.effect] }));
     const effect = { name: "mail", id: "e-1", meta: "[1]" };
     const output = JSON.stringify([machine.name, "o-1", { ...effect, meta: [1] }]);
     expect(runTransition(machine, "t", "0", undefined, { ...moment, effect })).toMatchObject({ output });
   });
 
   it("fails a transition that reads a missing id, but not one that copies the context", () => {
-    const outcome = (make: (context: InstanceContext) => object) =>
-      runTransition(machineOf(make), "t", "0", undefined, { now: 1, seed: 1 });
-    expect(outcome(({ id }) => ({ output: id }))).toMatchObject(expectedMistake("cannot use `id`"));
-    expect(outcome((context) => ({ output: Object.keys({ ...context }) }))).toMatchObject({ kind: "applied" });
+    const runWithoutId = (make: (context: InstanceContext) => object) =>
+      runTransition(createMachine(make), "t", "0", undefined, { now: 1, seed: 1 });
+    expect(runWithoutId(({ id }) => ({ output: id }))).toMatchObject(expectedMistake("cannot use `id`"));
+    expect(runWithoutId((context) => ({ output: Object.keys({ ...context }) }))).toMatchObject({ kind: "applied" });
   });
 });
 

@@ -112,7 +112,7 @@ function parseWork(result: Result, source: Source, context: TransitionContext): 
   }
   try {
     const work = { ...timers, ...parseActorWork(result, machine) };
-    return work.isDeleted ? (conflictWithDeletion(work) ?? work) : Object.keys(work).length > 0 ? work : undefined;
+    return work.isDeleted ? (findDeleteConflict(work) ?? work) : Object.keys(work).length > 0 ? work : undefined;
   } catch (thrown) {
     return describeThrown(thrown);
   }
@@ -129,7 +129,7 @@ function parseActorWork(result: Result, machine: AnyMachine): TransitionWork {
   };
 }
 
-function conflictWithDeletion({ alarms = {}, effects = {} }: TransitionWork): string | undefined {
+function findDeleteConflict({ alarms = {}, effects = {} }: TransitionWork): string | undefined {
   for (const [verb, changes] of [
     ["set the alarm", alarms],
     ["start the effect", effects],

@@ -21,12 +21,12 @@ function registerWithState(state: unknown): Current {
   return registerWith(new TextEncoder().encode(JSON.stringify(state)));
 }
 
-function schemaOf(validate: StandardSchema["~standard"]["validate"]): StandardSchema {
+function createSchema(validate: StandardSchema["~standard"]["validate"]): StandardSchema {
   return { "~standard": { version: 1, vendor: "test", validate } };
 }
 
 /** Creates a machine with the state `initial` and one transition, `t`. `input` is its optional schema. */
-function machineOf(initial: unknown, apply: (state: never, input: never) => unknown, input?: unknown): AnyMachine {
+function createMachine(initial: unknown, apply: (state: never, input: never) => unknown, input?: unknown): AnyMachine {
   const transition = input === undefined ? { apply } : { apply, input };
   const options: unknown = { name: "m", initial, transitions: { t: transition } };
   return defineMachine<unknown, unknown, AnyTransitions>(options as never);
@@ -38,18 +38,22 @@ function run(machine: AnyMachine, current?: Current, input?: unknown) {
 
 describe("checkTransition", () => {
   it("returns the schema's output as the input, for zod and for valibot", () => {
-    const zod = machineOf(0, () => ({ state: 0 }), z.object({ by: z.string(), amount: z.number().default(1) }));
-    const valibot = machineOf(0, () => ({ state: 0 }), v.object({ by: v.string(), amount: v.optional(v.number(), 1) }));
+    const zod = createMachine(0, () => ({ state: 0 }), z.object({ by: z.string(), amount: z.number().default(1) }));
+    const valibot = createMachine(
+      0,
+      () => ({ state: 0 }),
+      v.object({ by: v.string(), amount: v.optional(v.number(), 1) }),
+    );
     for (const machine of [zod, valibot]) {
       expect(checkTransition(machine, "t", { by: "Lee" })).toEqual({ kind: "ok", input: { by: "Lee", amount: 1 } });
     }
   });
 
   it("reports the path and cause of an invalid input", () => {
-    const zod = machineOf(0, () => ({ state: 0 }), z.object({ generals: z.array(z.string()) }));
+    const zod = createMachine(0, () => ({ state: 0 }), z.object({ generals: z.array(z.string()) }));
     const checked = checkTransition(zod, "t", { generals: ["Lee", 3] });
     expect(checked).toEqual({ kind: "invalid-input", message: expect.stringMatching(/^input\.generals\.1: .*string/) });
-    const valibot = machineOf(0, () => ({ state: 0 }), v.object({ general: v.string() }));
+    const valibot = createMachine(0, () => ({ state: 0 }), v.object({ general: v.string() }));
     expect(checkTransition(valibot, "t", {})).toEqual({
       kind: "invalid-input",
       message: expect.stringMatching(/^input\.general: /),
@@ -57,7 +61,7 @@ describe("checkTransition", () => {
   });
 
   it("truncates the message if there are many issues", () => {
-    const machine = machineOf(0, () => ({ state: 0 }), z.array(z.string()));
+    const machine = createMachine(0, () => ({ state: 0 }), z.array(z.string()));
     const checked = checkTransition(
       machine,
       "t",
@@ -74,7 +78,7 @@ describe("checkTransition", () => {
   });
 
   it("rejects an input if the transition takes none", () => {
-    const machine = machineOf(0, () => ({ state: 0 }));
+    const machine = createMachine(0, () => ({ state: 0 }));
     expect(checkTransition(machine, "t", { a: 1 })).toEqual({
       kind: "invalid-input",
       message: "the transition takes no input",
@@ -86,16 +90,16 @@ describe("checkTransition", () => {
   it("reports a schema that is async, throws, or returns a non-JSON value or no result", () => {
     const schemas = [
       z.string().refine(async () => Promise.resolve(true)),
-      schemaOf(async () => Promise.reject(new Error("late"))),
-      schemaOf(() => {
+      createSchema(async () => Promise.reject(new Error("late"))),
+      createSchema(() => {
         throw new Error("broken schema");
       }),
       z.string().transform(() => new Date(0)),
-      schemaOf((() => undefined) as never),
+      createSchema((() => undefined) as never),
     ];
     const messages = schemas.map((schema) =>
       checkTransition(
-        machineOf(0, () => ({ state: 0 }), schema),
+        createMachine(0, () => ({ state: 0 }), schema),
         "t",
         "x",
       ),
@@ -118,7 +122,7 @@ describe("checkTransition", () => {
 
 describe("transitionChange", () => {
   it("writes the new state and returns the output", () => {
-    const machine = machineOf({ n: 1 }, ({ n }: { n: number }) => ({ state: { n: n + 1 }, output: n }));
+    const machine = createMachine({ n: 1 }, ({ n }: { n: number }) => ({ state: { n: n + 1 }, output: n }));
     const first = run(machine);
     expect(first).toMatchObject({ kind: "write", output: { kind: "applied", output: 1 } });
     const payload = first.kind === "write" ? first.payload : new Uint8Array();
@@ -130,11 +134,11 @@ describe("transitionChange", () => {
   });
 
   it("returns null for a transition without an output", () => {
-    expect(run(machineOf(1, () => ({ state: 2 })))).toMatchObject({ kind: "write", output: { output: null } });
+    expect(run(createMachine(1, () => ({ state: 2 })))).toMatchObject({ kind: "write", output: { output: null } });
   });
 
   it("does not write if the state is unchanged, even if the register is absent", () => {
-    const machine = machineOf({ n: 1 }, (state) => ({ state, output: "same" }));
+    const machine = createMachine({ n: 1 }, (state) => ({ state, output: "same" }));
     const kept = { kind: "keep", output: { kind: "applied", output: "same" } };
     expect(run(machine)).toEqual(kept);
     expect(run(machine, registerWithState({ n: 5 }))).toEqual(kept);
@@ -206,11 +210,11 @@ describe("transitionChange", () => {
       "trapped",
     ],
   ])("rejects and changes nothing when apply %s", (_name, apply, message) => {
-    expect(run(machineOf({ n: 1 }, apply))).toMatchObject({ kind: "keep", output: { kind: "rejected", message } });
+    expect(run(createMachine({ n: 1 }, apply))).toMatchObject({ kind: "keep", output: { kind: "rejected", message } });
   });
 
   it("distinguishes a deliberate rejection from a bug in the machine's code", () => {
-    const outcomeOf = (apply: () => unknown) => run(machineOf(0, apply)).output;
+    const outcomeOf = (apply: () => unknown) => run(createMachine(0, apply)).output;
     expect(outcomeOf(() => reject("EXPIRED", { at: 7, by: undefined }))).toEqual({
       kind: "rejected",
       message: "EXPIRED",
@@ -246,7 +250,11 @@ describe("transitionChange", () => {
   });
 
   it("has an equivalent for JSON strings in runTransition", () => {
-    const machine = machineOf({ n: 1 }, ({ n }: { n: number }, by: number) => ({ state: { n: n + by } }), z.number());
+    const machine = createMachine(
+      { n: 1 },
+      ({ n }: { n: number }, by: number) => ({ state: { n: n + by } }),
+      z.number(),
+    );
     expect(runTransition(machine, "t", undefined, "2")).toEqual({ kind: "applied", state: '{"n":3}', output: "null" });
     expect(runTransition(machine, "t", '{"n":5}', "0")).toEqual({ kind: "applied", state: undefined, output: "null" });
     expect(runTransition(machine, "t", "{", "0")).toMatchObject({
@@ -256,7 +264,7 @@ describe("transitionChange", () => {
   });
 
   it("rejects the transition if the stored value is not a valid state", () => {
-    const machine = machineOf({ n: 1 }, (state) => ({ state }));
+    const machine = createMachine({ n: 1 }, (state) => ({ state }));
     for (const payload of [Uint8Array.of(0xff), new TextEncoder().encode("{")]) {
       expect(run(machine, registerWith(payload))).toMatchObject({ kind: "keep", output: { kind: "rejected" } });
       expect(() => decodeState(machine, payload)).toThrow(/machine "m" is not a valid state/);
@@ -264,7 +272,7 @@ describe("transitionChange", () => {
   });
 
   it("passes fresh copies to each run, so that an apply that mutates its arguments is harmless", () => {
-    const machine = machineOf(
+    const machine = createMachine(
       { list: [0] },
       (state: { list: number[] }, input: { items: number[] }) => {
         state.list.push(...input.items.splice(0));
@@ -282,7 +290,7 @@ describe("transitionChange", () => {
   });
 
   it("captures its input when it is created", () => {
-    const machine = machineOf([], (_state, input) => ({ state: input }), z.array(z.number()));
+    const machine = createMachine([], (_state, input) => ({ state: input }), z.array(z.number()));
     const input = [1];
     const change = transitionChange(machine, "t", input);
     input.push(2);
@@ -299,7 +307,7 @@ describe("transitionChange", () => {
   });
 
   it(`round-trips every JSON state and output (seed ${seed})`, () => {
-    const machine = machineOf(null, (_state, input: { state: unknown; output: unknown }) => input, z.any());
+    const machine = createMachine(null, (_state, input: { state: unknown; output: unknown }) => input, z.any());
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (state, output) => {
         const asText: unknown = JSON.parse(JSON.stringify({ state, output }));

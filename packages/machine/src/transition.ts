@@ -67,7 +67,7 @@ export function transitionChange(
   const inputText = input === undefined ? undefined : encodeJsonOrThrow(input, "input");
   return (current) =>
     toDecision(() => {
-      const result = applyTransition(found, stateText(machine, current?.payload), inputText, moment);
+      const result = applyTransition(found, decodeStateJson(machine, current?.payload), inputText, moment);
       if (result.kind === "rejected") return result;
       const unsupported = actorWorkIn(result);
       if (unsupported !== undefined) {
@@ -175,7 +175,7 @@ export function decodeState<State>(
   machine: { readonly initial: State } & Stateful,
   payload: Uint8Array | undefined,
 ): State {
-  return parseState(machine, stateText(machine, payload)) as State;
+  return parseState(machine, decodeStateJson(machine, payload)) as State;
 }
 
 function resolveTransition(machine: AnyMachine, name: string): ResolvedTransition {
@@ -222,7 +222,7 @@ function rejectAsyncResult(promise: Promise<unknown>, message: string): Rejectio
   return bugRejection(message);
 }
 
-function stateText(machine: Stateful, payload: Uint8Array | undefined): string {
+function decodeStateJson(machine: Stateful, payload: Uint8Array | undefined): string {
   if (payload === undefined) return encodeJsonOrThrow(machine.initial, "initial");
   try {
     return decodeText(payload);

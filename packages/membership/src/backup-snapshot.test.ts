@@ -30,15 +30,15 @@ const cut = withSnapshot(grown, [a.store, b.store], id());
 
 describe("backup snapshot configuration (R25)", () => {
   it("must list a majority of the voters without duplicates, and requires format level 3", () => {
-    const snapshotOn = (stores: readonly Member[]) => () =>
+    const snapshotAttempt = (stores: readonly Member[]) => () =>
       withSnapshot(
         grown,
         stores.map(({ store }) => store),
         id(),
       );
-    expect(snapshotOn([a, c])).not.toThrow();
-    expect(snapshotOn([a])).toThrow("a majority of the voters");
-    expect(snapshotOn([a, a])).toThrow("without duplicates");
+    expect(snapshotAttempt([a, c])).not.toThrow();
+    expect(snapshotAttempt([a])).toThrow("a majority of the voters");
+    expect(snapshotAttempt([a, a])).toThrow("without duplicates");
     expect(() => withSnapshot({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
   });
 

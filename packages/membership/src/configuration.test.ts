@@ -23,7 +23,7 @@ import { member, members, stableEntry } from "./coordinator/fake-cluster.test-su
 const id = (name: string): ConfigurationId => name as ConfigurationId;
 const base = stableEntry("1 2 3").configuration;
 const joint = enterJoint(base, members("3 4 5"), id("j"));
-const stores = (names: string): readonly ReturnType<typeof member>["store"][] => storesIn(members(names));
+const storeIds = (names: string): readonly ReturnType<typeof member>["store"][] => storesIn(members(names));
 
 describe("initial configuration", () => {
   it("has one member, epoch 1, no parent, and by default the newest format level", () => {
@@ -79,7 +79,7 @@ describe("quorums (R10)", () => {
     ["3 4 5", false],
     ["1 2 3", true],
   ])("requires only an old majority for the configuration register while joint: %s is a quorum: %s", (names, wins) => {
-    expect(isQuorum(registerQuorum(joint), stores(names))).toBe(wins);
+    expect(isQuorum(registerQuorum(joint), storeIds(names))).toBe(wins);
   });
 
   it.each([
@@ -89,13 +89,13 @@ describe("quorums (R10)", () => {
     ["1 2 4 5", true],
     ["1 2 4", false],
   ])("requires majorities of both sets for data while joint: %s is a quorum: %s", (names, wins) => {
-    expect(isQuorum(dataQuorum(joint), stores(names))).toBe(wins);
+    expect(isQuorum(dataQuorum(joint), storeIds(names))).toBe(wins);
   });
 
   it("requires a simple majority for both data and the configuration register while stable", () => {
     expect(dataQuorum(base)).toEqual(registerQuorum(base));
-    expect(isQuorum(dataQuorum(base), stores("2 3"))).toBe(true);
-    expect(isQuorum(dataQuorum(base), stores("3 4"))).toBe(false);
+    expect(isQuorum(dataQuorum(base), storeIds("2 3"))).toBe(true);
+    expect(isQuorum(dataQuorum(base), storeIds("3 4"))).toBe(false);
   });
 });
 

@@ -18,7 +18,7 @@ const returning = joint("a b:suspended w:witness", "a b w:witness");
 
 type Conditions = Readonly<Record<string, Condition | "silent">>;
 
-const conditionIn = (conditions: Conditions) => (store: string) => {
+const conditionLookup = (conditions: Conditions) => (store: string) => {
   const condition = conditions[store] ?? "ready";
   return condition === "silent" ? "ready" : condition;
 };
@@ -49,7 +49,7 @@ class Policy {
       const nowMs = this.#state.atMs + stepMs;
       const { state, action } = stepFailover(
         this.#state,
-        { ...input, nowMs, conditionOf: conditionIn(conditions) },
+        { ...input, nowMs, conditionOf: conditionLookup(conditions) },
         limits,
       );
       this.#state = state;
@@ -151,7 +151,7 @@ describe("a node that is shutting down", () => {
     ["a voter whose peer is unresponsive", "b", pair, { a: "silent" }, false],
   ])("waits for a handover only if one is possible: %s", (_, self, configuration, conditions, waits) => {
     const unreachable = Object.keys(conditions).filter((store) => conditions[store] === "silent");
-    const input = { self: storeOf(self), configuration, conditionOf: conditionIn(conditions) };
+    const input = { self: storeOf(self), configuration, conditionOf: conditionLookup(conditions) };
     expect(awaitsHandover(input, unreachable.map(storeOf))).toBe(waits);
   });
 });

@@ -35,10 +35,10 @@ describe("the since and joined fields of a configuration (T1)", () => {
 
   it("track each store through a membership change and a snapshot epoch", () => {
     expect(history.map(({ since }) => since)).toEqual([undefined, 5, 9, 10, 10]);
-    const joinedOf = (name: string) => history.map((each) => joinEpochOf(each, member(name).store));
-    expect(joinedOf("1")).toEqual([undefined, 7, 7, undefined, undefined]);
-    expect(joinedOf("2")).toEqual([undefined, 7, 7, 7, 7]);
-    expect(joinedOf("4")).toEqual([undefined, undefined, 9, 9, 9]);
+    const joinEpochsOf = (name: string) => history.map((each) => joinEpochOf(each, member(name).store));
+    expect(joinEpochsOf("1")).toEqual([undefined, 7, 7, undefined, undefined]);
+    expect(joinEpochsOf("2")).toEqual([undefined, 7, 7, 7, 7]);
+    expect(joinEpochsOf("4")).toEqual([undefined, undefined, 9, 9, 9]);
   });
 
   it.each<readonly [string, Configuration, Configuration]>([

@@ -68,9 +68,14 @@ describe("planChange", () => {
 });
 
 describe("probe response validation (R10, R12)", () => {
-  const newcomer: Probe = { kind: "probe", target: target("4"), present: undefined, replaced: false };
-  const movedMember: Probe = { kind: "probe", target: target("3@http://x"), present: member("3"), replaced: false };
-  const replacement: Probe = { kind: "probe", target: target("3"), present: member("3"), replaced: true };
+  const newcomer: Probe = { kind: "probe", target: probeTarget("4"), present: undefined, replaced: false };
+  const movedMember: Probe = {
+    kind: "probe",
+    target: probeTarget("3@http://x"),
+    present: member("3"),
+    replaced: false,
+  };
+  const replacement: Probe = { kind: "probe", target: probeTarget("3"), present: member("3"), replaced: true };
   const blank: ProbeResponse = {
     node: nodeId("n4"),
     store: member("4").store,
@@ -132,7 +137,7 @@ function keepEntry(name: string): PlanEntry {
   return { kind: "keep", member: member(name) };
 }
 
-function target(name: string): Probe["target"] {
+function probeTarget(name: string): Probe["target"] {
   const { node, address } = member(name);
   return { node, address };
 }

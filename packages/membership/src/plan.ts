@@ -31,17 +31,17 @@ type Rejected = Extract<Plan, { readonly kind: "refused" }>;
 export function planChange(current: Configuration, request: ChangeRequest): Plan {
   if (current.kind === "joint") {
     const target = current.new.map(({ node }) => node).join(", ");
-    return rejected(
+    return rejectWith(
       "RECONFIG_IN_PROGRESS",
       `a membership change to ${target} has been in progress since epoch ${current.epoch}`,
     );
   }
   const { expectedEpoch } = request;
   if (expectedEpoch !== undefined && expectedEpoch !== current.epoch) {
-    return rejected("EPOCH_MISMATCH", `expected epoch ${expectedEpoch}, but the current epoch is ${current.epoch}`);
+    return rejectWith("EPOCH_MISMATCH", `expected epoch ${expectedEpoch}, but the current epoch is ${current.epoch}`);
   }
   const problem = validateTargets(request);
-  if (problem !== undefined) return rejected("INVALID_ARGUMENT", problem);
+  if (problem !== undefined) return rejectWith("INVALID_ARGUMENT", problem);
   const targets = request.target.map((target) => withRole(current.members, target));
   const rejection = checkRoles(current, targets, request.replace);
   if (rejection !== undefined) return rejection;
@@ -68,10 +68,10 @@ function withRole(members: readonly Member[], { node, address, role }: Target): 
 /** Checks the requested roles against the format level, the supported layouts and the existing stores (R12, W3). */
 function checkRoles(current: Stable, targets: readonly Target[], replace: readonly NodeId[]): Rejected | undefined {
   const problem = validateRoleLayout(targets);
-  if (problem !== undefined) return rejected("INVALID_ARGUMENT", problem);
+  if (problem !== undefined) return rejectWith("INVALID_ARGUMENT", problem);
   if (!supports(current, "roles") && targets.some(({ role }) => role !== undefined)) {
     const detail = `a witness requires format level ${featureLevels.roles}, but the cluster is at level ${levelOf(current)}; run \`quorate upgrade\` first`;
-    return rejected("MEMBER_OUTDATED", detail);
+    return rejectWith("MEMBER_OUTDATED", detail);
   }
   for (const { node, role } of targets) {
     const present = current.members.find((member) => member.node === node);
@@ -79,7 +79,7 @@ function checkRoles(current: Stable, targets: readonly Target[], replace: readon
       continue;
     const [from, to] = [roleOf(present), role ?? "voter"];
     const detail = `${node} needs a new store to change its role from ${from} to ${to}; restart it with an empty data directory, and replace it with the role ${to}`;
-    return rejected("INVALID_ARGUMENT", detail);
+    return rejectWith("INVALID_ARGUMENT", detail);
   }
   return undefined;
 }
@@ -96,46 +96,46 @@ export function validateProbeResponse(
 ): { readonly kind: "member"; readonly member: Member } | Rejected {
   const label = `${target.node} at ${target.address}`;
   if (response.cluster !== undefined && response.cluster !== cluster) {
-    return rejected("CLUSTER_ID_MISMATCH", `${label} belongs to cluster ${response.cluster}, not ${cluster}`);
+    return rejectWith("CLUSTER_ID_MISMATCH", `${label} belongs to cluster ${response.cluster}, not ${cluster}`);
   }
   if (response.version !== version) {
-    return rejected(
+    return rejectWith(
       "STORE_MISMATCH",
       `${label} uses wire and storage format version ${response.version}, but this cluster uses version ${version}`,
     );
   }
   const { level: known = 1 } = response;
   if (known < levelOf(current)) {
-    return rejected("MEMBER_OUTDATED", `${label} ${outdatedReleaseMessage(known, levelOf(current))}`);
+    return rejectWith("MEMBER_OUTDATED", `${label} ${outdatedReleaseMessage(known, levelOf(current))}`);
   }
   const { node, address, role } = target;
   const member: Member = { node, store: response.store, address, ...roleFields(role) };
   const owner = findMember(current, response.store);
   if (owner !== undefined) {
     if (present?.store === owner.store && !replaced && response.node === target.node) return { kind: "member", member };
-    return rejected(
+    return rejectWith(
       "MEMBER_EXISTS",
       `${label} has store ${response.store}, which already belongs to member ${owner.node}`,
     );
   }
   if (response.node !== target.node) {
-    return rejected("STORE_MISMATCH", `the node at ${target.address} is named ${response.node}, not ${target.node}`);
+    return rejectWith("STORE_MISMATCH", `the node at ${target.address} is named ${response.node}, not ${target.node}`);
   }
   if (response.stage !== "blank" || response.cluster !== undefined) {
-    return rejected(
+    return rejectWith(
       "STORE_MISMATCH",
       `${label} must have a blank (empty) store to join, but the stage of its store ${response.store} is "${response.stage}"`,
     );
   }
   if (response.role === "witness" && target.role !== "witness") {
     const detail = `${label} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;
-    return rejected("INVALID_ARGUMENT", detail);
+    return rejectWith("INVALID_ARGUMENT", detail);
   }
   if (present !== undefined && !replaced) {
     const detail =
       `${label} has store ${response.store}, but member ${present.node} has store ${present.store}; ` +
       `replace ${present.node} if its store is lost`;
-    return rejected("STORE_MISMATCH", detail);
+    return rejectWith("STORE_MISMATCH", detail);
   }
   return { kind: "member", member };
 }
@@ -173,6 +173,6 @@ function validateTargets({ target }: ChangeRequest): string | undefined {
   return undefined;
 }
 
-function rejected(reason: ChangeRejection["reason"], detail: string): Rejected {
+function rejectWith(reason: ChangeRejection["reason"], detail: string): Rejected {
   return { kind: "refused", refusal: { reason, detail } };
 }

@@ -62,9 +62,9 @@ describe("quorums with roles", () => {
   });
 
   it("allow any store to be replaced except that of the sole voter", () => {
-    const replaceable = (configuration: Configuration) =>
+    const replaceableStores = (configuration: Configuration) =>
       ["a", "b", "w"].filter((store) => isReplaceable(configuration, storeOf(store)));
-    expect([pair, degraded, returning, stableWith("a b")].map(replaceable)).toEqual([
+    expect([pair, degraded, returning, stableWith("a b")].map(replaceableStores)).toEqual([
       ["a", "b", "w"],
       ["b", "w"],
       ["b", "w"],

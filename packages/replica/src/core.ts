@@ -126,11 +126,11 @@ const commandsShare = 4;
 /** Builds the components. `onFatal` must stop the process, so that nothing is served afterwards (R18). */
 export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal: (error: Error) => void): Core {
   let stopped = false;
-  const fatal = (error: unknown) => {
+  const reportFatal = (error: unknown) => {
     // Errors are expected while the components are being stopped.
     if (!stopped) onFatal(toError(error));
   };
-  const voting = createVotingParts(options, opened, fatal, () => core);
+  const voting = createVotingParts(options, opened, reportFatal, () => core);
   const serving = createServingParts(options, voting);
   const core: Core = {
     ...voting,

@@ -218,7 +218,7 @@ describe("operations forwarded by another node", () => {
 
 describe("forwarded operations on a key that a local transaction has locked", () => {
   /** Starts a transaction whose primary key is "k", and confirms both of its locks. */
-  async function lock(transform: Transform<undefined>): Promise<void> {
+  async function lockKeys(transform: Transform<undefined>): Promise<void> {
     await takeOwnership();
     node.replica.transact(["k", "l"], transform, node.clock.now() + 10_000).catch(() => undefined);
     // The lock on "k" and the prepare for "l" are sent together.
@@ -235,7 +235,7 @@ describe("forwarded operations on a key that a local transaction has locked", ()
 
   it("wait for the commit instead of being declined", async () => {
     const { promise: evaluated, resolve } = Promise.withResolvers<void>();
-    await lock(() => evaluated.then(() => ({ writes: new Map([["k", encodeText("t")]]), output: undefined })));
+    await lockKeys(() => evaluated.then(() => ({ writes: new Map([["k", encodeText("t")]]), output: undefined })));
     await node.forward();
     expect(await takeReplies()).toEqual([]);
     resolve();
@@ -245,7 +245,7 @@ describe("forwarded operations on a key that a local transaction has locked", ()
   });
 
   it("are declined before their origin times out, or immediately if they are reads", async () => {
-    await lock(() => new Promise(() => {}));
+    await lockKeys(() => new Promise(() => {}));
     await node.forward();
     await node.clock.advance(24);
     expect(await takeReplies()).toEqual([]);

@@ -82,11 +82,11 @@ describe("Replica.inspect", () => {
     await cluster.put(a, "k", "v");
     cluster.node("c").crash();
     await cluster.remove(a, "k");
-    const collectionOf = async () => (await inspect(a)).registers.map(({ content }) => content);
-    expect(await collectionOf()).toEqual([{ kind: "deleted", collection: "waiting" }]);
+    const readContents = async () => (await inspect(a)).registers.map(({ content }) => content);
+    expect(await readContents()).toEqual([{ kind: "deleted", collection: "waiting" }]);
     const seen = new Set<string>();
     await cluster.until("a collection attempt is visible", async () => {
-      for (const content of await collectionOf()) if (content.kind === "deleted") seen.add(content.collection);
+      for (const content of await readContents()) if (content.kind === "deleted") seen.add(content.collection);
       return seen.has("trying");
     });
     expect([...seen]).not.toContain("unseen");
@@ -94,7 +94,7 @@ describe("Replica.inspect", () => {
 
   it("stops the node if a record is corrupt (R19)", async () => {
     let isBroken = false;
-    const failing = (store: AcceptorStore): AcceptorStore => ({
+    const withFailingList = (store: AcceptorStore): AcceptorStore => ({
       open: () => store.open(),
       get: (keys) => store.get(keys),
       list: (...page) => (isBroken ? Promise.reject(new Error("a record is damaged")) : store.list(...page)),
@@ -102,7 +102,7 @@ describe("Replica.inspect", () => {
       erase: () => store.erase(),
       close: () => store.close(),
     });
-    cluster = await startVirtualCluster(["a"], seed, { limits: { settleMs }, store: failing });
+    cluster = await startVirtualCluster(["a"], seed, { limits: { settleMs }, store: withFailingList });
     const a = cluster.node("a");
     isBroken = true;
     await expect(inspect(a)).rejects.toThrow("a record is damaged");

@@ -11,7 +11,7 @@ beforeEach(async () => {
 afterEach(() => node.replica.close());
 
 const write: Change<string> = () => ({ kind: "write", payload: Uint8Array.of(1), output: "done" });
-const later = () => node.clock.now() + 10_000;
+const farDeadline = () => node.clock.now() + 10_000;
 const fatalEvents = () => node.events.filter(({ kind }) => kind === "fatal");
 const read = { kind: "read", key: "k" } as const;
 
@@ -33,7 +33,7 @@ describe("R19: rollback detection from the batch numbers that peers saw", () => 
     const sound = node.request(node.b, node.last, read, sightingOf("an earlier process", 0));
     await node.clock.settle();
     expect(sound).toMatchObject([{ kind: "observed" }]);
-    const pending = node.replica.change("k", write, later()).catch((error: unknown) => error);
+    const pending = node.replica.change("k", write, farDeadline()).catch((error: unknown) => error);
     const responses = [
       node.request(node.b, node.last, read, sightingOf("an earlier process", 1)),
       node.request(node.c, node.last, read),
@@ -42,11 +42,11 @@ describe("R19: rollback detection from the batch numbers that peers saw", () => 
     expect(responses).toEqual([[], []]);
     expect(fatalEvents()).toMatchObject([{ error: { message: expect.stringContaining("lost durable data") } }]);
     expect(await pending).toMatchObject({ outcome: "not-applied" });
-    await expect(node.replica.change("k", write, later())).rejects.toMatchObject({ reason: "NOT_READY" });
+    await expect(node.replica.change("k", write, farDeadline())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
   it("accepts a batch number that the current process reported", async () => {
-    void node.replica.read("k", later()).catch(() => undefined);
+    void node.replica.read("k", farDeadline()).catch(() => undefined);
     const [sent] = await node.take("read");
     const own = sightingOf(sent?.frame.from.process ?? "", node.replica.status().durableSequence);
     const responses = node.request(node.b, node.last, read, own);
@@ -65,11 +65,12 @@ describe("R19: rollback detection from the batch numbers that peers saw", () => 
     await reportBatch("second", 39);
     await reportBatch("third", 45);
     await reportBatch("first", 40);
-    for (let later = 1; later <= 7; later++) await reportBatch(`later ${later}`, 45 + later);
-    const result = node.replica.read("k", later()).catch((error: unknown) => error);
+    for (let farDeadline = 1; farDeadline <= 7; farDeadline++)
+      await reportBatch(`later ${farDeadline}`, 45 + farDeadline);
+    const result = node.replica.read("k", farDeadline()).catch((error: unknown) => error);
     const sent = await node.take("read");
     const seen = [
-      ...[7, 6, 5, 4, 3, 2, 1].map((later) => ({ process: `later ${later}`, durable: 45 + later })),
+      ...[7, 6, 5, 4, 3, 2, 1].map((farDeadline) => ({ process: `later ${farDeadline}`, durable: 45 + farDeadline })),
       { process: "third", durable: 45 },
       { process: "first", durable: 41 },
     ];
@@ -84,8 +85,8 @@ describe("R19: rollback detection from the batch numbers that peers saw", () => 
 
 describe("R18: a storage error", () => {
   it("is reported once, fails all pending operations, and still lets the store be closed", async () => {
-    const changing = node.replica.change("k", write, later()).catch((error: unknown) => error);
-    const reading = node.replica.read("other", later()).catch((error: unknown) => error);
+    const changing = node.replica.change("k", write, farDeadline()).catch((error: unknown) => error);
+    const reading = node.replica.read("other", farDeadline()).catch((error: unknown) => error);
     node.store.fail("write");
     await node.clock.settle();
     expect(fatalEvents()).toHaveLength(1);
@@ -126,17 +127,17 @@ describe("admission of client operations", () => {
   it("rejects with NOT_A_MEMBER on a removed member, and lists the current members", async () => {
     await retire();
     const members = [node.b.address, node.c.address].join(",");
-    for (const attempt of [node.replica.change("k", write, later()), node.replica.read("k", later())]) {
+    for (const attempt of [node.replica.change("k", write, farDeadline()), node.replica.read("k", farDeadline())]) {
       await expect(attempt).rejects.toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members } });
     }
   });
 
   it("rejects with DRAINING during a drain, which ends when pending operations finish", async () => {
-    const pending = node.replica.change("k", write, later());
+    const pending = node.replica.change("k", write, farDeadline());
     await node.clock.settle();
     let drained = false;
     const draining = node.replica.drain(node.clock.now() + 5_000).then(() => (drained = true));
-    await expect(node.replica.read("k", later())).rejects.toMatchObject({ reason: "DRAINING" });
+    await expect(node.replica.read("k", farDeadline())).rejects.toMatchObject({ reason: "DRAINING" });
     await node.clock.advance(100);
     expect(drained).toBe(false);
     await acknowledgeWrite();
@@ -146,7 +147,7 @@ describe("admission of client operations", () => {
   });
 
   it("ends a drain at its deadline even if operations are pending", async () => {
-    const pending = node.replica.change("k", write, later()).catch((error: unknown) => error);
+    const pending = node.replica.change("k", write, farDeadline()).catch((error: unknown) => error);
     const draining = node.replica.drain(node.clock.now() + 200);
     await node.clock.advance(220);
     await draining;
@@ -173,14 +174,14 @@ describe("key validation", () => {
     ["a key with an unpaired surrogate", "broken \ud800 pair"],
     ["a reserved key", "\u0000configuration"],
   ])("rejects %s without stopping the node", async (_, key) => {
-    for (const attempt of [node.replica.change(key, write, later()), node.replica.read(key, later())]) {
+    for (const attempt of [node.replica.change(key, write, farDeadline()), node.replica.read(key, farDeadline())]) {
       await expect(attempt).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     }
     expect(fatalEvents()).toEqual([]);
   });
 
   it("accepts a key of the maximum length", async () => {
-    const reading = node.replica.read("ü".repeat(512), later());
+    const reading = node.replica.read("ü".repeat(512), farDeadline());
     const [toB] = await node.take("read");
     const accepted = { epoch: 0, counter: 0, proposer: "" as never };
     node.respond(toB, { kind: "observed", accepted, value: undefined });
@@ -196,7 +197,7 @@ describe("Replica.close", () => {
     await blank.clock.settle();
     void blank.replica.close();
     expect(await forming).toMatchObject({ reason: "NOT_READY", outcome: "unknown" });
-    const reading = node.replica.read("k", later()).catch((error: unknown) => error);
+    const reading = node.replica.read("k", farDeadline()).catch((error: unknown) => error);
     await node.clock.settle();
     void node.replica.close();
     expect(await reading).toMatchObject({ outcome: "not-applied" });
@@ -212,9 +213,9 @@ describe("Replica.close", () => {
     const { replica } = node;
     const attempts = [
       replica.form(),
-      replica.abort(later()),
+      replica.abort(farDeadline()),
       replica.reformat(),
-      replica.read("k", later()),
+      replica.read("k", farDeadline()),
       reconfigure(replica),
     ];
     for (const attempt of attempts) await expect(attempt).rejects.toMatchObject({ reason: "NOT_READY" });
@@ -256,7 +257,7 @@ describe("R12: Replica.reformat", () => {
     node.store.fail("erase");
     await expect(node.replica.reformat()).rejects.toThrow("the disk fails at erase");
     expect(fatalEvents()).toHaveLength(1);
-    await expect(node.replica.read("k", later())).rejects.toMatchObject({ reason: "NOT_READY" });
+    await expect(node.replica.read("k", farDeadline())).rejects.toMatchObject({ reason: "NOT_READY" });
   });
 
   it("does not restart the replica if it is closed during the erase", async () => {
@@ -273,5 +274,9 @@ describe("R12: Replica.reformat", () => {
 });
 
 function reconfigure(replica: ScriptedMember["replica"]): Promise<unknown> {
-  return replica.reconfigure({ target: [], replace: [], expectedEpoch: undefined, dryRun: false }, () => {}, later());
+  return replica.reconfigure(
+    { target: [], replace: [], expectedEpoch: undefined, dryRun: false },
+    () => {},
+    farDeadline(),
+  );
 }

@@ -86,7 +86,7 @@ class OpenReplica implements Replica {
     this.#bootstrap = new Bootstrap({
       ...options,
       core: () => this.#core,
-      change: (request) => this.#change(request, () => {}, Number.POSITIVE_INFINITY),
+      change: (request) => this.#runReconfigure(request, () => {}, Number.POSITIVE_INFINITY),
       isStopped: () => this.#stopped,
     });
     options.transport.listen((frame, connection) => {
@@ -162,7 +162,7 @@ class OpenReplica implements Replica {
 
   async change<Output>(
     key: string,
-    change: Change<Output>,
+    runReconfigure: Change<Output>,
     deadline: number,
     command?: Command<Output>,
   ): Promise<Applied<Output>> {
@@ -172,7 +172,7 @@ class OpenReplica implements Replica {
     const payloadBytesMax = valueLimitOf(bounds, key);
     const startedAt = this.#options.clock.now();
     try {
-      const bounded = boundChange(change, bounds, payloadBytesMax);
+      const bounded = boundChange(runReconfigure, bounds, payloadBytesMax);
       const noOp = bounds.hasSpace() ? undefined : await this.#tryAsRead(key, bounded, deadline);
       if (noOp !== undefined) return unwrapResult(noOp, payloadBytesMax);
       const codec = command && forwardingCodecOf(command);
@@ -193,11 +193,11 @@ class OpenReplica implements Replica {
    */
   async #tryAsRead<Output>(
     key: string,
-    change: Change<Output>,
+    runReconfigure: Change<Output>,
     deadline: number,
   ): Promise<Applied<Output> | undefined> {
     const current = await this.#core.reader.read(key, deadline);
-    const decision = change(current);
+    const decision = runReconfigure(current);
     if (decision instanceof PendingDecision || decision.kind !== "keep") return undefined;
     return { output: decision.output, revision: current?.revision, version: current?.version ?? 0 };
   }
@@ -311,7 +311,7 @@ class OpenReplica implements Replica {
     deadline: number,
   ): Promise<ConfigurationEntry> {
     this.#checkServing();
-    return this.#change(request, onProgress, deadline);
+    return this.#runReconfigure(request, onProgress, deadline);
   }
 
   async abort(deadline: number): Promise<ConfigurationEntry> {
@@ -389,7 +389,7 @@ class OpenReplica implements Replica {
     return this.#closing;
   }
 
-  async #change(
+  async #runReconfigure(
     request: ReconfigureRequest,
     onProgress: (progress: Progress) => void,
     deadline: number,
@@ -424,8 +424,8 @@ class OpenReplica implements Replica {
    * Resolves with a change's result once this node has adopted the resulting members. A coordinator that removes itself
    * adopts them last, and must not report itself as a member after the change has returned.
    */
-  async #awaitAdoption(change: Promise<ChangeResult>): Promise<ChangeResult> {
-    const result = await change;
+  async #awaitAdoption(runReconfigure: Promise<ChangeResult>): Promise<ChangeResult> {
+    const result = await runReconfigure;
     if (result.kind === "done" || result.kind === "aborted") {
       const { epoch } = result.link.configuration;
       await this.#waitAtMost(this.#core.currentConfiguration.waitForEpoch(epoch), this.#options.limits.change.graceMs);

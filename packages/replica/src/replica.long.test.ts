@@ -117,7 +117,7 @@ describe("membership changes", () => {
     const random = seededRandom(seed);
     let writing = true;
     let acknowledged = 0;
-    const writer = async () => {
+    const runWriter = async () => {
       while (writing) {
         const serving = cluster.nodes.filter(({ replica }) => replica.status().stage.kind === "member");
         const node = serving[random.uint32() % serving.length];
@@ -127,7 +127,7 @@ describe("membership changes", () => {
         else acknowledged++;
       }
     };
-    const writers = [writer(), writer(), writer()];
+    const writers = [runWriter(), runWriter(), runWriter()];
     for (let index = 0; index < 250; index++) await put(cluster.node("a"), `k${index}`, `v${index}`);
     const [a, b, c] = [cluster.node("a"), cluster.node("b"), cluster.node("c")];
     const [d, e, f] = [await cluster.add("d"), await cluster.add("e"), await cluster.add("f")];

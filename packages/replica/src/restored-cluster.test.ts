@@ -31,10 +31,10 @@ it("a cluster restored from a backup serves reads without rewriting the keys, an
   const n1 = await cluster.add("n1");
   const { stage, cluster: id, registers, durableSequence } = n1.replica.status();
   expect([stage.kind, id, registers]).toEqual(["member", founded.cluster, 4]);
-  const soon = () => cluster.now() + 5_000;
-  expect(await n1.replica.read("c", soon())).toMatchObject({ payload: encodeText("c!"), version: 7, tag: "tag" });
+  const deadline = () => cluster.now() + 5_000;
+  expect(await n1.replica.read("c", deadline())).toMatchObject({ payload: encodeText("c!"), version: 7, tag: "tag" });
   expect(n1.replica.status().durableSequence).toBe(durableSequence);
-  const before = (await n1.replica.read("a", soon()))?.revision ?? "";
+  const before = (await n1.replica.read("a", deadline()))?.revision ?? "";
   const { revision = "", version } = await cluster.put(n1, "a", "new");
   expect(version).toBe(8);
   // A revision is `epoch.counter.proposer.index`. Both revisions are from epoch 1, so compare their counters.
@@ -42,6 +42,6 @@ it("a cluster restored from a backup serves reads without rewriting the keys, an
   expect([counterOf(before)[0], (counterOf(revision)[1] ?? 0) > (counterOf(before)[1] ?? 0)]).toEqual([1, true]);
   const n2 = await cluster.add("n2");
   const target = [n1, n2].map(({ node, address }) => ({ node, address }));
-  await n1.replica.reconfigure({ target, replace: [], expectedEpoch: undefined, dryRun: false }, () => {}, soon());
+  await n1.replica.reconfigure({ target, replace: [], expectedEpoch: undefined, dryRun: false }, () => {}, deadline());
   expect([await cluster.get(n2, "a"), await cluster.get(n2, "b")]).toEqual(["new", "b!"]);
 });

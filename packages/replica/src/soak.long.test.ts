@@ -54,7 +54,7 @@ class Run {
 
   async play(): Promise<void> {
     let isOver = false;
-    const played = this.#script().finally(() => (isOver = true));
+    const played = this.#runScenario().finally(() => (isOver = true));
     while (!isOver && this.clock.now() < virtualMsMax) await this.clock.advance(5);
     if (!isOver) throw new Error(`something still waits after ${virtualMsMax} ms of virtual time`);
     await played;
@@ -64,7 +64,7 @@ class Run {
     await this.#cluster?.close();
   }
 
-  async #script(): Promise<void> {
+  async #runScenario(): Promise<void> {
     const ports = { clock: this.clock, random: this.#random, faults: this.#faults };
     const cluster = await startTestCluster(["n1", "n2", "n3"], this.#seed, {
       clock: this.clock,
@@ -78,7 +78,7 @@ class Run {
       this.ledger.checkAccepts(frame);
       return "deliver";
     });
-    const clients = Array.from({ length: 6 }, () => this.#client(cluster));
+    const clients = Array.from({ length: 6 }, () => this.#runClient(cluster));
     const [faultPhase, administrator] = [this.#injectFaults(cluster), this.#changeMembers(cluster)];
     await this.#sleep(virtualMs);
     this.#running = false;
@@ -89,7 +89,7 @@ class Run {
     await this.#checkFinalState(cluster);
   }
 
-  async #client(cluster: TestCluster): Promise<void> {
+  async #runClient(cluster: TestCluster): Promise<void> {
     while (this.#running) {
       const node = this.#pick(cluster.nodes.filter((each) => !this.#down.has(each)));
       const isRare = this.#randomBelow(8) === 0;
@@ -156,10 +156,10 @@ class Run {
     const node = this.#pick(cluster.nodes);
     if (this.#down.delete(node)) return node.restart();
     const others = cluster.nodes.filter((each) => each !== node && !this.#down.has(each));
-    const members = this.#members(others[0]);
-    const living = members.filter((each) => !this.#down.has(each) && each !== node);
+    const membersSeenBy = this.#membersSeenBy(others[0]);
+    const living = membersSeenBy.filter((each) => !this.#down.has(each) && each !== node);
     // A membership change may be in progress, and its other member set also needs a majority.
-    if (members.length === 0 || living.length * 2 <= members.length || this.#down.size > 0) return;
+    if (membersSeenBy.length === 0 || living.length * 2 <= membersSeenBy.length || this.#down.size > 0) return;
     this.#down.add(node);
     node.crash();
   }
@@ -169,12 +169,14 @@ class Run {
     while (this.#running) {
       await this.#sleep(500 + this.#randomBelow(1500));
       const by = this.#pick(cluster.nodes.filter((each) => !this.#down.has(each)));
-      const members = this.#members(by);
-      if (members.length === 0) continue;
+      const membersSeenBy = this.#membersSeenBy(by);
+      if (membersSeenBy.length === 0) continue;
       const staying =
-        members.length > 2 && this.#randomBelow(2) === 0 ? members.filter((_, index) => index > 0) : members;
+        membersSeenBy.length > 2 && this.#randomBelow(2) === 0
+          ? membersSeenBy.filter((_, index) => index > 0)
+          : membersSeenBy;
       const joining =
-        staying.length < 5 && (staying === members || this.#randomBelow(2) === 0)
+        staying.length < 5 && (staying === membersSeenBy || this.#randomBelow(2) === 0)
           ? [await cluster.add(`n${++this.#names}`)]
           : [];
       const isDone = await reconfigure(by, [...staying, ...joining]).then(
@@ -195,11 +197,11 @@ class Run {
 
   /** Checks that all members agree with each other, and with the responses that the clients received. */
   async #checkFinalState(cluster: TestCluster): Promise<void> {
-    const members = await this.#waitForStableMembers(cluster);
+    const membersSeenBy = await this.#waitForStableMembers(cluster);
     let present = 0;
     for (const key of keys) {
       const contents = [];
-      for (const node of members) contents.push(await node.replica.read(key, this.#deadline(10_000)));
+      for (const node of membersSeenBy) contents.push(await node.replica.read(key, this.#deadline(10_000)));
       if (new Set(contents.map((content) => content?.revision)).size > 1) {
         this.ledger.problems.push(`${key}: the members disagree at the end`);
       }
@@ -208,28 +210,28 @@ class Run {
       if (contents[0] !== undefined) present++;
     }
     this.ledger.checkOutcomes();
-    await this.#checkCollected(members, present);
+    await this.#checkCollected(membersSeenBy, present);
   }
 
   /** Checks that deleted keys and unused promises are garbage-collected (R14). */
-  async #checkCollected(members: readonly TestNode[], present: number): Promise<void> {
+  async #checkCollected(membersSeenBy: readonly TestNode[], present: number): Promise<void> {
     const endMs = this.clock.now() + 30_000;
-    const registers = () => members.map(({ replica }) => replica.status().registers);
+    const registers = () => membersSeenBy.map(({ replica }) => replica.status().registers);
     // The configuration has a register too.
     while (registers().some((count) => count !== present + 1)) {
       const problem = `the stores hold ${registers().join(", ")} registers; ${present} keys are there`;
       if (this.clock.now() > endMs) return void this.ledger.problems.push(problem);
       await this.#sleep(50);
     }
-    this.#collected += members.reduce((sum, { replica }) => sum + replica.status().collection.collected, 0);
+    this.#collected += membersSeenBy.reduce((sum, { replica }) => sum + replica.status().collection.collected, 0);
   }
 
   /** Waits until all members have adopted a stable configuration, and returns them. */
   async #waitForStableMembers(cluster: TestCluster): Promise<readonly TestNode[]> {
     const endMs = this.clock.now() + 60_000;
     while (this.clock.now() < endMs) {
-      const members = agreedMembers(cluster.nodes);
-      if (members.length > 0) return members;
+      const membersSeenBy = agreedMembers(cluster.nodes);
+      if (membersSeenBy.length > 0) return membersSeenBy;
       await this.#sleep(50);
     }
     const seen = cluster.nodes.map(({ node, replica }) => {
@@ -241,7 +243,7 @@ class Run {
     );
   }
 
-  #members(by: TestNode | undefined): readonly TestNode[] {
+  #membersSeenBy(by: TestNode | undefined): readonly TestNode[] {
     const configuration = by?.replica.status().configuration;
     if (configuration?.kind !== "stable") return [];
     return (

@@ -8,7 +8,7 @@ function countDataLossErrors({ events }: TestNode): number {
 }
 
 /** Stops b, writes on the sole voter a, and stops a. `old` is a copy of a's disk from before or after the failover. */
-async function withOldCopy(seed: number, copied: "before" | "after") {
+async function setUpOldCopy(seed: number, copied: "before" | "after") {
   const cluster = await startWitnessCluster(seed);
   const { a, b } = cluster;
   await cluster.put(a, "k", "old");
@@ -43,7 +43,7 @@ async function expectServing(cluster: WitnessCluster, intact: MemoryDisk): Promi
 
 describe("R19: a sole voter that was started from an old copy of its disk", () => {
   it("rejects the copy at every start, and serves from the intact disk in between", async () => {
-    const { cluster, old, intact } = await withOldCopy(1, "after");
+    const { cluster, old, intact } = await setUpOldCopy(1, "after");
     // The loop restarts more often than the start history records separately.
     for (let start = 1; start <= 10; start++) {
       await startFrom(cluster, old);
@@ -53,7 +53,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
   });
 
   it("serves from the intact disk even after the copy ran while the witness was unreachable", async () => {
-    const { cluster, old, intact } = await withOldCopy(2, "before");
+    const { cluster, old, intact } = await setUpOldCopy(2, "before");
     const { a, w } = cluster;
     cluster.isolate(a);
     await startFrom(cluster, old);
@@ -68,7 +68,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
   });
 
   it("serves from the intact disk even if the copy first reached a member that could not detect it", async () => {
-    const { cluster, old, intact } = await withOldCopy(3, "after");
+    const { cluster, old, intact } = await setUpOldCopy(3, "after");
     const { a, b, w } = cluster;
     await b.restart();
     cluster.network.cut(a.address, w.address);
@@ -80,7 +80,7 @@ describe("R19: a sole voter that was started from an old copy of its disk", () =
   });
 
   it("rejects the original disk once a clone of it has acknowledged a write", async () => {
-    const { cluster, intact } = await withOldCopy(4, "after");
+    const { cluster, intact } = await setUpOldCopy(4, "after");
     await startFrom(cluster, intact.clone());
     await cluster.put(cluster.a, "k", "newer");
     await cluster.pause(failoverMs);

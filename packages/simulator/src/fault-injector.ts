@@ -1,6 +1,6 @@
 import { membersOf } from "@quorate/membership";
 import type { ActorOptions } from "./cluster.ts";
-import { listsOf, survivorOf, voterStores } from "./invariants/layout.ts";
+import { memberListsOf, survivorOf, voterStores } from "./invariants/layout.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyImage } from "./world/disk.ts";
 import type { TimedFaults } from "./plan.ts";
@@ -165,7 +165,7 @@ export class FaultInjector {
     // A failover that this node has proposed may still be chosen, and would make it the sole voter.
     const pending = [...proposals.values()].filter(({ configuration }) => configuration.epoch > latest.epoch);
     if (pending.some(({ configuration }) => survivorOf(configuration) === store.id)) return false;
-    const keepsQuorum = listsOf(latest).every((members) => {
+    const keepsQuorum = memberListsOf(latest).every((members) => {
       if (!members.some((member) => member.store === store.id)) return true;
       if (voterStores(members).every((voter) => voter === store.id)) return false;
       return members.length >= 3 && !members.some((member) => cluster.isLost(member.store));

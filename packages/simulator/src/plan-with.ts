@@ -12,22 +12,22 @@ const level: Range = {
   text: `an integer from 1 to ${newestLevel}`,
 };
 
-function integerFrom(min: number): Range {
+function integerAtLeast(min: number): Range {
   return { includes: (value) => Number.isSafeInteger(value) && value >= min, text: `an integer of at least ${min}` };
 }
 
-function numberFrom(min: number): Range {
+function numberAtLeast(min: number): Range {
   return { includes: (value) => Number.isFinite(value) && value >= min, text: `a finite number of at least ${min}` };
 }
 
 /** The ranges of the numeric plan fields. Unlisted fields must be finite and non-negative. */
 const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
-  { ...integerFrom(0), fields: ["variant", "counters", "operations", "watches", "transfers", "cuts", "drills"] },
-  { ...integerFrom(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
-  { ...integerFrom(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
+  { ...integerAtLeast(0), fields: ["variant", "counters", "operations", "watches", "transfers", "cuts", "drills"] },
+  { ...integerAtLeast(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
+  { ...integerAtLeast(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
   { ...probability, fields: ["affinity", "earlier", "lists", "upgrades", "witnessChanges", "aborts"] },
   // Retrying with no delay would loop forever without advancing virtual time.
-  { ...numberFrom(1), fields: ["roundMs", "watchMs", "settleMs", "repairMs", "timeScale"] },
+  { ...numberAtLeast(1), fields: ["roundMs", "watchMs", "settleMs", "repairMs", "timeScale"] },
   { ...level, fields: ["firstLevel"] },
 ];
 
@@ -132,7 +132,7 @@ function applyOverrides(generated: object, difference: object, what: string): ob
 /** Returns the requirement that a number violates, or undefined if it is valid. */
 function checkRange(name: string, value: number, what: string): string | undefined {
   const range =
-    what === "plan.faults" ? probability : (ranges.find(({ fields }) => fields.includes(name)) ?? numberFrom(0));
+    what === "plan.faults" ? probability : (ranges.find(({ fields }) => fields.includes(name)) ?? numberAtLeast(0));
   return range.includes(value) ? undefined : range.text;
 }
 

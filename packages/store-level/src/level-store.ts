@@ -75,7 +75,7 @@ class LevelStore implements AcceptorStore {
   readonly #directory: string;
   readonly #options: Omit<LevelStoreOptions, "directory">;
   #reportedSpace: FreeSpace = "ample";
-  #opening: Promise<StoreHead> | undefined;
+  #reopen: Promise<StoreHead> | undefined;
   #opened: OpenState | undefined;
   #closing: Promise<void> | undefined;
   #failure: StoreError | undefined;
@@ -92,9 +92,9 @@ class LevelStore implements AcceptorStore {
   }
 
   async open(): Promise<StoreHead> {
-    if (this.#opening !== undefined || this.#closing !== undefined) throw this.#closedError("has already been opened");
-    this.#opening = this.#openOnce();
-    return await this.#opening;
+    if (this.#reopen !== undefined || this.#closing !== undefined) throw this.#closedError("has already been opened");
+    this.#reopen = this.#openOnce();
+    return await this.#reopen;
   }
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
@@ -236,7 +236,7 @@ class LevelStore implements AcceptorStore {
    */
   async #reopenEngine(opened: OpenState, isRetry: boolean): Promise<void> {
     const { lock, reserve, engine, scrubber, written } = opened;
-    const opening = async (): Promise<void> => {
+    const reopen = async (): Promise<void> => {
       await engine.close();
       opened.scrubber = new Scrubber(lock.path, await inspectDirectory(lock.path, scrubber.verified));
       if (!(await reserve.recover(recoveryMs, isRetry))) throw diskFullError(this.#directory, undefined);
@@ -246,7 +246,7 @@ class LevelStore implements AcceptorStore {
       const what = `Write batch ${written} was synced but is missing: the last batch on disk is ${found}`;
       throw new StoreError(this.#directory, { code: "CORRUPT", what });
     };
-    const isOpen = opening().catch((error: unknown) => {
+    const isOpen = reopen().catch((error: unknown) => {
       throw this.#fail(error);
     });
     this.#readable = isOpen.catch(() => undefined);
@@ -320,7 +320,7 @@ class LevelStore implements AcceptorStore {
   }
 
   async #closeOnce(): Promise<void> {
-    await this.#opening?.catch(() => undefined);
+    await this.#reopen?.catch(() => undefined);
     await this.#changes;
     const opened = this.#opened;
     if (opened === undefined) return;

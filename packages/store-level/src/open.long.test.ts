@@ -19,7 +19,7 @@ import {
 import { encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
 
 /** A closed store with this many batches, each of which wrote one register of its own and a meta record. */
-async function storeWith(batches: number): Promise<string> {
+async function createStore(batches: number): Promise<string> {
   const directory = await scratchDirectory();
   const store = openLevelStore({ directory });
   await store.open();
@@ -60,7 +60,7 @@ describe("opening a directory", () => {
       for (const [name, text] of left) await writeFile(join(directory, name), text);
       expect((await createTestStore(directory).open()).sequence).toBe(0);
     }
-    const member = await storeWith(3);
+    const member = await createStore(3);
     await writeFile(join(member, "CURRENT"), files.CURRENT);
     expect((await storeErrorOf(createTestStore(member).open())).code).toBe("CORRUPT");
   });
@@ -91,7 +91,7 @@ describe("opening a directory", () => {
   });
 
   it("rejects a database that uses another key comparator", async () => {
-    const directory = await storeWith(1);
+    const directory = await createStore(1);
     const manifest = (await readdir(directory)).find((name) => name.startsWith("MANIFEST"));
     const bytes = await readFile(join(directory, requireDefined(manifest)));
     const at = bytes.indexOf("leveldb.BytewiseComparator");
@@ -105,7 +105,7 @@ describe("opening a directory", () => {
   });
 
   it("completes an interrupted erase", async () => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     await withDatabase(directory, (database) =>
       database.put(formatKey, encodeFormat({ binding: Buffer.alloc(16, 1), erasing: true, level: 1 })),
     );
@@ -115,7 +115,7 @@ describe("opening a directory", () => {
   });
 
   it("accepts an empty newer log, as left by a crash during recovery", async () => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     await writeFile(join(directory, "000099.log"), "");
     expect((await createTestStore(directory).open()).sequence).toBe(3);
   });
@@ -125,7 +125,7 @@ describe("store metadata on open", () => {
   it.each([1, 63, 64, 65, 200])(
     "reports the correct sequence number and register count after %i batches",
     async (batches) => {
-      const directory = await storeWith(batches);
+      const directory = await createStore(batches);
       const store = createTestStore(directory);
       expect(await store.open()).toMatchObject({ sequence: batches, registers: batches });
       expect(await store.write(batchOf([], batches))).toBe(batches + 1);
@@ -138,14 +138,14 @@ describe("store metadata on open", () => {
     [200, 137],
     [200, 199],
   ])("detects a lost batch: %i written, number %i missing", async (batches, dropped) => {
-    const directory = await storeWith(batches);
+    const directory = await createStore(batches);
     await withDatabase(directory, (database) => database.del(ringKey(dropped)));
     const error = await storeErrorOf(createTestStore(directory).open());
     expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`batch ${dropped} is missing`)]);
   });
 
   it("detects a lost batch from a stale slot after the ring of batch records has wrapped", async () => {
-    const directory = await storeWith(100);
+    const directory = await createStore(100);
     const old: Buffer[] = [];
     await withDatabase(directory, async (database) => {
       old.push(requireDefined(await database.get(ringKey(90))));
@@ -162,7 +162,7 @@ describe("store metadata on open", () => {
     ["the format record", "INCOMPLETE", formatKey],
     ["the only ring record", "INCOMPLETE", ringKey(1)],
   ])("is reported as incomplete if %s is missing", async (_what, code, key) => {
-    const directory = await storeWith(1);
+    const directory = await createStore(1);
     await withDatabase(directory, (database) => database.del(key));
     expect((await storeErrorOf(createTestStore(directory).open())).code).toBe(code);
   });
@@ -172,7 +172,7 @@ describe("store metadata on open", () => {
     ["ring", ringKey(2)],
     ["meta", textKey(kinds.meta, "identity")],
   ])("is reported as corrupt if the %s record is damaged", async (_what, key) => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     await withDatabase(directory, (database) => flipByte(database, key));
     const error = await storeErrorOf(createTestStore(directory).open());
     expect(error.code).toBe("CORRUPT");
@@ -180,7 +180,7 @@ describe("store metadata on open", () => {
   });
 
   it("preserves the format level, and rejects a level that this release does not support", async () => {
-    const directory = await storeWith(1);
+    const directory = await createStore(1);
     const writeLevel = async (level: number): Promise<void> => {
       const store = createTestStore(directory);
       const { counter, registers: registersTotal } = await store.open();
@@ -200,7 +200,7 @@ describe("store metadata on open", () => {
   });
 
   it("is rejected as unsupported if it has a later format version", async () => {
-    const directory = await storeWith(1);
+    const directory = await createStore(1);
     await withDatabase(directory, async (database) => {
       const record = requireDefined(await database.get(formatKey));
       record[0] = 3;
@@ -211,7 +211,7 @@ describe("store metadata on open", () => {
   });
 
   it("binds records to their store, so that one from an erased copy is rejected as corrupt", async () => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     const copy = await scratchDirectory();
     await copyStore(directory, copy, "");
     const erased = openLevelStore({ directory: copy });
@@ -234,7 +234,7 @@ describe("store metadata on open", () => {
 
 describe("a corrupt register record in intact LevelDB files", () => {
   it("is detected on read, and fails the store permanently", async () => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
     const store = createTestStore(directory);
     await store.open();
@@ -247,7 +247,7 @@ describe("a corrupt register record in intact LevelDB files", () => {
   });
 
   it("is detected when listed, and never skipped", async () => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     await withDatabase(directory, (database) => flipByte(database, textKey(kinds.register, "key 2")));
     const store = createTestStore(directory);
     await store.open();
@@ -256,7 +256,7 @@ describe("a corrupt register record in intact LevelDB files", () => {
   });
 
   it("is detected if a valid record is stored under the wrong key", async () => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     await withDatabase(directory, async (database) => {
       const record = requireDefined(await database.get(textKey(kinds.register, "key 1")));
       await database.put(textKey(kinds.register, "key 3"), record);
@@ -274,7 +274,7 @@ describe("missing LevelDB files", () => {
     [/\.ldb$/, "CORRUPT"],
     [/^MANIFEST/, "CORRUPT"],
   ])("make opening fail with an error that names the file: %s", async (pattern, code) => {
-    const directory = await storeWith(3);
+    const directory = await createStore(3);
     const store = openLevelStore({ directory });
     await store.open();
     await store.close();

@@ -4,7 +4,7 @@ import { batchOf, requireDefined, registerAt, scratchDirectory, createTestStore 
 
 const keys = 3_000;
 
-async function filledStore() {
+async function createFilledStore() {
   const store = createTestStore(await scratchDirectory());
   await store.open();
   const registers = Array.from({ length: keys }, (_, at) => [`key ${at}`, registerAt(1, 200)] as const);
@@ -13,7 +13,7 @@ async function filledStore() {
 }
 
 it("a snapshot that is closed while pages are being read does not fail the store", async () => {
-  const store = await filledStore();
+  const store = await createFilledStore();
   for (let turns = 0; turns < 20; turns++) {
     const snapshot = requireDefined(store.snapshot?.());
     // Each of these pages takes several calls to LevelDB.
@@ -28,7 +28,7 @@ it("a snapshot that is closed while pages are being read does not fail the store
 });
 
 it("a store closes while a page of a snapshot is being read", async () => {
-  const store = await filledStore();
+  const store = await createFilledStore();
   const snapshot = requireDefined(store.snapshot?.());
   const page = Promise.allSettled([snapshot.list(undefined, keys, 1e9)]);
   await nextTurn();

@@ -75,7 +75,7 @@ export interface AcceptorStep<Reply> {
  * seen.
  */
 export function prepare(slot: Slot, ballot: Ballot): AcceptorStep<Promised | Conflict> {
-  const highest = highestOf(slot);
+  const highest = highestBallotOf(slot);
   // An equal ballot is rejected too: each promise is given once, so a ballot never has two owners.
   if (compareBallots(ballot, highest) <= 0) return refuse(slot, highest);
   const { accepted, value } = slot.register ?? blank;
@@ -98,7 +98,7 @@ export function accept(
   // Accepting the same ballot and value again is idempotent, because the first reply may have been lost.
   const repetition =
     register !== undefined && sameBallot(register.accepted, ballot) && sameBytes(register.value, value);
-  if (!repetition && !admits(slot, ballot)) return refuse(slot, highestOf(slot));
+  if (!repetition && !mayAccept(slot, ballot)) return refuse(slot, highestBallotOf(slot));
   const promised = maxBallot(register?.promised ?? zeroBallot, ballot);
   // A duplicate promises `next` as the first delivery did, but never lowers a later promise.
   const nextPromised = next !== undefined && compareBallots(next, promised) >= 0;
@@ -195,12 +195,12 @@ export function isAbsent(register: Register | undefined): boolean {
 
 const blank: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
 
-function highestOf({ register, floor }: Slot): Ballot {
+function highestBallotOf({ register, floor }: Slot): Ballot {
   // The floor applies only to absent registers; an existing register has its own promise.
   return register === undefined ? floor : maxBallot(register.promised, register.accepted);
 }
 
-function admits({ register, floor }: Slot, ballot: Ballot): boolean {
+function mayAccept({ register, floor }: Slot, ballot: Ballot): boolean {
   if (register === undefined) return compareBallots(ballot, floor) > 0;
   return compareBallots(ballot, register.promised) >= 0 && compareBallots(ballot, register.accepted) > 0;
 }

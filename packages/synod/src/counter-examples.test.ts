@@ -60,7 +60,7 @@ class Store {
 
 type Named = Readonly<Record<string, Store>>;
 
-function stores(names: string): Record<"a" | "b" | "c" | "d" | "e", Store> {
+function createStores(names: string): Record<"a" | "b" | "c" | "d" | "e", Store> {
   return Object.fromEntries(
     ["a", "b", "c", "d", "e"].map((name) => {
       const store = new Store();
@@ -70,7 +70,7 @@ function stores(names: string): Record<"a" | "b" | "c" | "d" | "e", Store> {
   ) as Record<"a" | "b" | "c" | "d" | "e", Store>;
 }
 
-function ids(names: string): readonly StoreId[] {
+function storeIds(names: string): readonly StoreId[] {
   return names.split("") as StoreId[];
 }
 
@@ -80,7 +80,7 @@ function prepareAt(asked: Named, ballotAsked: Ballot, ...groups: readonly string
     from: name as StoreId,
     reply: store.prepare(ballotAsked),
   }));
-  const verdict = prepareVerdict(quorumOf(...groups.map(ids)), answers);
+  const verdict = prepareVerdict(quorumOf(...groups.map(storeIds)), answers);
   if (verdict.kind !== "won") throw new Error(`the prepare is ${verdict.kind}`);
   return verdict.found;
 }
@@ -90,7 +90,7 @@ function readAt(asked: Named, epoch: number, ...groups: readonly string[]): Read
     const { accepted, value } = store.held;
     return { from: name as StoreId, reply: { kind: "observed", accepted, value } as const };
   });
-  return readVerdict(quorumOf(...groups.map(ids)), epoch, answers);
+  return readVerdict(quorumOf(...groups.map(storeIds)), epoch, answers);
 }
 
 function ballot(epoch: number, counter: number, proposer = "p"): Ballot {
@@ -105,7 +105,7 @@ function text({ value }: { readonly value: Uint8Array | undefined }): string {
   return String.fromCharCode(...(value ?? []));
 }
 
-function higher(one: Register, other: Register): Register {
+function newerRegister(one: Register, other: Register): Register {
   return compareBallots(one.accepted, other.accepted) >= 0 ? one : other;
 }
 
@@ -115,13 +115,13 @@ describe("C1: replacing one of three members while a remaining one holds an unch
    * ballots.
    */
   function replaceOne(epoch: (of: number) => number): string {
-    const { a, b, c, d } = stores("abc");
+    const { a, b, c, d } = createStores("abc");
     // Proposer Y crashes after one accept, so its client does not learn the outcome.
     const y = ballot(epoch(1), 9, "y");
     prepareAt({ a, c }, y, "abc");
     c.accept(y, "old+Y");
     // The catch-up of {b, c, d} merges what a and b hold, and reaches b and d.
-    const merged = higher(a.held, b.held);
+    const merged = newerRegister(a.held, b.held);
     for (const store of [b, d]) store.copy(merged);
     const z = ballot(epoch(3), 6, "z");
     const found = prepareAt({ b, d }, z, "bcd");
@@ -141,14 +141,14 @@ describe("C1: replacing one of three members while a remaining one holds an unch
 describe("C3: a quorum holds a value that was copied but never chosen", () => {
   /** Returns the verdict of a read of {d, e} in epoch `judgedAt`, and the value that the next round finds. */
   function readCopied(judgedAt: number): readonly [read: ReadVerdict, next: string] {
-    const { a, b, c, d, e } = stores("abc");
+    const { a, b, c, d, e } = createStores("abc");
     const w = ballot(1, 5, "w");
     prepareAt({ a, b }, w, "abc");
     a.accept(w, "old+W");
     const y = ballot(1, 9, "y");
     prepareAt({ b, c }, y, "abc");
     c.accept(y, "old+Y");
-    const merged = higher(a.held, b.held);
+    const merged = newerRegister(a.held, b.held);
     for (const store of [d, e]) store.fill(merged, 2);
     const read = readAt({ d, e }, judgedAt, "cde");
     return [read, text(prepareAt({ c, d }, ballot(3, 1, "r"), "cde"))];
@@ -168,7 +168,7 @@ describe("C3: a quorum holds a value that was copied but never chosen", () => {
 describe("C4: a tombstone is removed while a later promise is outstanding", () => {
   /** Returns, for each of two proposers that both found the key deleted, whether its create was accepted. */
   function createTwice(collect: (slot: Slot, tombstone: Ballot) => Slot): readonly boolean[] {
-    const { a, b, c } = stores("");
+    const { a, b, c } = createStores("");
     const tombstone = ballot(1, 5, "g");
     for (const store of [a, b, c]) store.accept(tombstone, "");
     const p1 = ballot(1, 7, "p1");
@@ -181,13 +181,13 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
     return [first, second].map((accepted) => accepted.every(Boolean));
   }
 
-  const removed = ({ floor }: Slot, tombstone: Ballot): Slot => ({
+  const removeBlindly = ({ floor }: Slot, tombstone: Ballot): Slot => ({
     register: undefined,
     floor: maxBallot(floor, tombstone),
   });
 
   it("acknowledges two conflicting creates if the promise is removed with the register", () => {
-    expect(createTwice(removed)).toEqual([true, true]);
+    expect(createTwice(removeBlindly)).toEqual([true, true]);
   });
 
   it("acknowledges only one create with R14, which keeps a register with a later promise", () => {
@@ -195,7 +195,7 @@ describe("C4: a tombstone is removed while a later promise is outstanding", () =
   });
 
   it("rejects delayed messages with R14, using the floor that the removal left", () => {
-    const { a } = stores("");
+    const { a } = createStores("");
     const tombstone = ballot(1, 5, "g");
     expect(a.accept(tombstone, "")).toBe(true);
     a.slot = collect(a.slot, tombstone);
@@ -209,7 +209,7 @@ describe("C6: a value from the joint epoch is copied past a promise", () => {
   type Copy = (store: Store, from: Register) => boolean;
 
   function copyInJoint(copy: Copy): readonly [copied: readonly boolean[], read: ReadVerdict, next: string] {
-    const { a, b, c, d, e } = stores("abc");
+    const { a, b, c, d, e } = createStores("abc");
     const y = ballot(2, 3, "y");
     prepareAt({ a, b, d, e }, y, "abc", "bde");
     a.accept(y, "old+Y");
@@ -217,7 +217,7 @@ describe("C6: a value from the joint epoch is copied past a promise", () => {
     const z = ballot(2, 7, "z");
     prepareAt({ b, c, d }, z, "abc", "bde");
     for (const store of [c, e]) store.accept(z, "old+Z");
-    const merged = higher(a.held, b.held);
+    const merged = newerRegister(a.held, b.held);
     const copied = [b, d].map((store) => copy(store, merged));
     const read = readAt({ a, b, d }, 2, "abc", "bde");
     return [copied, read, text(prepareAt({ b, c, d }, ballot(2, 9, "r"), "abc", "bde"))];
@@ -241,7 +241,7 @@ describe("C6: a value from the joint epoch is copied past a promise", () => {
 
 describe("a proposer that reuses the ballot of a failed round", () => {
   it("can leave two different values at one ballot, which is why R15 forbids the reuse", () => {
-    const { a, b, c } = stores("");
+    const { a, b, c } = createStores("");
     const reused = ballot(1, 5, "p1");
     prepareAt({ a, b, c }, reused, "abc");
     expect(a.accept(reused, "one")).toBe(true);

@@ -36,7 +36,7 @@ const stores = ["a", "b", "c", "d", "e"] as StoreId[];
 const three = quorumOf(stores.slice(0, 3));
 const joint = quorumOf(stores.slice(0, 3), stores.slice(2, 5));
 
-function from<Reply>(name: string, reply: Reply): { from: StoreId; reply: Reply } {
+function replyFrom<Reply>(name: string, reply: Reply): { from: StoreId; reply: Reply } {
   return { from: name as StoreId, reply };
 }
 
@@ -54,17 +54,19 @@ const refused = { kind: "refused" } as const;
 describe("R16: the verdict of a prepare phase", () => {
   it("is pending until a quorum has promised", () => {
     expect(prepareVerdict(three, [])).toEqual({ kind: "pending" });
-    expect(prepareVerdict(three, [from("a", promised()), from("b", conflict("1.9"))])).toEqual({ kind: "pending" });
-    expect(prepareVerdict(three, [from("a", promised()), from("d", promised()), from("e", promised())]).kind).toBe(
-      "pending",
-    );
+    expect(prepareVerdict(three, [replyFrom("a", promised()), replyFrom("b", conflict("1.9"))])).toEqual({
+      kind: "pending",
+    });
+    expect(
+      prepareVerdict(three, [replyFrom("a", promised()), replyFrom("d", promised()), replyFrom("e", promised())]).kind,
+    ).toBe("pending");
   });
 
   it("contains the value with the highest accepted ballot, and the highest floor", () => {
     const answers = [
-      from("a", promised("1.3", b("1.2"))),
-      from("b", promised("1.7")),
-      from("c", promised(undefined, b("1.1"))),
+      replyFrom("a", promised("1.3", b("1.2"))),
+      replyFrom("b", promised("1.7")),
+      replyFrom("c", promised(undefined, b("1.1"))),
     ];
     const found = { accepted: b("1.7"), value: bytes("1.7"), floor: b("1.2") };
     expect(prepareVerdict(three, answers)).toEqual({ kind: "won", found });
@@ -72,37 +74,42 @@ describe("R16: the verdict of a prepare phase", () => {
 
   it("contains no value if no promise has one", () => {
     const found = { accepted: zeroBallot, value: undefined, floor: zeroBallot };
-    expect(prepareVerdict(three, [from("a", promised()), from("c", promised())])).toEqual({ kind: "won", found });
+    expect(prepareVerdict(three, [replyFrom("a", promised()), replyFrom("c", promised())])).toEqual({
+      kind: "won",
+      found,
+    });
   });
 
   it("is lost if no quorum can form, and reports the highest conflicting ballot", () => {
-    const answers = [from("a", conflict("1.7")), from("b", promised("1.9")), from("c", conflict("1.8"))];
+    const answers = [replyFrom("a", conflict("1.7")), replyFrom("b", promised("1.9")), replyFrom("c", conflict("1.8"))];
     expect(prepareVerdict(three, answers)).toEqual({ kind: "lost", highest: b("1.8") });
-    expect(prepareVerdict(three, [from("a", refused), from("b", refused)])).toEqual({
+    expect(prepareVerdict(three, [replyFrom("a", refused), replyFrom("b", refused)])).toEqual({
       kind: "lost",
       highest: zeroBallot,
     });
   });
 
   it("needs both majorities of a joint quorum", () => {
-    const old = [from("a", promised("1.1")), from("b", promised())];
+    const old = [replyFrom("a", promised("1.1")), replyFrom("b", promised())];
     expect(prepareVerdict(joint, old).kind).toBe("pending");
-    expect(prepareVerdict(joint, [...old, from("d", promised()), from("e", promised("1.2"))])).toMatchObject({
+    expect(prepareVerdict(joint, [...old, replyFrom("d", promised()), replyFrom("e", promised("1.2"))])).toMatchObject({
       kind: "won",
       found: { accepted: b("1.2") },
     });
-    expect(prepareVerdict(joint, [...old, from("d", refused), from("e", refused)]).kind).toBe("lost");
+    expect(prepareVerdict(joint, [...old, replyFrom("d", refused), replyFrom("e", refused)]).kind).toBe("lost");
   });
 });
 
 describe("R16: the verdict of an accept phase", () => {
-  const yes = (nextPromised: boolean): { kind: "accepted"; nextPromised: boolean } => ({
+  const acceptedReply = (nextPromised: boolean): { kind: "accepted"; nextPromised: boolean } => ({
     kind: "accepted",
     nextPromised,
   });
 
   it("is pending until a quorum has accepted", () => {
-    expect(acceptVerdict(three, [from("a", yes(true)), from("b", conflict("1.9"))])).toEqual({ kind: "pending" });
+    expect(acceptVerdict(three, [replyFrom("a", acceptedReply(true)), replyFrom("b", conflict("1.9"))])).toEqual({
+      kind: "pending",
+    });
   });
 
   it.each([
@@ -111,12 +118,12 @@ describe("R16: the verdict of an accept phase", () => {
     [[true, false, true], true],
     [[false, false, true], false],
   ])("counts the piggybacked promise only if a quorum gave it: %j", (promises, nextPromised) => {
-    const answers = promises.map((each, index) => from(stores[index] ?? "", yes(each)));
+    const answers = promises.map((each, index) => replyFrom(stores[index] ?? "", acceptedReply(each)));
     expect(acceptVerdict(three, answers)).toEqual({ kind: "won", nextPromised });
   });
 
   it("is lost if no quorum can form, and reports the highest conflicting ballot", () => {
-    const answers = [from("a", yes(true)), from("b", conflict("1.9")), from("c", refused)];
+    const answers = [replyFrom("a", acceptedReply(true)), replyFrom("b", conflict("1.9")), replyFrom("c", refused)];
     expect(acceptVerdict(three, answers)).toEqual({ kind: "lost", highest: b("1.9") });
   });
 });
@@ -196,15 +203,15 @@ describe("R8: a quorum read at epoch 2", () => {
       readVerdict(
         three,
         2,
-        replies.map((reply, index) => from(stores[index] ?? "", reply)),
+        replies.map((reply, index) => replyFrom(stores[index] ?? "", reply)),
       ),
     ).toEqual(verdict);
   });
 
   it("needs agreement in both majorities of a joint quorum", () => {
-    const agreeing = ["a", "b", "d", "e"].map((name) => from(name, now));
+    const agreeing = ["a", "b", "d", "e"].map((name) => replyFrom(name, now));
     expect(readVerdict(joint, 2, agreeing)).toEqual(value);
-    const lagging = [...agreeing.slice(0, 3), from("e", none)];
+    const lagging = [...agreeing.slice(0, 3), replyFrom("e", none)];
     expect(readVerdict(joint, 2, lagging)).toEqual({ kind: "unsettled" });
   });
 });

@@ -15,7 +15,7 @@ const stores = ["a", "b", "c", "d", "e"] as StoreId[];
 const all = 2 ** stores.length - 1;
 
 /** Converts a bit mask to a set of stores. */
-function pick(mask: number): readonly StoreId[] {
+function storesIn(mask: number): readonly StoreId[] {
   return stores.filter((_, index) => (mask & (1 << index)) !== 0);
 }
 
@@ -25,19 +25,19 @@ const groupings: readonly (readonly number[])[] = [
   ...masks.flatMap((old) => masks.map((next) => [old, next])),
 ];
 
-function size(mask: number): number {
+function countBits(mask: number): number {
   let count = 0;
   for (let rest = mask; rest > 0; rest >>= 1) count += rest & 1;
   return count;
 }
 
 // The reference model, which is obviously correct: more than half of every group.
-function decides(groups: readonly number[], yes: number): boolean {
-  return groups.every((group) => 2 * size(group & yes) > size(group));
+function hasMajorities(groups: readonly number[], yes: number): boolean {
+  return groups.every((group) => 2 * countBits(group & yes) > countBits(group));
 }
 
 function quorum(groups: readonly number[]): Quorum {
-  return quorumOf(...groups.map(pick));
+  return quorumOf(...groups.map(storesIn));
 }
 
 describe("the majority", () => {
@@ -60,26 +60,27 @@ describe("a quorum", () => {
   it("rejects no groups, an empty group, and a duplicate store in a group", () => {
     expect(() => quorumOf()).toThrow("at least one group");
     expect(() => quorumOf([])).toThrow("not be empty");
-    expect(() => quorumOf(pick(3), [])).toThrow("not be empty");
-    expect(() => quorumOf([...pick(1), ...pick(1)])).toThrow("a store twice");
+    expect(() => quorumOf(storesIn(3), [])).toThrow("not be empty");
+    expect(() => quorumOf([...storesIn(1), ...storesIn(1)])).toThrow("a store twice");
   });
 
   it("lists every store of its groups once", () => {
-    expect(storesOf(quorumOf(pick(0b00111), pick(0b11100)))).toEqual(stores);
+    expect(storesOf(quorumOf(storesIn(0b00111), storesIn(0b11100)))).toEqual(stores);
   });
 
   it("matches the reference model for every set of up to five stores and every pair of sets", () => {
     for (const groups of groupings) {
       const system = quorum(groups);
       for (let yes = 0; yes <= all; yes++) {
-        if (isQuorum(system, pick(yes)) !== decides(groups, yes)) expect.fail(`groups ${groups.join()} yes ${yes}`);
+        if (isQuorum(system, storesIn(yes)) !== hasMajorities(groups, yes))
+          expect.fail(`groups ${groups.join()} yes ${yes}`);
       }
     }
   });
 
   it("intersects every other quorum of the same system, in every group", () => {
     for (const groups of groupings) {
-      const winning = masks.filter((yes) => isQuorum(quorum(groups), pick(yes)));
+      const winning = masks.filter((yes) => isQuorum(quorum(groups), storesIn(yes)));
       for (const one of winning) {
         for (const other of winning) {
           if (groups.some((group) => (one & other & group) === 0))
@@ -92,9 +93,9 @@ describe("a quorum", () => {
   it("of a joint configuration intersects every quorum of the old and of the new member set", () => {
     for (const [old, next] of groupings) {
       if (old === undefined || next === undefined) continue;
-      const joint = masks.filter((yes) => isQuorum(quorum([old, next]), pick(yes)));
+      const joint = masks.filter((yes) => isQuorum(quorum([old, next]), storesIn(yes)));
       for (const side of [old, next]) {
-        const alone = masks.filter((yes) => isQuorum(quorum([side]), pick(yes)));
+        const alone = masks.filter((yes) => isQuorum(quorum([side]), storesIn(yes)));
         if (joint.some((one) => alone.some((other) => (one & other & side) === 0))) expect.fail(`joint ${old} ${next}`);
       }
     }
@@ -104,9 +105,9 @@ describe("a quorum", () => {
     for (const [old, next] of groupings) {
       if (old === undefined || next === undefined) continue;
       for (let yes = 0; yes <= all; yes++) {
-        const wins = isQuorum(quorum([old, next]), pick(yes));
-        if (wins !== isQuorum(quorum([next, old]), pick(yes))) expect.fail(`order of ${old} ${next}`);
-        if (old === next && wins !== isQuorum(quorum([old]), pick(yes))) expect.fail(`self-join of ${old}`);
+        const wins = isQuorum(quorum([old, next]), storesIn(yes));
+        if (wins !== isQuorum(quorum([next, old]), storesIn(yes))) expect.fail(`order of ${old} ${next}`);
+        if (old === next && wins !== isQuorum(quorum([old]), storesIn(yes))) expect.fail(`self-join of ${old}`);
       }
     }
   });
@@ -115,10 +116,10 @@ describe("a quorum", () => {
 describe("a unanimous vote", () => {
   it("is won if all stores agree, and lost at the first rejection", () => {
     for (const mask of masks) {
-      const system = unanimityOf(pick(mask));
-      for (const [yes, no] of votes()) {
+      const system = unanimityOf(storesIn(mask));
+      for (const [yes, no] of allVotes()) {
         const expected: Tally = (yes & mask) === mask ? "won" : (no & mask) === 0 ? "pending" : "lost";
-        if (tally(system, pick(yes), pick(no)) !== expected) expect.fail(`stores ${mask} yes ${yes} no ${no}`);
+        if (tally(system, storesIn(yes), storesIn(no)) !== expected) expect.fail(`stores ${mask} yes ${yes} no ${no}`);
       }
     }
   });
@@ -129,9 +130,14 @@ describe("a tally", () => {
     let seen = 0;
     for (const groups of groupings) {
       const system = quorum(groups);
-      for (const [yes, no] of votes()) {
-        const expected: Tally = decides(groups, yes) ? "won" : decides(groups, all & ~no) ? "pending" : "lost";
-        if (tally(system, pick(yes), pick(no)) !== expected) expect.fail(`groups ${groups.join()} yes ${yes} no ${no}`);
+      for (const [yes, no] of allVotes()) {
+        const expected: Tally = hasMajorities(groups, yes)
+          ? "won"
+          : hasMajorities(groups, all & ~no)
+            ? "pending"
+            : "lost";
+        if (tally(system, storesIn(yes), storesIn(no)) !== expected)
+          expect.fail(`groups ${groups.join()} yes ${yes} no ${no}`);
         seen++;
       }
     }
@@ -142,18 +148,18 @@ describe("a tally", () => {
   it("never changes a won or lost result when more votes arrive", () => {
     const groups = [0b00111, 0b11110];
     const system = quorum(groups);
-    for (const [yes, no] of votes()) {
-      const now = tally(system, pick(yes), pick(no));
+    for (const [yes, no] of allVotes()) {
+      const now = tally(system, storesIn(yes), storesIn(no));
       if (now === "pending") continue;
-      for (const [more, less] of votes()) {
+      for (const [more, less] of allVotes()) {
         if ((more & yes) !== yes || (less & no) !== no) continue;
-        expect(tally(system, pick(more), pick(less))).toBe(now);
+        expect(tally(system, storesIn(more), storesIn(less))).toBe(now);
       }
     }
   });
 
   it("counts each store once, prefers a yes to a no, and ignores non-members", () => {
-    const system = quorumOf(pick(0b00111));
+    const system = quorumOf(storesIn(0b00111));
     const [a, b, , d, e] = stores as [StoreId, StoreId, StoreId, StoreId, StoreId];
     expect(tally(system, [a, a, d, e], [])).toBe("pending");
     expect(tally(system, [a], [a, b])).toBe("pending");
@@ -162,7 +168,7 @@ describe("a tally", () => {
 });
 
 /** Yields every combination in which five stores voted yes, voted no or did not vote. */
-function* votes(): Generator<readonly [yes: number, no: number]> {
+function* allVotes(): Generator<readonly [yes: number, no: number]> {
   for (let yes = 0; yes <= all; yes++) {
     for (let no = 0; no <= all; no++) {
       if ((yes & no) === 0) yield [yes, no];

@@ -114,10 +114,10 @@ export function readVerdict(
   }
   const { accepted, value } = highest;
   if (isZeroBallot(accepted)) return { kind: "absent" };
-  const isIt = (reply: Observed | Refused): boolean =>
+  const hasHighestBallot = (reply: Observed | Refused): boolean =>
     reply.kind === "observed" && sameBallot(reply.accepted, accepted);
   const isPresent = accepted.epoch >= since && accepted.epoch <= epoch;
-  const settled = isPresent && isAgreed(quorum, answers, isIt);
+  const settled = isPresent && isAgreed(quorum, answers, hasHighestBallot);
   return settled && value !== undefined ? { kind: "value", accepted, value } : { kind: "unsettled" };
 }
 

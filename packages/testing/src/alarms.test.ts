@@ -30,16 +30,16 @@ const timer = defineMachine({
 async function start() {
   const cluster = await testCluster({ machines: [timer], log });
   onTestFinished(cluster.close);
-  const fail = async (id: string, transition: string): Promise<void> => {
+  const fireFailingAlarm = async (id: string, transition: string): Promise<void> => {
     await cluster.client.machine(timer, id).execute("set", transition);
     await cluster.advance("1s");
   };
-  const failed = async (): Promise<string[]> => {
+  const listFailureIds = async (): Promise<string[]> => {
     const ids = [];
     for await (const { id } of cluster.client.failures.list()) ids.push(id);
     return ids;
   };
-  return { cluster, fail, failed };
+  return { cluster, fail: fireFailingAlarm, failed: listFailureIds };
 }
 
 it.each([250, 1_001, 2_050, 9_001])(
@@ -58,25 +58,25 @@ it.each([250, 1_001, 2_050, 9_001])(
 
 describe("failure record of an alarm", () => {
   it("expires after a day if its transition called reject, also across restarts", async () => {
-    const { cluster, fail, failed } = await start();
-    await fail("rejected", "refuse");
-    await fail("thrown", "crash");
+    const { cluster, fail: fireFailingAlarm, failed: listFailureIds } = await start();
+    await fireFailingAlarm("rejected", "refuse");
+    await fireFailingAlarm("thrown", "crash");
     await cluster.advance("23h");
     for (const node of cluster.nodes) cluster.restart(node);
-    expect(await failed()).toEqual(["rejected", "thrown"]);
+    expect(await listFailureIds()).toEqual(["rejected", "thrown"]);
     await cluster.advance("2h");
-    expect(await failed()).toEqual(["thrown"]);
+    expect(await listFailureIds()).toEqual(["thrown"]);
   });
 
   it("expires a day after its last occurrence, and never if any occurrence was an unexpected error", async () => {
-    const { cluster, fail, failed } = await start();
-    await fail("rejected", "refuse");
-    await fail("mixed", "crash");
+    const { cluster, fail: fireFailingAlarm, failed: listFailureIds } = await start();
+    await fireFailingAlarm("rejected", "refuse");
+    await fireFailingAlarm("mixed", "crash");
     await cluster.advance("12h");
-    for (const id of ["rejected", "mixed", "mixed"]) await fail(id, "refuse");
+    for (const id of ["rejected", "mixed", "mixed"]) await fireFailingAlarm(id, "refuse");
     await cluster.advance("23h");
-    expect(await failed()).toEqual(["mixed", "rejected"]);
+    expect(await listFailureIds()).toEqual(["mixed", "rejected"]);
     await cluster.advance("2h");
-    expect(await failed()).toEqual(["mixed"]);
+    expect(await listFailureIds()).toEqual(["mixed"]);
   });
 });

@@ -110,13 +110,19 @@ describe("testCluster: virtual time", () => {
   });
 
   it("is separate for each cluster, and does not replace any global", async () => {
-    const globals = () => [setTimeout, setImmediate, Date.now, Math.random, Object.getOwnPropertyNames(performance)];
-    const before = globals();
+    const captureGlobals = () => [
+      setTimeout,
+      setImmediate,
+      Date.now,
+      Math.random,
+      Object.getOwnPropertyNames(performance),
+    ];
+    const before = captureGlobals();
     const [a, b] = await Promise.all([start(), start()]);
     await Promise.all([startTimer(a, day), startTimer(b, day)]);
     await Promise.all([a.advance("2d"), b.advance("1h")]);
     expect([(await firedAt(a)).length, (await firedAt(b)).length]).toEqual([1, 0]);
-    expect(globals()).toEqual(before);
+    expect(captureGlobals()).toEqual(before);
   });
 
   it("works with fake timers", async () => {

@@ -63,7 +63,7 @@ async function start(machines: readonly AnyMachine[], nodes = 1) {
   const cluster = await testCluster({ machines, nodes, log });
   onTestFinished(() => cluster.close());
   const { client } = cluster;
-  const failures = async () => {
+  const listFailures = async () => {
     const all = [];
     for await (const failure of client.failures.list()) all.push(failure);
     return all;
@@ -74,9 +74,9 @@ async function start(machines: readonly AnyMachine[], nodes = 1) {
     run: (machine: string, transition: string, input: unknown) =>
       client.machine(machine, "a").execute(transition, input),
     booked: async () => (await client.machine("ledger", "a").get()).state,
-    reasons: async () => (await failures()).map(({ kind, reason }) => `${kind} ${reason}`),
+    reasons: async () => (await listFailures()).map(({ kind, reason }) => `${kind} ${reason}`),
     retryAll: async () => {
-      for (const { failureId } of await failures()) await client.failures.retry(failureId);
+      for (const { failureId } of await listFailures()) await client.failures.retry(failureId);
     },
   };
 }

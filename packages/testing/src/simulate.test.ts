@@ -87,13 +87,13 @@ it("does not restart a worker that the scenario crashes during an injected crash
 });
 
 it("rejects invalid options", async () => {
-  const invalid = (options: object, message: string) =>
+  const expectInvalid = (options: object, message: string) =>
     expect(simulate({ machines: [], scenario() {}, invariant() {}, ...options })).rejects.toThrow(message);
-  await invalid({ seeds: 0 }, "seeds must be a positive count");
-  await invalid({ seeds: [] }, "seeds must be a positive count");
-  await invalid({ seed: 1 }, 'unknown option "seed"');
-  await invalid({ faults: ["fire"] }, "faults must be an array of node-crash");
-  await invalid({ invariant: undefined }, "invariant must be a function, got undefined");
+  await expectInvalid({ seeds: 0 }, "seeds must be a positive count");
+  await expectInvalid({ seeds: [] }, "seeds must be a positive count");
+  await expectInvalid({ seed: 1 }, 'unknown option "seed"');
+  await expectInvalid({ faults: ["fire"] }, "faults must be an array of node-crash");
+  await expectInvalid({ invariant: undefined }, "invariant must be a function, got undefined");
   vi.stubEnv("QUORATE_SEED", "x");
-  await invalid({}, "QUORATE_SEED must be a non-negative integer, got 'x'");
+  await expectInvalid({}, "QUORATE_SEED must be a non-negative integer, got 'x'");
 });

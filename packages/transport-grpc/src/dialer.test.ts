@@ -45,16 +45,16 @@ function timeToConnect(
           hooks.onEnded(stream as unknown as PeerStream, end);
         },
       };
-      const connected = () => {
+      const markConnected = () => {
         stream.hasConnected = true;
       };
-      if (isHealed() || isProxied) cancels.push(after(connectMs, connected));
+      if (isHealed() || isProxied) cancels.push(after(connectMs, markConnected));
       if (isHealed()) {
-        const greet = () => {
+        const completeHandshake = () => {
           for (const cancel of cancels) cancel();
           hooks.onHandshake(stream as unknown as PeerStream, hello);
         };
-        cancels.push(after(connectMs + greetMs, greet));
+        cancels.push(after(connectMs + greetMs, completeHandshake));
       }
       return stream as unknown as PeerStream;
     },

@@ -39,14 +39,14 @@ it("copies a value larger than the default frame size to a new member", async ()
 
 it("rejects invalid member additions and removals with the matching reason", async () => {
   const a = await start("a");
-  const rejected = (reason: string): object => ({ reason, outcome: "not-applied" });
-  await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejected("NOT_READY"));
+  const rejectionWith = (reason: string): object => ({ reason, outcome: "not-applied" });
+  await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejectionWith("NOT_READY"));
   await a.replica.form();
   for (const member of [a, { ...a, node: "b" }, { ...a, address: "http://127.0.0.1:1" }]) {
-    await expect(addMember(a.replica, member, deadline())).rejects.toMatchObject(rejected("MEMBER_EXISTS"));
+    await expect(addMember(a.replica, member, deadline())).rejects.toMatchObject(rejectionWith("MEMBER_EXISTS"));
   }
-  await expect(removeMember(a.replica, "b", deadline())).rejects.toMatchObject(rejected("MEMBER_NOT_FOUND"));
-  await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejected("LAST_MEMBER"));
+  await expect(removeMember(a.replica, "b", deadline())).rejects.toMatchObject(rejectionWith("MEMBER_NOT_FOUND"));
+  await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejectionWith("LAST_MEMBER"));
 });
 
 it("keeps every member whose addition succeeded when additions race", async () => {

@@ -16,7 +16,7 @@ import { TestEnvironment, expectSameWithWorker } from "./world.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 const add = assign({ count: ({ context }) => context["count"] + 1 });
-const door = (world: TestEnvironment) =>
+const doorMachine = (world: TestEnvironment) =>
   setup({ actions: { record: world.recordingAction("record") } }).createMachine({
     id: "door",
     context: { count: 0 },
@@ -45,21 +45,21 @@ const go = { type: "GO" };
 describe("XState actions run by a worker", () => {
   it("run in order, named, inline or delayed, with the same context and event as in XState", async () => {
     const steps = [{ type: "OPEN", by: "key" }, 100];
-    const { hosted, world } = await expectSameWithWorker(door, steps, { actions: "worker" });
+    const { hosted, world } = await expectSameWithWorker(doorMachine, steps, { actions: "worker" });
     expect([world.notes.length, hosted.actions, hosted.effects.size]).toEqual([7, [], 0]);
   });
 
   it("are awaited if asynchronous, and continue after one throws", async () => {
     const done: string[] = [];
-    const slow = async () => void done.push(await Promise.resolve("slow"));
-    const broken = () => Promise.reject(new Error("broken"));
-    const machine = createMachine({ entry: [slow, broken, () => done.push("last")] });
+    const slowAction = async () => void done.push(await Promise.resolve("slow"));
+    const failingAction = () => Promise.reject(new Error("broken"));
+    const machine = createMachine({ entry: [slowAction, failingAction, () => done.push("last")] });
     const hosted = await new HostedInstance(fromXState(machine, { actions: "worker" })).run("start").runEffects();
     expect([done, hosted.failures]).toMatchObject([["slow", "last"], [{ message: "broken", code: "ACTION_FAILED" }]]);
   });
 
   it("can send events to their own actor and to other actors", async () => {
-    const relay = (world: TestEnvironment) =>
+    const relayMachine = (world: TestEnvironment) =>
       createMachine({
         invoke: {
           systemId: "child",
@@ -70,7 +70,7 @@ describe("XState actions run by a worker", () => {
           NEXT: { actions: ({ system }) => system.get("child").send({ type: "PING" }) },
         },
       });
-    expect((await expectSameWithWorker(relay, [go])).world.notes).toHaveLength(1);
+    expect((await expectSameWithWorker(relayMachine, [go])).world.notes).toHaveLength(1);
   });
 
   it("write log actions to the worker's console and pass emitted events to onEmit", async () => {

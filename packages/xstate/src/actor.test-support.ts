@@ -7,7 +7,10 @@ import { fromXState } from "./xstate.ts";
 /** An event to send, or a number of milliseconds by which to advance the clock. */
 export type TestStep = { readonly type: string; readonly value?: string } | number;
 
-function observable({ value, context, status, output }: AnyMachineSnapshot, actions: readonly SentAction[]): object {
+function observableState(
+  { value, context, status, output }: AnyMachineSnapshot,
+  actions: readonly SentAction[],
+): object {
   return { value, context, status, output, actions };
 }
 
@@ -31,7 +34,10 @@ export function expectSameAsActor(
   const hosted = new HostedInstance(fromXState(machine)).run("start");
   for (const step of [0, ...steps]) {
     applyStep(step, hosted, actor, schedule);
-    expect([step, observable(hosted.state, hosted.actions)]).toEqual([step, observable(actor.getSnapshot(), executed)]);
+    expect([step, observableState(hosted.state, hosted.actions)]).toEqual([
+      step,
+      observableState(actor.getSnapshot(), executed),
+    ]);
   }
   return hosted;
 }

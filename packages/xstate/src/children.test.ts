@@ -87,7 +87,7 @@ describe("child machine, compared with createActor", () => {
     const fail = assign(() => {
       throw new Error("broken");
     });
-    const guarded = (world: TestEnvironment) =>
+    const guardedMachine = (world: TestEnvironment) =>
       createMachine({
         invoke: [
           {
@@ -99,7 +99,7 @@ describe("child machine, compared with createActor", () => {
         ],
         on: { GO: { actions: forwardTo("late") } },
       });
-    const { world } = await expectSameWithWorker(guarded, [{ type: "GO" }, { type: "OTHER" }]);
+    const { world } = await expectSameWithWorker(guardedMachine, [{ type: "GO" }, { type: "OTHER" }]);
     expect(world.notes).toMatchObject([{ label: "early" }, { label: "late" }]);
   });
 
@@ -249,8 +249,8 @@ it("rejects the event if a child calls reject", () => {
 });
 
 it("restores an inline child with an id after its state's invoke list was reordered", () => {
-  const counting = (by: number) => fromTransition((count: number) => count + by, 0);
-  const invoke = [1, 100].map((by) => ({ id: `by${by}`, src: counting(by) }));
+  const createCounter = (by: number) => fromTransition((count: number) => count + by, 0);
+  const invoke = [1, 100].map((by) => ({ id: `by${by}`, src: createCounter(by) }));
   const on = { GO: { actions: forwardTo("by1") } };
   const before = new HostedInstance(fromXState(createMachine({ invoke, on }))).run("send", { type: "GO" });
   const after = new HostedInstance(

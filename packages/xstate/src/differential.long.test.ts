@@ -31,7 +31,7 @@ class Builder {
 
   build(): AnyStateMachine {
     const root = this.#state("m", 0, this.#pick(["compound", "compound", "parallel"]));
-    for (const source of this.#sources) this.#connect(source, source === root);
+    for (const source of this.#sources) this.#addTransitions(source, source === root);
     const output = ({ context }: Args) => context.fuel;
     return createMachine({ ...root, context: { fuel: 12, seen: [] }, output } as never);
   }
@@ -63,7 +63,7 @@ class Builder {
     return Object.assign(state, { states }, type === "compound" ? { initial: "a" } : {});
   }
 
-  #connect(state: Record<string, unknown>, isRoot: boolean): void {
+  #addTransitions(state: Record<string, unknown>, isRoot: boolean): void {
     const fuelLimitedTransition = () => ({
       target: this.#target(),
       guard: hasFuel,

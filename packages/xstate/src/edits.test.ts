@@ -10,40 +10,40 @@ const save = (key: string) => ({
 });
 
 /** A machine that starts in the first of `states`. With `value`, it migrates instances to that state. */
-function order(states: object, { id = "order", value }: { id?: string; value?: unknown } = {}) {
+function orderMachine(states: object, { id = "order", value }: { id?: string; value?: unknown } = {}) {
   const config = { id, context: {}, initial: Object.keys(states)[0], states: { ...states, ...ends } };
   const migration = value === undefined ? {} : { version: 2, migrate: (state: object) => ({ ...state, value }) };
   return fromXState(createMachine(config as never, { actors }), { name: "order", ...migration } as never);
 }
 
-const waiting = (after: object) => ({
+const waitingState = (after: object) => ({
   waiting: { after, on: { PAY: "paid", AGAIN: { target: "waiting", reenter: true } } },
 });
 
 describe.each(["this release", "an earlier release"])("editing the chart of an instance started by %s", (release) => {
   const isOld = release !== "this release";
-  const started = (states: object): HostedInstance => {
-    const hosted = new HostedInstance(order(states)).run("start");
+  const startInstance = (states: object): HostedInstance => {
+    const hosted = new HostedInstance(orderMachine(states)).run("start");
     return isOld ? hosted.asEarlierRelease() : hosted;
   };
 
   it.each([
-    ["a longer delay", order(waiting({ 5000: "expired" }))],
-    ["a shorter delay", order(waiting({ 3000: "expired" }))],
-    ["a named delay", order(waiting({ patience: "expired" }))],
-    ["an added delay", order(waiting({ 1000: "reminded", 4000: "expired" }))],
-    ["a renamed state", order({ open: { after: { 4000: "expired" } } }, { value: "open" })],
-    ["a state with a new id", order({ waiting: { id: "w", after: { 4000: "expired" } } })],
+    ["a longer delay", orderMachine(waitingState({ 5000: "expired" }))],
+    ["a shorter delay", orderMachine(waitingState({ 3000: "expired" }))],
+    ["a named delay", orderMachine(waitingState({ patience: "expired" }))],
+    ["an added delay", orderMachine(waitingState({ 1000: "reminded", 4000: "expired" }))],
+    ["a renamed state", orderMachine({ open: { after: { 4000: "expired" } } }, { value: "open" })],
+    ["a state with a new id", orderMachine({ waiting: { id: "w", after: { 4000: "expired" } } })],
     [
       "a moved state",
-      order(
+      orderMachine(
         { open: { initial: "waiting", states: { waiting: { after: { 4000: "#order.expired" } } } } },
         { value: { open: "waiting" } },
       ),
     ],
-    ["another machine id and delay", order(waiting({ 5000: "expired" }), { id: "purchase" })],
+    ["another machine id and delay", orderMachine(waitingState({ 5000: "expired" }), { id: "purchase" })],
   ])("a timer survives an edit that introduces %s", (_, edited) => {
-    const hosted = started(waiting({ 4000: "expired" })).deploy(edited);
+    const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
     hosted.advanceTime(3_999);
     expect(hosted.run("send", { type: "OTHER" }).state.value).not.toBe("expired");
     hosted.advanceTime(1_001);
@@ -51,21 +51,25 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
   });
 
   it("a timer survives two consecutive edits", () => {
-    const hosted = started(waiting({ 4000: "expired" })).deploy(order(waiting({ 3000: "expired" })));
+    const hosted = startInstance(waitingState({ 4000: "expired" })).deploy(
+      orderMachine(waitingState({ 3000: "expired" })),
+    );
     hosted
       .run("send", { type: "OTHER" })
-      .deploy(order({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
-    hosted.deploy(order(waiting({ 2000: "expired" }), { id: "purchase", value: "waiting" })).advanceTime(4_000);
+      .deploy(orderMachine({ open: { after: { 3000: "expired" } }, waiting: {} }, { value: "waiting" }));
+    hosted
+      .deploy(orderMachine(waitingState({ 2000: "expired" }), { id: "purchase", value: "waiting" }))
+      .advanceTime(4_000);
     expect(hosted.state.value).toBe("expired");
   });
 
   it("cancels an edited timer when its state is exited, and uses the full new delay on re-entry", () => {
-    const edited = order(waiting({ 5000: "expired" }));
-    const paid = started(waiting({ 4000: "expired" }))
+    const edited = orderMachine(waitingState({ 5000: "expired" }));
+    const paid = startInstance(waitingState({ 4000: "expired" }))
       .deploy(edited)
       .run("send", { type: "PAY" });
     paid.advanceTime(10_000);
-    const again = started(waiting({ 4000: "expired" })).deploy(edited);
+    const again = startInstance(waitingState({ 4000: "expired" })).deploy(edited);
     again.advanceTime(3_000);
     again.run("send", { type: "AGAIN" }).advanceTime(4_999);
     expect([paid.state.value, again.state.value]).toEqual(["paid", "waiting"]);
@@ -74,7 +78,9 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
   });
 
   it("does not fire another timer early when a timer was removed", () => {
-    const hosted = started(waiting({ 1000: "reminded", 4000: "expired" })).deploy(order(waiting({ 4000: "expired" })));
+    const hosted = startInstance(waitingState({ 1000: "reminded", 4000: "expired" })).deploy(
+      orderMachine(waitingState({ 4000: "expired" })),
+    );
     if (isOld) hosted.advanceTime(3_999);
     else expect(() => hosted.advanceTime(3_999)).toThrow("xstate.after.1000.order.waiting matches no delay");
     expect(hosted.state.value).toBe("waiting");
@@ -83,13 +89,13 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
   });
 
   it.each([
-    ["was removed", order(waiting({}))],
+    ["was removed", orderMachine(waitingState({}))],
     [
       "is in a state that migrate has left",
-      order({ ...waiting({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
+      orderMachine({ ...waitingState({ 4000: "expired" }), kept: { after: { 9000: "paid" } } }, { value: "kept" }),
     ],
   ])("fails a timer that %s, and accepts its retry after the chart is restored", (_, edited) => {
-    const hosted = started(waiting({ 4000: "expired" }))
+    const hosted = startInstance(waitingState({ 4000: "expired" }))
       .deploy(edited)
       .run("send", { type: "OTHER" });
     const alarm = { type: "xstate.after.4000.order.waiting" };
@@ -98,9 +104,9 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
       message: expect.stringContaining("restore the delay"),
     });
     const state = JSON.stringify({ ...hosted.state, value: "waiting" });
-    expect(new HostedInstance(order(waiting({ 4000: "expired" })), state).run("delayed", alarm).state.value).toBe(
-      "expired",
-    );
+    expect(
+      new HostedInstance(orderMachine(waitingState({ 4000: "expired" })), state).run("delayed", alarm).state.value,
+    ).toBe("expired");
   });
 
   it.each([
@@ -109,10 +115,10 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
   ])("delivers the result of %s after its state or the machine id was renamed", async (_, src) => {
     const invoke = () => ({ invoke: { src: src(), onDone: "paid" } });
     for (const edited of [
-      order({ paying: invoke() }, { value: "paying" }),
-      order({ charging: invoke() }, { id: "b" }),
+      orderMachine({ paying: invoke() }, { value: "paying" }),
+      orderMachine({ charging: invoke() }, { id: "b" }),
     ]) {
-      const hosted = await started({ charging: invoke() }).deploy(edited).runEffects();
+      const hosted = await startInstance({ charging: invoke() }).deploy(edited).runEffects();
       expect([hosted.state.value, hosted.failures]).toEqual(["paid", []]);
     }
   });
@@ -120,8 +126,8 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
   it("routes results to their own transitions after the invokes were reordered or given ids", async () => {
     const invoke = ["charge", "quote"].map((src) => ({ src, onDone: save(src) }));
     for (const edited of [invoke.toReversed(), invoke.map((each) => ({ ...each, id: each.src }))]) {
-      const hosted = await started({ busy: { invoke } })
-        .deploy(order({ busy: { invoke: edited } }))
+      const hosted = await startInstance({ busy: { invoke } })
+        .deploy(orderMachine({ busy: { invoke: edited } }))
         .runEffects();
       expect(hosted.state.context).toEqual({ charge: "charged", quote: "quoted" });
     }
@@ -129,19 +135,21 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
 
   it("cancels a promise when its renamed state is exited", () => {
     const state = { invoke: { src: "charge" }, on: { PAY: "paid" } };
-    const hosted = started({ charging: state }).deploy(order({ paying: state }, { value: "paying" }));
+    const hosted = startInstance({ charging: state }).deploy(orderMachine({ paying: state }, { value: "paying" }));
     expect(hosted.run("send", { type: "PAY" }).effects.size).toBe(0);
   });
 
   it("fails the result of a removed invoke, instead of routing it to another, until the invoke is restored", () => {
     const states = { busy: { invoke: { src: "charge", onDone: "paid" } } };
-    const hosted = started(states).deploy(order({ busy: { invoke: { src: "quote", onDone: "expired" } } }));
+    const hosted = startInstance(states).deploy(
+      orderMachine({ busy: { invoke: { src: "quote", onDone: "expired" } } }),
+    );
     const effect = { name: "x:1", id: "e" };
     expect(hosted.run("send", { type: "OTHER" }).try("resolved", 1, effect)).toMatchObject({
       isMistake: true,
       message: expect.stringContaining("restore its invoke"),
     });
-    expect(hosted.deploy(order(states)).run("resolved", 1, effect).state.value).toBe("paid");
+    expect(hosted.deploy(orderMachine(states)).run("resolved", 1, effect).state.value).toBe("paid");
   });
 
   it("keeps the timer and promise of an inline child machine when it and its parent are edited", async () => {
@@ -153,27 +161,27 @@ describe.each(["this release", "an earlier release"])("editing the chart of an i
       };
       return { invoke: { src: createMachine({ id, initial: "a", states }), onDone: "paid" } };
     };
-    const hosted = started({ shipping: child("parcel", 4000) });
-    hosted.deploy(order({ sending: child("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
-    await hosted.deploy(order({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).runEffects();
+    const hosted = startInstance({ shipping: child("parcel", 4000) });
+    hosted.deploy(orderMachine({ sending: child("parcel", 5000) }, { value: "sending" })).advanceTime(5_000);
+    await hosted.deploy(orderMachine({ sending: child("packet", 5000) }, { id: "b", value: "sending" })).runEffects();
     expect(hosted.state.value).toBe("paid");
   });
 });
 
 it("matches timers by their transitions when an edit gives one timer the delay of another", () => {
   const remind = { actions: assign({ isReminded: true }) };
-  const hosted = new HostedInstance(order(waiting({ 1000: remind, 4000: "expired" }))).run("start");
-  hosted.deploy(order(waiting({ 4000: remind, 8000: "expired" }))).advanceTime(1_000);
+  const hosted = new HostedInstance(orderMachine(waitingState({ 1000: remind, 4000: "expired" }))).run("start");
+  hosted.deploy(orderMachine(waitingState({ 4000: remind, 8000: "expired" }))).advanceTime(1_000);
   expect(hosted.state).toMatchObject({ value: "waiting", context: { isReminded: true } });
   hosted.advanceTime(3_000);
   expect(hosted.state.value).toBe("expired");
 });
 
 it("fails a timer set by an earlier release if it could match either of two delays", () => {
-  const hosted = new HostedInstance(order(waiting({ 4000: "reminded", 9000: "expired" })))
+  const hosted = new HostedInstance(orderMachine(waitingState({ 4000: "reminded", 9000: "expired" })))
     .run("start")
     .asEarlierRelease();
-  hosted.deploy(order(waiting({ 3000: "reminded", 9000: "expired" })));
+  hosted.deploy(orderMachine(waitingState({ 3000: "reminded", 9000: "expired" })));
   expect(() => hosted.advanceTime(4_000)).toThrow(
     "send the event that replaces it (xstate.after.3000.order.waiting or",
   );
@@ -186,16 +194,16 @@ it("matches reordered invokes by inline source, or by transitions if they use th
     { src: fromPromise(async () => "b"), onDone: save("b") },
     ...["c", "d"].map((input) => ({ src: "charge", input, onDone: save(input) })),
   ];
-  const hosted = new HostedInstance(order({ busy: { invoke } })).run("start");
-  hosted.deploy(order({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
+  const hosted = new HostedInstance(orderMachine({ busy: { invoke } })).run("start");
+  hosted.deploy(orderMachine({ busy: { invoke: invoke.toReversed() } })).run("resolved", "c", { name: "x:3", id: "e" });
   hosted.effects.delete("x:3");
   expect((await hosted.runEffects()).state.context).toEqual({ a: "a", b: "b", c: "c", d: "charged" });
 });
 
 it("fails a delayed event whose transitions were all removed", () => {
   const entry = raise({ type: "LATE" }, { delay: 10 });
-  const hosted = new HostedInstance(order({ a: { entry, on: { LATE: "expired" } } })).run("start");
-  hosted.deploy(order({ a: { on: { OVERDUE: "expired" } } }));
+  const hosted = new HostedInstance(orderMachine({ a: { entry, on: { LATE: "expired" } } })).run("start");
+  hosted.deploy(orderMachine({ a: { on: { OVERDUE: "expired" } } }));
   expect(() => hosted.advanceTime(10)).toThrow('no state handles the delayed event "LATE"');
 });
 
@@ -208,14 +216,16 @@ it("keeps history states when the machine's id changes", () => {
     },
     help: { on: { BACK: "form.last" } },
   };
-  const hosted = new HostedInstance(order(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
-  expect(hosted.deploy(order(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({ form: "b" });
+  const hosted = new HostedInstance(orderMachine(states)).run("send", { type: "NEXT" }).run("send", { type: "HELP" });
+  expect(hosted.deploy(orderMachine(states, { id: "b" })).run("send", { type: "BACK" }).state.value).toEqual({
+    form: "b",
+  });
 });
 
 it("does not attach a spawned actor to an invoke that was added later", async () => {
   const entry = spawnChild("charge", { id: "10.0.0.1" });
-  const hosted = new HostedInstance(order({ busy: { entry } })).run("start");
-  await hosted.deploy(order({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).runEffects();
+  const hosted = new HostedInstance(orderMachine({ busy: { entry } })).run("start");
+  await hosted.deploy(orderMachine({ busy: { entry, invoke: { src: "charge", onDone: "paid" } } })).runEffects();
   expect(hosted.state).toMatchObject({ value: "busy", children: { "10.0.0.1": { snapshot: { status: "done" } } } });
 });
 

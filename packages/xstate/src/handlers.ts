@@ -94,7 +94,7 @@ function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandle
 /** Converts an output as `JSON.stringify` does, but keeps errors. The code has succeeded, so this never throws (R34). */
 function toStorableOutput(output: unknown): unknown {
   try {
-    const text = JSON.stringify(encode(output, unavailable("returning an actor reference"))) as string | undefined;
+    const text = JSON.stringify(encode(output, unsupportedStub("returning an actor reference"))) as string | undefined;
     return text === undefined ? undefined : JSON.parse(text);
   } catch (error) {
     // The worker reports an output that it cannot encode in a form that a node of release 0.3.0 also lists as a failure.
@@ -120,12 +120,16 @@ type Reported = { readonly [failureKey]?: { readonly message: string } };
 
 function promiseHandler(create: (args: object) => unknown): EffectHandler {
   return async (input, effect) => {
-    const self = { [effectKey]: effect, send: unavailable("self.send"), getSnapshot: unavailable("self.getSnapshot") };
+    const self = {
+      [effectKey]: effect,
+      send: unsupportedStub("self.send"),
+      getSnapshot: unsupportedStub("self.getSnapshot"),
+    };
     return await create({
       input: revive(input, (reference) => reference),
       signal: effect.signal,
       self,
-      system: { get: unavailable("system.get") },
+      system: { get: unsupportedStub("system.get") },
       // Only the root's events have listeners.
       emit: () => undefined,
     });
@@ -139,7 +143,7 @@ function actionHandler(action: ActionFunction): EffectHandler {
     const reference = (to: SentEvent["to"]) => ({
       ...to,
       [effectKey]: effect,
-      getSnapshot: unavailable("getSnapshot"),
+      getSnapshot: unsupportedStub("getSnapshot"),
       send: (event: AnyEventObject) => {
         if (!isFinished) return void send.push({ to, event: encode(event, () => undefined) });
         // oxlint-disable-next-line no-console -- an exception in the user's timer or listener would end the worker's process
@@ -156,7 +160,7 @@ function actionHandler(action: ActionFunction): EffectHandler {
   };
 }
 
-function unavailable(feature: string): () => never {
+function unsupportedStub(feature: string): () => never {
   return () => {
     throw new TypeError(`${feature} is not supported in a worker, because the instance's actors do not run there`);
   };

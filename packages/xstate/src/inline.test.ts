@@ -11,7 +11,7 @@ const ship = () => ran.push("ship");
 const refund = () => ran.push("refund");
 const closure = (what: string) => () => ran.push(what);
 
-function order(states: object, options: object = {}) {
+function orderMachine(states: object, options: object = {}) {
   const chart = createMachine({ id: "order", initial: Object.keys(states)[0], states } as never);
   return fromXState(chart, { actions: "worker", effects: { retry: { attempts: 1 } }, ...options });
 }
@@ -23,7 +23,8 @@ describe.each([
     (list: (() => unknown)[]) => ({ invoke: list.map((run) => ({ src: fromPromise(run as never), onError: {} })) }),
   ],
 ])("a pending inline %s", (_, stateOf) => {
-  const pending = (list: (() => unknown)[]) => new HostedInstance(order({ paid: stateOf(list) })).run("start");
+  const startInstance = (list: (() => unknown)[]) =>
+    new HostedInstance(orderMachine({ paid: stateOf(list) })).run("start");
 
   it.each([
     ["another function was inserted before it", [ship], { paid: stateOf([refund, ship]) }],
@@ -34,12 +35,12 @@ describe.each([
       { paid: stateOf([closure("ship")]), b: stateOf([closure("refund")]) },
     ],
   ])("runs its own function after %s", async (_edit, before, after) => {
-    await pending(before).runEffects(order(after));
+    await startInstance(before).runEffects(orderMachine(after));
     expect(ran).toEqual(["ship"]);
   });
 
   it("runs in the original order after two functions were swapped", async () => {
-    await pending([ship, refund]).runEffects(order({ paid: stateOf([refund, ship]) }));
+    await startInstance([ship, refund]).runEffects(orderMachine({ paid: stateOf([refund, ship]) }));
     expect(ran).toEqual(["ship", "refund"]);
   });
 
@@ -48,21 +49,25 @@ describe.each([
     ["was removed", [ship], []],
     ["cannot be distinguished from an inserted closure", [closure("ship")], [closure("refund"), closure("ship")]],
   ])("fails if its function %s", async (_edit, before, after) => {
-    await expect(pending(before).runEffects(order({ paid: stateOf(after) }))).rejects.toThrow("was changed or removed");
+    await expect(startInstance(before).runEffects(orderMachine({ paid: stateOf(after) }))).rejects.toThrow(
+      "was changed or removed",
+    );
     expect(ran).toEqual([]);
   });
 
   it("runs the function at its position with matchInline", async () => {
-    const hosted = new HostedInstance(order({ paid: stateOf([ship]) }, { matchInline: "position" })).run("start");
+    const hosted = new HostedInstance(orderMachine({ paid: stateOf([ship]) }, { matchInline: "position" })).run(
+      "start",
+    );
     expect([...hosted.effects.values()][0]?.type).toMatch(/order\.paid:\w+:0$/);
-    await hosted.runEffects(order({ paid: stateOf([refund]) }));
+    await hosted.runEffects(orderMachine({ paid: stateOf([refund]) }));
     expect(ran).toEqual(["refund"]);
   });
 });
 
 it("fails an effect whose inline function is missing as retryable, except on the last attempt", async () => {
-  const { effects } = new HostedInstance(order({ paid: { entry: ship } }, { effects: {} })).run("start");
-  const handler = order({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
+  const { effects } = new HostedInstance(orderMachine({ paid: { entry: ship } }, { effects: {} })).run("start");
+  const handler = orderMachine({ paid: { entry: refund } }).handlers?.["xstate.inline"] as EffectHandler;
   const attempt = async (number: number) =>
     await handler(JSON.parse([...effects.values()][0]?.input ?? ""), { attempt: number } as never);
   await expect(attempt(4)).rejects.toMatchObject({ code: "CODE_CHANGED" });

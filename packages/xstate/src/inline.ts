@@ -53,8 +53,8 @@ export class InlineCode {
     const found = same.filter((each) => each.twin === twin);
     if (found.length > 0) return (found.find((each) => each === atPosition) ?? found[0])?.type;
     // A function with the same source was added or removed elsewhere, and this list is unchanged.
-    const isAlone = (name: string | undefined): boolean => name === undefined || name.endsWith(" 0/1");
+    const hasUniqueSource = (name: string | undefined): boolean => name === undefined || name.endsWith(" 0/1");
     const isInPlace = atPosition?.source === source && atPosition.of === of;
-    return isInPlace && isAlone(twin) && isAlone(atPosition.twin) ? type : undefined;
+    return isInPlace && hasUniqueSource(twin) && hasUniqueSource(atPosition.twin) ? type : undefined;
   }
 }

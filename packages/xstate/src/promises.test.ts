@@ -68,7 +68,7 @@ describe("promise actor, compared with createActor", () => {
   });
 
   it("runs alongside other inline promises in the same state and in parallel states", async () => {
-    const trip = (world: TestEnvironment) => {
+    const tripMachine = (world: TestEnvironment) => {
       const booking = (what: string) => ({
         initial: "booking",
         states: {
@@ -91,14 +91,14 @@ describe("promise actor, compared with createActor", () => {
       });
     };
     const steps = ["room", "train", "wallet"].map((settle) => ({ settle }));
-    const { hosted, world } = await expectSameWithWorker(trip, steps);
+    const { hosted, world } = await expectSameWithWorker(tripMachine, steps);
     expect([hosted.state.value, world.pending]).toEqual(["paid", []]);
   });
 
   it("ends the machine and cancels the other promises if its error is not handled", async () => {
-    const careless = (world: TestEnvironment) =>
+    const withoutOnError = (world: TestEnvironment) =>
       createMachine({ invoke: ["a", "b"].map((name) => ({ src: world.promise(), input: name })) });
-    const { hosted } = await expectSameWithWorker(careless, [{ settle: "a", error: new Error("no") }]);
+    const { hosted } = await expectSameWithWorker(withoutOnError, [{ settle: "a", error: new Error("no") }]);
     expect(hosted.state).toMatchObject({ status: "error", error: { name: "Error", message: "no" } });
     expect(hosted.effects.size).toBe(0);
   });
@@ -115,10 +115,10 @@ const machineInvoking = (load: AnyActorLogic) =>
       onError: { actions: assign({ error: ({ event }) => event.error }) },
     },
   });
-const machineFailingWith = (thrown: unknown) =>
+const machineFailingWith = (handlerError: unknown) =>
   machineInvoking(
     fromPromise(async () => {
-      throw thrown;
+      throw handlerError;
     }),
   );
 const effect = { effectId: "e", signal: new AbortController().signal, attempt: 1, id: "1" };
@@ -138,15 +138,18 @@ describe("the effect of a promise actor", () => {
   });
 
   it("fails without retries, unless retryErrors is set and the promise did not call reject", async () => {
-    const thrown = (machine: ReturnType<typeof machineInvoking>, retryErrors?: boolean) =>
+    const handlerError = (machine: ReturnType<typeof machineInvoking>, retryErrors?: boolean) =>
       Promise.resolve(fromXState(machine, { effects: { retryErrors } }).handlers?.["load"]?.(undefined, effect)).catch(
         (error: unknown) => error,
       );
     const final = { kind: "quorate-refusal", message: "down" };
-    expect(await thrown(machineFailingWith(new Error("down")))).toMatchObject({ ...final, code: "PROMISE_REJECTED" });
-    expect(await thrown(machineFailingWith(new Error("down")), true)).not.toHaveProperty("kind");
+    expect(await handlerError(machineFailingWith(new Error("down")))).toMatchObject({
+      ...final,
+      code: "PROMISE_REJECTED",
+    });
+    expect(await handlerError(machineFailingWith(new Error("down")), true)).not.toHaveProperty("kind");
     const declining = machineInvoking(fromPromise(async () => reject("DECLINED", undefined, "down")));
-    expect(await thrown(declining, true)).toMatchObject({ ...final, code: "DECLINED" });
+    expect(await handlerError(declining, true)).toMatchObject({ ...final, code: "DECLINED" });
   });
 
   it("gives onError an Error if no attempt finished", () => {

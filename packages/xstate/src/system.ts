@@ -96,7 +96,7 @@ export class System {
       input: given.input,
       ...(stored === undefined ? {} : { snapshot: toStoredChild(stored) as never }),
       // XState reports each new actor before it runs any of its logic.
-      inspect: (event) => event.type === "@xstate.actor" && this.#adopt(event.actorRef as AnyActorRef, chart),
+      inspect: (event) => event.type === "@xstate.actor" && this.#registerActor(event.actorRef as AnyActorRef, chart),
     });
     this.#root = this.#recordOf(root);
     if (root.getSnapshot().status === "error") this.#failTransition(root.getSnapshot().error);
@@ -220,7 +220,7 @@ export class System {
     });
 
   /** Registers a new actor and wraps its logic, while its constructor runs. */
-  #adopt(actor: AnyActorRef, rootChart: Chart): void {
+  #registerActor(actor: AnyActorRef, rootChart: Chart): void {
     const internals = actor as unknown as Internals;
     const parent = this.#byActor.get(internals._parent);
     let source: Source = { kind: "machine", name: "", reference: "", logic: rootChart.machine, chart: rootChart };

@@ -152,10 +152,10 @@ describe("an XState instance stored by release 0.2.0", () => {
 });
 
 it("lets clients call send and start, and delayed only if there is no actor to address", () => {
-  const callable = ({ transitions }: AnyMachine) =>
+  const publicTransitions = ({ transitions }: AnyMachine) =>
     Object.keys(transitions).filter((name) => !transitions[name]?.internal);
-  expect(callable(machine)).toEqual(["send", "start", "delayed"]);
-  expect(callable(fromXState(createMachine({ invoke: { src: light } })))).toEqual(["send", "start"]);
+  expect(publicTransitions(machine)).toEqual(["send", "start", "delayed"]);
+  expect(publicTransitions(fromXState(createMachine({ invoke: { src: light } })))).toEqual(["send", "start"]);
 });
 
 it("rejects invalid options", () => {

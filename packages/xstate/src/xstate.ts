@@ -192,9 +192,9 @@ type MigrateEvent = (event: AnyEventObject, version: number) => object;
 function preserveRouting(migrateEvent: MigrateEvent): MigrateEvent {
   return (delayed, version) => {
     if (isDelay(delayed.type)) return delayed;
-    const part = (isRoute: boolean) =>
+    const pickFields = (isRoute: boolean) =>
       Object.fromEntries(Object.entries(delayed).filter(([key]) => key.startsWith("quorate.") === isRoute));
-    return { ...migrateEvent(part(false) as AnyEventObject, version), ...part(true) };
+    return { ...migrateEvent(pickFields(false) as AnyEventObject, version), ...pickFields(true) };
   };
 }
 

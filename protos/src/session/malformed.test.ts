@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { DecodeError, readRequests } from "../codecs.ts";
 
 /** A `SessionRequests` message with the gets 1 and 3 around a request with these bytes. */
-function betweenValidRequests(...bytes: readonly number[]): Buffer {
+function embedInBatch(...bytes: readonly number[]): Buffer {
   const get = (id: number) => [0x0a, 0x07, 0x08, id, 0x1a, 0x03, 0x0a, 0x01, 0x61];
   return Buffer.of(...get(1), 0x0a, bytes.length, ...bytes, ...get(3));
 }
@@ -19,13 +19,13 @@ describe("a malformed request in a session message", () => {
     ["the default id", 0, [0x18, 0x01]],
   ])("leaves the others readable if it has %s", (_, id, bytes) => {
     const malformed: unknown[] = [];
-    const requests = readRequests(betweenValidRequests(...bytes), (...reported) => malformed.push(reported));
+    const requests = readRequests(embedInBatch(...bytes), (...reported) => malformed.push(reported));
     expect(requests.map((request) => request.id)).toEqual([1, 3]);
     expect(malformed).toEqual([[id, expect.any(DecodeError)]]);
-    expect(() => readRequests(betweenValidRequests(...bytes))).toThrow(DecodeError);
+    expect(() => readRequests(embedInBatch(...bytes))).toThrow(DecodeError);
   });
 
   it("fails the whole message if its id cannot be read", () => {
-    expect(() => readRequests(betweenValidRequests(0x1a, 0x7f, 0x08, 0x02), () => {})).toThrow(DecodeError);
+    expect(() => readRequests(embedInBatch(0x1a, 0x7f, 0x08, 0x02), () => {})).toThrow(DecodeError);
   });
 });

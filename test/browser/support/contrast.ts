@@ -28,17 +28,17 @@ export async function measureContrasts(page: Page): Promise<readonly Contrast[]>
       return [red, green, blue, alpha / 255];
     };
     const blend = (top: Colour, under: Colour): Colour => {
-      const mixed = (index: 0 | 1 | 2) => top[index] * top[3] + under[index] * (1 - top[3]);
-      return [mixed(0), mixed(1), mixed(2), 1];
+      const blendChannel = (index: 0 | 1 | 2) => top[index] * top[3] + under[index] * (1 - top[3]);
+      return [blendChannel(0), blendChannel(1), blendChannel(2), 1];
     };
     const luminance = ([red, green, blue]: Colour): number => {
-      const linear = (part: number) => (part <= 10.31475 ? part / 3294.6 : ((part / 255 + 0.055) / 1.055) ** 2.4);
-      return 0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue);
+      const linearize = (part: number) => (part <= 10.31475 ? part / 3294.6 : ((part / 255 + 0.055) / 1.055) ** 2.4);
+      return 0.2126 * linearize(red) + 0.7152 * linearize(green) + 0.0722 * linearize(blue);
     };
-    const background = (element: Element | null): Colour => {
+    const backgroundOf = (element: Element | null): Colour => {
       if (element === null) return [255, 255, 255, 1];
       const own = parseColour(getComputedStyle(element).backgroundColor);
-      return own[3] === 1 ? own : blend(own, background(element.parentElement));
+      return own[3] === 1 ? own : blend(own, backgroundOf(element.parentElement));
     };
     const found = new Map<string, Contrast>();
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
@@ -55,7 +55,7 @@ export async function measureContrasts(page: Page): Promise<readonly Contrast[]>
       if (!element.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;
       const style = getComputedStyle(element);
       if (Number.parseFloat(style.fontSize) >= 24) continue;
-      const behind = background(element);
+      const behind = backgroundOf(element);
       const front = blend(parseColour(style.color), behind);
       const [low = 0, high = 0] = [luminance(front), luminance(behind)].toSorted((a, b) => a - b);
       const colours = `${style.color} on ${behind.slice(0, 3).map(Math.round).join(" ")}`;

@@ -58,9 +58,9 @@ export class Fleet {
   static async create({ slots: count, random, note, machines = [] }: FleetOptions): Promise<Fleet> {
     const directory = await mkdtemp(join(tmpdir(), "quorate-chaos-"));
     const slots: Slot[] = [];
-    const parties = (): ReadonlyMap<number, string> =>
+    const namesByPid = (): ReadonlyMap<number, string> =>
       new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
-    const network = new Network(random.fork(), parties, clients);
+    const network = new Network(random.fork(), namesByPid, clients);
     const unexpectedExits: UnexpectedExit[] = [];
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
     const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, unexpectedExits, note);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { type Cluster, startCluster } from "@quorate/demo";
 import { mapConcurrently } from "@quorate/primitives";
-import { sameUrl } from "../../cluster/support/cluster-fixture.ts";
+import { sameUrlFlags } from "../../cluster/support/cluster-fixture.ts";
 import type { Random } from "../random.ts";
 
 /** The data directories of a crashed three-node cluster, and the writes acknowledged before the crash. */
@@ -29,7 +29,7 @@ export async function createCrashImages(random: Random): Promise<Images> {
   const cluster = await startCluster({ names: NODES, flags: ["--request-timeout", "2s"] });
   const acknowledged = new Map<string, string>();
   for (let session = 1; session <= SESSIONS; session++) {
-    if (session > 1) await Promise.all(NODES.map((name) => cluster.start(name, sameUrl(cluster, name))));
+    if (session > 1) await Promise.all(NODES.map((name) => cluster.start(name, sameUrlFlags(cluster, name))));
     const client = connect({ endpoints: cluster.endpoints() });
     const turns = Array.from({ length: 2 * KEYS }, (_, turn) => ({ key: `key/${turn % KEYS}`, turn }));
     // Writes to a key are sequential, so its last value is the one acknowledged last.
@@ -48,7 +48,7 @@ export async function createCrashImages(random: Random): Promise<Images> {
     cluster,
     directories,
     acknowledged,
-    start: (name, directory) => cluster.spawn(name, sameUrl(cluster, name), { directory }),
+    start: (name, directory) => cluster.spawn(name, sameUrlFlags(cluster, name), { directory }),
   };
 }
 

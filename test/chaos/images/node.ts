@@ -99,8 +99,12 @@ async function readAllKeys(images: Images, node: NodeProcess): Promise<NodeBehav
  * it. The reason is the store's error code or a peer's evidence.
  */
 async function waitForStoreRejection(node: NodeProcess): Promise<NodeBehaviour> {
-  const refused = () => !node.running() || node.logs().some((line) => line.includes("the store is damaged"));
-  await eventually("the damaged node to answer or to refuse", END_MS + ANSWER_MS, () => refused() || undefined);
+  const hasRejectedStore = () => !node.running() || node.logs().some((line) => line.includes("the store is damaged"));
+  await eventually(
+    "the damaged node to answer or to refuse",
+    END_MS + ANSWER_MS,
+    () => hasRejectedStore() || undefined,
+  );
   const [reason] = /\b(CORRUPT|INCOMPLETE|FOREIGN|UNSUPPORTED|saw batch)\b/.exec(node.logs().join("\n")) ?? [];
   return { kind: "refused", reason };
 }

@@ -83,8 +83,10 @@ export async function truncateLogTail(
       for (let batch = 0; batch < BATCHES_AGAIN; batch++) await put(third, [`cut/${round}/again/${batch}`], "again");
       n2.resume();
     }
-    const isCaught = () => again.logs().some((line) => line.includes("saw batch"));
-    const caught = eventually("the cut node to be caught", END_MS, () => isCaught() || undefined).catch(() => false);
+    const isLossDetected = () => again.logs().some((line) => line.includes("saw batch"));
+    const caught = eventually("the cut node to be caught", END_MS, () => isLossDetected() || undefined).catch(
+      () => false,
+    );
     const stale = lost === "late" ? [] : await collectStaleReads(third, keys, caught);
     return { caught: await caught, stale, why: "it went on" };
   } finally {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Transaction } from "@quorate/client";
 import type { Random } from "../random.ts";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
-import { type ClientOptions, anyNode, countOutcome } from "./clients.ts";
+import { type ClientOptions, randomNodeOptions, countOutcome } from "./clients.ts";
 
 type BankOptions = ClientOptions & { readonly workers: number };
 
@@ -68,7 +68,7 @@ export class Bank {
 
   async #work(random: Random): Promise<void> {
     while (!this.#isStopped) {
-      await withClient(anyNode(this.#options, random), async (client) => {
+      await withClient(randomNodeOptions(this.#options, random), async (client) => {
         for (const until = performance.now() + clientMs; !this.#isStopped && performance.now() < until; ) {
           if (random.chance(0.3)) await countOutcome(this.outcomes, "sum", this.#checkTotal(client, "a client"));
           else await countOutcome(this.outcomes, "transfer", transfer(client, random));

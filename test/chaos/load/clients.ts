@@ -10,7 +10,7 @@ export interface ClientOptions {
 }
 
 /** Returns the options of a client that connects to a random node first. */
-export function anyNode({ endpoints, credentials }: ClientOptions, random: Random): ConnectOptions {
+export function randomNodeOptions({ endpoints, credentials }: ClientOptions, random: Random): ConnectOptions {
   return { ...credentials, endpoints: random.shuffled(endpoints()) };
 }
 

@@ -9,19 +9,19 @@ function recordApplied(histories: KeyHistories, input: KeyInput, output: KeyOutp
 }
 
 const put = (value: string): KeyInput => ({ kind: "put", value });
-const found = (value: string | null): KeyOutput => ({ kind: "found", value });
+const foundOutput = (value: string | null): KeyOutput => ({ kind: "found", value });
 const get: KeyInput = { kind: "get" };
 const remove: KeyInput = { kind: "delete", expected: undefined };
 
 describe("linearizability check of a key's history", () => {
   it("accepts a valid sequence of puts, compare-and-sets, deletes and re-creations", () => {
     const histories = keyHistories();
-    recordApplied(histories, get, found(null));
+    recordApplied(histories, get, foundOutput(null));
     recordApplied(histories, put("a"), { kind: "put", created: true });
     recordApplied(histories, { kind: "compare-and-set", expected: "a", value: "b" }, { kind: "set" });
     recordApplied(histories, { kind: "compare-and-set", expected: "a", value: "c" }, { kind: "mismatch" });
     recordApplied(histories, { kind: "compare-and-set", expected: null, value: "c" }, { kind: "mismatch" });
-    recordApplied(histories, get, found("b"));
+    recordApplied(histories, get, foundOutput("b"));
     recordApplied(histories, { kind: "delete", expected: "a" }, { kind: "mismatch" });
     recordApplied(histories, { kind: "delete", expected: "b" }, { kind: "deleted", count: 1 });
     recordApplied(histories, remove, { kind: "deleted", count: 0 });
@@ -31,8 +31,8 @@ describe("linearizability check of a key's history", () => {
   });
 
   const broken: readonly (readonly [what: string, play: (histories: KeyHistories) => void])[] = [
-    ["a stale read", (histories) => recordApplied(histories, get, found("a"))],
-    ["a lost write", (histories) => recordApplied(histories, get, found(null))],
+    ["a stale read", (histories) => recordApplied(histories, get, foundOutput("a"))],
+    ["a lost write", (histories) => recordApplied(histories, get, foundOutput(null))],
     [
       "a put that reports an existing key as created",
       (histories) => recordApplied(histories, put("c"), { kind: "put", created: true }),
@@ -74,7 +74,7 @@ describe("linearizability check of a key's history", () => {
       histories.recordCall("d", "k", put("b"))({ outcome: "unknown", reason: "DEADLINE" });
       for (const value of reads) {
         if (value === "c") recordApplied(histories, put("c"), { kind: "put", created: false });
-        else recordApplied(histories, get, found(value));
+        else recordApplied(histories, get, foundOutput(value));
       }
       expect(histories.check("k")?.verdict.kind).toBe(expected);
     }
@@ -83,7 +83,7 @@ describe("linearizability check of a key's history", () => {
   it("counts a not-applied operation but leaves it out of the history", () => {
     const histories = keyHistories();
     histories.recordCall("c", "k", put("a"))({ outcome: "not-applied", reason: "NO_QUORUM" });
-    recordApplied(histories, get, found(null));
+    recordApplied(histories, get, foundOutput(null));
     expect(histories.check("k")).toBeUndefined();
     expect([...histories.outcomes]).toEqual([
       ["put not-applied NO_QUORUM", 1],

@@ -5,7 +5,7 @@ import { type Finding, type OperationResult, counterHistories, keyHistories } fr
 import { ObjectPool } from "./keys.ts";
 import { CounterClient, KeyClient, Revisions, paddedValue } from "./operations.ts";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
-import { type ClientOptions, anyNode } from "./clients.ts";
+import { type ClientOptions, randomNodeOptions } from "./clients.ts";
 
 /** The options of a {@link Load}. */
 type LoadOptions = ClientOptions & { readonly workers: number };
@@ -67,12 +67,12 @@ export class Load {
    * checked again at the end.
    */
   checkRetired(): readonly Finding[] {
-    const retired = (objects: ObjectPool, histories: Load["keys" | "counters"]) =>
+    const takeRetired = (objects: ObjectPool, histories: Load["keys" | "counters"]) =>
       objects.takeRetired().map((key) => ({ histories, key }));
     this.#complete.push(
-      ...retired(this.#hot, this.keys),
-      ...retired(this.#many, this.keys),
-      ...retired(this.#counted, this.counters),
+      ...takeRetired(this.#hot, this.keys),
+      ...takeRetired(this.#many, this.keys),
+      ...takeRetired(this.#counted, this.counters),
     );
     const due = this.#complete.filter(({ histories, key }) => histories.pending(key) === 0).slice(0, CHECK_BATCH_SIZE);
     this.#complete = this.#complete.filter((one) => !due.includes(one));
@@ -116,7 +116,7 @@ export class Load {
     let written = 0;
     const next = (): string => `${name}.${++written}`;
     while (!this.#stopped) {
-      await withClient(anyNode(this.#options, random), async (client) => {
+      await withClient(randomNodeOptions(this.#options, random), async (client) => {
         const until = performance.now() + random.between(CLIENT_LEAST_MS, CLIENT_MOST_MS);
         while (!this.#stopped && performance.now() < until) {
           const end = await this.#runRandomOperation({ keys, counters, client, random, next });

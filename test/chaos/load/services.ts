@@ -5,7 +5,7 @@ import { eventually, withClient } from "../../cluster/support/cluster-fixture.ts
 import { sleepUnlessStopped } from "../faults/processes.ts";
 import type { Random } from "../random.ts";
 import { bankPrefix, checkBankTotal } from "./bank.ts";
-import { type ClientOptions, anyNode, countOutcome } from "./clients.ts";
+import { type ClientOptions, randomNodeOptions, countOutcome } from "./clients.ts";
 import { collect } from "../../support/collect.ts";
 
 /** The `--machines` file that the alarms need. */
@@ -143,6 +143,6 @@ export class ServiceLoad {
   }
 
   #withClient(random: Random, use: (client: Client) => Promise<void>): Promise<void> {
-    return withClient({ ...anyNode(this.#options, random), timeoutMs }, use);
+    return withClient({ ...randomNodeOptions(this.#options, random), timeoutMs }, use);
   }
 }

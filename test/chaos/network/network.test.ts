@@ -242,11 +242,13 @@ describe("connection owner lookup", () => {
   });
 
   it("finds a socket's inode by its local and remote port", () => {
-    const row = (at: number, from: string, to: string, inode: number): string =>
+    const formatRow = (at: number, from: string, to: string, inode: number): string =>
       `   ${at}: 0100007F:${from} 0100007F:${to} 01 00000000:00000000 00:00000000 00000000     0        0 ${inode} 1 0`;
-    const table = ["  sl  local_address rem_address", row(0, "1F90", "C350", 11), row(1, "C350", "1F90", 12)].join(
-      "\n",
-    );
+    const table = [
+      "  sl  local_address rem_address",
+      formatRow(0, "1F90", "C350", 11),
+      formatRow(1, "C350", "1F90", 12),
+    ].join("\n");
     expect(findSocketInode(table, 50_000, 8_080)).toBe("12");
     expect(findSocketInode(table, 8_080, 50_000)).toBe("11");
     expect(findSocketInode(table, 8_080, 50_001)).toBeUndefined();

@@ -36,9 +36,9 @@ export class Operator {
   async repair(): Promise<void> {
     for (let steps = 0; steps < 10; steps++) {
       let previous: string | undefined;
-      const step = await eventually("advice or recovery", withinMs, async () => {
+      const findAdvisedStep = await eventually("advice or recovery", withinMs, async () => {
         const findings = await this.#runDoctor();
-        const next = this.#stepFromExitMessage() ?? this.#step(findings);
+        const next = this.#stepFromExitMessage() ?? this.#findAdvisedStep(findings);
         if (next === undefined && findings.length === 0 && this.#areAllNodesUp()) return "healthy";
         // Nodes that are starting or failing over cause transient findings, so wait until the advice is stable.
         const isSettled = next?.advice === previous;
@@ -46,9 +46,9 @@ export class Operator {
         if (next !== undefined && isSettled) return next;
         throw new Error(`doctor found ${JSON.stringify(findings, undefined, 2)}`);
       });
-      if (step === "healthy") return;
-      this.followed.push(step.advice);
-      await step.follow();
+      if (findAdvisedStep === "healthy") return;
+      this.followed.push(findAdvisedStep.advice);
+      await findAdvisedStep.follow();
     }
     throw new Error("the advice goes in circles");
   }
@@ -89,7 +89,7 @@ export class Operator {
     return undefined;
   }
 
-  #step(findings: readonly Finding[]): Step | undefined {
+  #findAdvisedStep(findings: readonly Finding[]): Step | undefined {
     const steps = [this.#freeSpaceStep, this.#rebuildStep, this.#replaceStep, this.#unregisterStep].flatMap((read) =>
       findings.flatMap((finding) => read(finding.todo ?? "", finding.about) ?? []),
     );

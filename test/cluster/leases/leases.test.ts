@@ -31,7 +31,7 @@ it(
   "loses no update protected by a lock and its fencing token while holders are frozen and nodes are killed",
   async () => {
     const members = [...names];
-    const body = async (cluster: Cluster): Promise<void> => {
+    const runWithFaults = async (cluster: Cluster): Promise<void> => {
       const numbers = new GuardedNumbers();
       try {
         const start = () => numbers.start(cluster.endpoints(), Number(clients) / 2, Number(locks), ttlMs);
@@ -64,7 +64,7 @@ it(
         numbers.kill();
       }
     };
-    await withCluster({ names, flags: [] }, body, Number(forMs) + 110_000);
+    await withCluster({ names, flags: [] }, runWithFaults, Number(forMs) + 110_000);
   },
   Number(forMs) + 120_000,
 );

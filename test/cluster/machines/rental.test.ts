@@ -30,8 +30,8 @@ it("a worker runs an XState machine's promises and actions while a node and anot
       doomed.close();
       process.kill(cluster.node("n1").pid as number, "SIGKILL");
       await using _worker = client.work(rentalMachine, {}, { onError: () => undefined });
-      const values = () => Promise.all(riders.map(async (rider) => (await rental(rider).get()).state.value));
-      await expect.poll(values).toEqual(["closed", "unpaid", "closed"]);
+      const readStates = () => Promise.all(riders.map(async (rider) => (await rental(rider).get()).state.value));
+      await expect.poll(readStates).toEqual(["closed", "unpaid", "closed"]);
       await expect
         .poll(() => journal.filter((line) => line.startsWith("ada")))
         .toEqual(["ada unlocked", "ada rode 12 minutes", "ada closed"]);

@@ -117,15 +117,15 @@ function startBackgroundLoad(cluster: Cluster): () => Promise<readonly string[]>
   const failures: string[] = [];
   const users = NODES.map(async (name) => {
     const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], timeoutMs: 60_000 });
-    const use = async (act: () => Promise<unknown>): Promise<void> => {
+    const repeat = async (act: () => Promise<unknown>): Promise<void> => {
       while (!isOver) {
         await act().catch((error: unknown) => failures.push(String(error)));
         await new Promise((resolve) => setTimeout(resolve, 100));
       }
     };
     await Promise.all([
-      use(() => client.put(`${name}-key`, "value")),
-      use(() => client.machine("runaway", `good-${name}`).execute("add")),
+      repeat(() => client.put(`${name}-key`, "value")),
+      repeat(() => client.machine("runaway", `good-${name}`).execute("add")),
     ]);
     client.close();
   });

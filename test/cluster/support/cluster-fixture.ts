@@ -21,14 +21,14 @@ export async function withEmptyCluster(
 }
 
 /** The flags that restart a node at its previous address. */
-export function sameUrl(cluster: Cluster, name: string): readonly string[] {
+export function sameUrlFlags(cluster: Cluster, name: string): readonly string[] {
   return ["--listen-url", cluster.node(name).info.grpcUrl];
 }
 
 /** Restarts a node at its previous address, with the `script` of another release if one is given. */
 export async function restartNode(cluster: Cluster, name: string, script?: string): Promise<void> {
   await cluster.node(name).stop();
-  await cluster.start(name, sameUrl(cluster, name), { script });
+  await cluster.start(name, sameUrlFlags(cluster, name), { script });
 }
 
 /** Adds the administrator `root`, and resolves with its token. */

@@ -21,7 +21,7 @@ export interface CutOff {
   readonly cutOff: readonly number[];
 }
 
-interface Party {
+interface TestNode {
   /** Replaced after a restart, so that the gRPC channel's reconnect delay is not measured. */
   node: RawNode;
   readonly url: string;
@@ -39,7 +39,7 @@ function run(...commands: readonly string[]): void {
 }
 
 /** A node with one address for peers and another for this process, which faults do not affect. */
-function createParty(name: string, peerHost: string, ownHost: string, by: readonly string[]): Party {
+function createNode(name: string, peerHost: string, ownHost: string, by: readonly string[]): TestNode {
   const start = (bootstrapFlags: readonly string[]): NodeProcess => {
     const urls = ["--listen-url", `http://0.0.0.0:${port}`, "--listen-http-url", `http://0.0.0.0:${port + 1}`];
     const flags = [...urls, "--advertise-url", `http://${peerHost}:${port}`, "--insecure", ...bootstrapFlags];
@@ -49,7 +49,7 @@ function createParty(name: string, peerHost: string, ownHost: string, by: readon
   return { start, url, node: rawNode(url) };
 }
 
-async function measureTimeToResponse({ node }: Party): Promise<number> {
+async function measureTimeToResponse({ node }: TestNode): Promise<number> {
   const startedAt = performance.now();
   await eventually("an answer", responseTimeoutMs, async () => {
     const { kind } = await node.call(services.KV.Get, { key: "k" });
@@ -95,7 +95,12 @@ const drops: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Injects a fault and resolves when it has ended. */
-async function injectFault(fault: string, seconds: number, other: Party, running: NodeProcess): Promise<NodeProcess> {
+async function injectFault(
+  fault: string,
+  seconds: number,
+  other: TestNode,
+  running: NodeProcess,
+): Promise<NodeProcess> {
   const sleep = () => new Promise((resolve) => setTimeout(resolve, seconds * 1_000));
   if (fault === "stop") {
     running.pause();
@@ -119,7 +124,7 @@ async function injectFault(fault: string, seconds: number, other: Party, running
 }
 
 /** Reads continuously until the returned function is called. */
-function startReaders(parties: readonly Party[]): () => Promise<unknown> {
+function startReaders(parties: readonly TestNode[]): () => Promise<unknown> {
   let isOver = false;
   const readers = parties.map(async (party) => {
     for (let turn = 0; !isOver; turn++) {
@@ -137,7 +142,7 @@ const others = new Set<number>();
 
 async function main(cases: readonly string[]): Promise<void> {
   const enter = await createSecondNamespace();
-  const [one, two] = [createParty("n1", "10.0.0.1", "10.0.1.1", []), createParty("n2", "10.0.0.2", "10.0.1.2", enter)];
+  const [one, two] = [createNode("n1", "10.0.0.1", "10.0.1.1", []), createNode("n2", "10.0.0.2", "10.0.1.2", enter)];
   const first = one.start(["--form"]);
   let second: NodeProcess | undefined;
   try {

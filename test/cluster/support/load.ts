@@ -125,7 +125,7 @@ export function startWriter(writer: string, keyOf: KeyChooser, ledger: Ledger, w
 }
 
 /** Delays each write briefly, for a steady load that leaves CPU time for the recovering nodes. */
-export function paced(write: Write): Write {
+export function withDelay(write: Write): Write {
   return async (key, value) => {
     await sleep(PACE_MS);
     return await write(key, value);

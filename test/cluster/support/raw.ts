@@ -47,7 +47,7 @@ export function createGrpcClient(url: string): Client {
 /** Creates a connection to a node, which is opened on first use. */
 export function rawNode(url: string): RawNode {
   const client = createGrpcClient(url);
-  const limit = () => ({ deadline: Date.now() + CALL_MS });
+  const callOptions = () => ({ deadline: Date.now() + CALL_MS });
   const target = client.getChannel().getTarget();
   const call = <Request, Response>(
     { path, requestSerialize, responseDeserialize }: RawMethod<Request, Response>,
@@ -60,7 +60,7 @@ export function rawNode(url: string): RawNode {
         responseDeserialize,
         request,
         new Metadata(),
-        limit(),
+        callOptions(),
         (error, response) => {
           if (error !== null) resolve(classifyError(error, running.getPeer() === target));
           else if (response !== undefined) resolve({ kind: "answered", response });
@@ -73,7 +73,13 @@ export function rawNode(url: string): RawNode {
       call({ path, requestSerialize: (given: Buffer) => given, responseDeserialize: (got) => got }, Buffer.from(bytes)),
     stream: ({ path, requestSerialize, responseDeserialize }, request, onMessage) =>
       new Promise((resolve) => {
-        const running = client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request, limit());
+        const running = client.makeServerStreamRequest(
+          path,
+          requestSerialize,
+          responseDeserialize,
+          request,
+          callOptions(),
+        );
         running.on("data", onMessage);
         running.on("error", (error: ServiceError) => resolve(classifyError(error, running.getPeer() === target)));
         running.on("end", () => resolve({ kind: "answered", response: undefined }));

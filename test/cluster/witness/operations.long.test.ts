@@ -119,8 +119,8 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 4 * with
   it("updates the configuration when the only voter, a suspended voter or the witness changes its address", async () => {
     const waitForAddressUpdate = async (name: string): Promise<void> => {
       const client = fixture.client([name]);
-      const urls = async () => (await client.members()).members.map(({ peerUrl }) => peerUrl);
-      await expect.poll(urls, { timeout: withinMs }).toContain(fixture.url(name));
+      const listPeerUrls = async () => (await client.members()).members.map(({ peerUrl }) => peerUrl);
+      await expect.poll(listPeerUrls, { timeout: withinMs }).toContain(fixture.url(name));
       await fixture.waitForRoles(layout);
     };
     for (const name of ["n1", "n2", "w1"]) {

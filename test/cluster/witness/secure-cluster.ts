@@ -25,9 +25,9 @@ export class SecureCluster {
   private constructor(cluster: Cluster, hasProxies: boolean) {
     this.#hasProxies = hasProxies;
     this.cluster = cluster;
-    const parties = () =>
+    const namesByPid = () =>
       new Map([...this.#processes].flatMap(([name, { pid }]) => (pid ? [[pid, name] as const] : [])));
-    this.network = new Network(this.random.fork(), parties);
+    this.network = new Network(this.random.fork(), namesByPid);
   }
 
   /** With `proxies`, peers reach each other through proxies, so that {@link isolate} works. Clients never use them. */
@@ -125,17 +125,17 @@ export class SecureCluster {
     roles: Readonly<Record<string, string>>,
     via: readonly string[] = Object.keys(roles),
   ): Promise<void> {
-    const text = (pairs: readonly (readonly [string, unknown])[]): string =>
+    const formatRoles = (pairs: readonly (readonly [string, unknown])[]): string =>
       pairs
         .map((pair) => pair.join("="))
         .toSorted()
         .join(" ");
-    const wanted = text(Object.entries(roles));
+    const wanted = formatRoles(Object.entries(roles));
     for (const name of via) {
       const client = this.client([name], { timeoutMs: 5_000 });
       await eventually(`the roles ${wanted} at ${name}`, withinMs, async () => {
         const { members, joint } = await client.members();
-        const found = text(members.map((member) => [member.name, member.role]));
+        const found = formatRoles(members.map((member) => [member.name, member.role]));
         if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
         return true;
       });

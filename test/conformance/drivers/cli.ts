@@ -12,7 +12,7 @@ function toFlags(options: object): readonly string[] {
   });
 }
 
-function command(
+function cliCall(
   argv: readonly string[],
   read: (output: Output) => Result,
   { omits = [], stdin = "" }: { readonly omits?: readonly string[]; readonly stdin?: string } = {},
@@ -40,45 +40,45 @@ const parseTtl = ({ ttlMs }: Output): Result => ({ ttlMs });
 
 const calls: Calls<Target> = {
   put: ({ key, value, ttlMs, ...options }) =>
-    command(["put", key, value, ...toFlags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], asPrinted, {
+    cliCall(["put", key, value, ...toFlags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], asPrinted, {
       omits: ["created"],
     }),
-  delete: ({ key, ...options }) => command(["del", key, ...toFlags(options)], asPrinted),
+  delete: ({ key, ...options }) => cliCall(["del", key, ...toFlags(options)], asPrinted),
   execute: ({ machine, id, transition, input, ...options }) =>
-    command(
+    cliCall(
       ["execute", machine, id, transition, ...(input === undefined ? [] : [String(input)]), ...toFlags(options)],
       asPrinted,
     ),
   deleteState: ({ machine, id, ...options }) =>
-    command(["state", machine, id, "--delete", ...toFlags(options)], asPrinted),
+    cliCall(["state", machine, id, "--delete", ...toFlags(options)], asPrinted),
   txn: ({ idempotencyKey, ...txn }) =>
-    command(
+    cliCall(
       ["txn", "-", ...toFlags({ idempotencyKey })],
       ({ succeeded, results }) => ({ succeeded, results: results.map(stepResult) }),
       {
         stdin: JSON.stringify(txn),
       },
     ),
-  get: ({ key }) => command(["get", key], ({ value, revision, version = 0 }) => ({ value, revision, version })),
+  get: ({ key }) => cliCall(["get", key], ({ value, revision, version = 0 }) => ({ value, revision, version })),
   list: ({ reverse, ...options }) =>
-    command(["get", ...toFlags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
+    cliCall(["get", ...toFlags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
       entries: entries.map(({ key, value, version }) => ({ key, value, version })),
     })),
-  readState: ({ machine, id }) => command(["state", machine, id], asPrinted),
+  readState: ({ machine, id }) => cliCall(["state", machine, id], asPrinted),
   listStates: ({ machine, prefix }) =>
-    command(["state", machine, "--prefix", prefix], ({ machines }) => ({
+    cliCall(["state", machine, "--prefix", prefix], ({ machines }) => ({
       states: machines.map(({ id, state }) => ({ id, state })),
     })),
-  alarms: ({ machine, id }) => command(["state", machine, id], ({ alarms = [] }) => ({ alarms })),
-  grantLease: ({ ttlMs }) => command(["lease", "grant", `${ttlMs}ms`], parseTtl),
-  keepAlive: ({ lease }) => command(["lease", "keep-alive", lease, "--once"], parseTtl),
-  revokeLease: ({ lease }) => command(["lease", "revoke", lease], ({ revoked }) => ({ revoked })),
-  showLease: ({ lease }) => command(["lease", "timetolive", lease], ({ ttlMs, keys }) => ({ ttlMs, keys })),
+  alarms: ({ machine, id }) => cliCall(["state", machine, id], ({ alarms = [] }) => ({ alarms })),
+  grantLease: ({ ttlMs }) => cliCall(["lease", "grant", `${ttlMs}ms`], parseTtl),
+  keepAlive: ({ lease }) => cliCall(["lease", "keep-alive", lease, "--once"], parseTtl),
+  revokeLease: ({ lease }) => cliCall(["lease", "revoke", lease], ({ revoked }) => ({ revoked })),
+  showLease: ({ lease }) => cliCall(["lease", "timetolive", lease], ({ ttlMs, keys }) => ({ ttlMs, keys })),
   listLeases: ({ lease }) =>
-    command(["lease", "list"], ({ leases }) => ({ isListed: (leases as readonly string[]).includes(lease) })),
+    cliCall(["lease", "list"], ({ leases }) => ({ isListed: (leases as readonly string[]).includes(lease) })),
   lock: () => "quorate lock holds a lock only while a child process runs",
   members: () =>
-    command(["member", "list"], ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
+    cliCall(["member", "list"], ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
 };
 
 /** The CLI, run in this process with the real client. */

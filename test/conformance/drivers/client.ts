@@ -4,7 +4,7 @@ import { collect } from "../../support/collect.ts";
 
 type Api = Omit<Client, "close" | "status" | "health">;
 
-const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
+const toText = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 function call(send: (client: Api) => Promise<Result>): Call<Api> {
   return {
@@ -30,11 +30,15 @@ const calls: Calls<Api> = {
   get: ({ key }) =>
     call(async (client) => {
       const entry = await client.get(key);
-      return { value: entry && text(entry.value), version: entry?.version ?? 0, revision: entry?.revision };
+      return { value: entry && toText(entry.value), version: entry?.version ?? 0, revision: entry?.revision };
     }),
   list: (options) =>
     call(async (client) => ({
-      entries: await collect(client.list(options), ({ key, value, version }) => ({ key, value: text(value), version })),
+      entries: await collect(client.list(options), ({ key, value, version }) => ({
+        key,
+        value: toText(value),
+        version,
+      })),
     })),
   readState: ({ machine, id }) =>
     call(async (client) => ({ revision: "", ...((await client.machine(machine, id).get()) as object) })),

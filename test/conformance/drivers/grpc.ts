@@ -66,9 +66,9 @@ function rpc(
   };
 }
 
-const text = (bytes: unknown): string | undefined =>
+const toText = (bytes: unknown): string | undefined =>
   bytes instanceof Uint8Array ? Buffer.from(bytes).toString() : undefined;
-const json = (field: unknown): unknown => JSON.parse(String(field));
+const parseJson = (field: unknown): unknown => JSON.parse(String(field));
 const parseRevision = ({ revision, version }: Response): Result => ({ revision, version: Number(version) });
 const parseWriteResult = (response: Response): Result => ({ ...parseRevision(response), created: response["created"] });
 const parseDeleteResult = (response: Response): Result => ({ deleted: Number(response["deleted"]) });
@@ -100,9 +100,11 @@ function txnResult({ succeeded, results }: Response): Result {
   return {
     succeeded,
     results: results.map(({ get, put, execute, delete: key, deleteState }) => {
-      if (get) return { value: text(get["value"]) };
+      if (get) return { value: toText(get["value"]) };
       if (put) return { created: put["created"] };
-      return execute ? { output: json(execute["outputJson"]) } : parseDeleteResult((key ?? deleteState) as Response);
+      return execute
+        ? { output: parseJson(execute["outputJson"]) }
+        : parseDeleteResult((key ?? deleteState) as Response);
     }),
   };
 }
@@ -121,7 +123,7 @@ const calls: Calls<Connection> = {
     (input.idempotencyKey ?? input.ifRevision) === undefined
       ? rpc(Machine.Execute, executeRequest(input), (response) => ({
           ...parseRevision(response),
-          output: json(response["outputJson"]),
+          output: parseJson(response["outputJson"]),
         }))
       : onlyInTransaction,
   txn({ idempotencyKey, ...txn }) {
@@ -129,16 +131,16 @@ const calls: Calls<Connection> = {
     if (idempotencyKey === undefined) return rpc(KV.Txn, txnRequest(txn), txnResult);
     return rpc(KV.TxnOnce, { idempotencyKey, txn: txnRequest(txn) }, txnResult);
   },
-  get: (input) => rpc(KV.Get, input, (response) => ({ ...parseRevision(response), value: text(response["value"]) })),
+  get: (input) => rpc(KV.Get, input, (response) => ({ ...parseRevision(response), value: toText(response["value"]) })),
   list: (input) =>
     rpc(KV.List, input, ({ entries }) => ({
-      entries: entries.map(({ key, value, version }) => ({ key, value: text(value), version: Number(version) })),
+      entries: entries.map(({ key, value, version }) => ({ key, value: toText(value), version: Number(version) })),
     })),
   readState: (input) =>
-    rpc(Machine.Get, input, (response) => ({ ...parseRevision(response), state: json(response["stateJson"]) })),
+    rpc(Machine.Get, input, (response) => ({ ...parseRevision(response), state: parseJson(response["stateJson"]) })),
   listStates: (input) =>
     rpc(Machine.List, input, ({ states }) => ({
-      states: states.map(({ id, stateJson }) => ({ id, state: json(stateJson) })),
+      states: states.map(({ id, stateJson }) => ({ id, state: parseJson(stateJson) })),
     })),
   alarms: (input) => rpc(Machine.Alarms, input, ({ alarms }) => ({ alarms })),
   grantLease: (input) => rpc(Lease.Grant, input, parseTtl),

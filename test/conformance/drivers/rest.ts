@@ -91,7 +91,7 @@ function call(
   };
 }
 
-const instance = ({ machine, id }: Instance): Message => ({ params: [machine, id] });
+const instanceParams = ({ machine, id }: Instance): Message => ({ params: [machine, id] });
 const asJson = ({ json }: Response): Result => json;
 const lockRoutes = ["POST /v1/locks/:name/acquire", "GET /v1/locks/:name", "POST /v1/locks/:name/release"] as const;
 
@@ -106,13 +106,13 @@ const calls: Calls<Connection> = {
   delete: ({ key, ...options }) =>
     call("DELETE /v1/kv/*", { params: [key], options }, () => ({ deleted: 1 }), { missing: { deleted: 0 } }),
   deleteState: (input) =>
-    call("DELETE /v1/machines/:machine/:id", { ...instance(input), options: input }, () => ({ deleted: 1 }), {
+    call("DELETE /v1/machines/:machine/:id", { ...instanceParams(input), options: input }, () => ({ deleted: 1 }), {
       missing: { deleted: 0 },
     }),
   execute: ({ transition, input, ...options }) =>
     call(
       "POST /v1/machines/:machine/:id/execute",
-      { ...instance(options), body: { transition, input }, options },
+      { ...instanceParams(options), body: { transition, input }, options },
       asJson,
     ),
   txn: ({ idempotencyKey, ...body }) =>
@@ -129,12 +129,12 @@ const calls: Calls<Connection> = {
     call("GET /v1/kv", { query }, ({ json }) => ({
       entries: json.entries.map(({ key, value, version }) => ({ key, value, version })),
     })),
-  readState: (input) => call("GET /v1/machines/:machine/:id", instance(input), asJson),
+  readState: (input) => call("GET /v1/machines/:machine/:id", instanceParams(input), asJson),
   listStates: ({ machine, prefix }) =>
     call("GET /v1/machines/:machine", { params: [machine], query: { prefix } }, ({ json }) => ({
       states: json.machines.map(({ id, state }) => ({ id, state })),
     })),
-  alarms: (input) => call("GET /v1/machines/:machine/:id/alarms", instance(input), asJson),
+  alarms: (input) => call("GET /v1/machines/:machine/:id/alarms", instanceParams(input), asJson),
   grantLease: (body) => call("POST /v1/leases", { body }, ({ json }) => ({ ttlMs: json["ttlMs"] })),
   keepAlive: ({ lease }) => call("POST /v1/leases/:name/keep-alive", { params: [lease] }, asJson),
   revokeLease: ({ lease }) => call("DELETE /v1/leases/:name", { params: [lease] }, () => ({}), { omits: ["revoked"] }),

@@ -109,8 +109,11 @@ export class Kubernetes {
       await this.kubectl("delete", "persistentvolumeclaims,persistentvolumes", "--all", "--wait");
       rmSync(join(this.#folder, "volumes"), { recursive: true });
     }
-    const volumes = Array.from({ length: 5 }, (_, ordinal) => this.#volume(ordinal));
-    writeFileSync(join(this.#folder, "volumes.yaml"), volumes.map((volume) => stringify(volume)).join("---\n"));
+    const volumes = Array.from({ length: 5 }, (_, ordinal) => this.#createVolume(ordinal));
+    writeFileSync(
+      join(this.#folder, "volumes.yaml"),
+      volumes.map((createVolume) => stringify(createVolume)).join("---\n"),
+    );
     mkdirSync(own, { recursive: true });
     await run("cp", ["-r", join(root, "deploy/kubernetes"), this.#folder], { deadlineMs: 10_000 });
     const shown = parse(findReadmeBlock("yaml", "newName")) as { readonly images: readonly object[] };
@@ -125,7 +128,7 @@ export class Kubernetes {
     return join(this.#folder, "volumes", String(ordinal));
   }
 
-  #volume(ordinal: number): object {
+  #createVolume(ordinal: number): object {
     const path = this.volumeOf(ordinal);
     mkdirSync(path, { recursive: true });
     const here = [{ key: "kubernetes.io/hostname", operator: "In", values: ["machine"] }];

@@ -7,7 +7,7 @@ const any = {
 /** An instance with this many effects cannot start another, so a message to it stays in its sender's outbox. */
 const effectsMax = 100;
 
-function slots<Effect>(effect: Effect): Record<string, Effect> {
+function fillEffectSlots<Effect>(effect: Effect): Record<string, Effect> {
   return Object.fromEntries(Array.from({ length: effectsMax }, (_, index) => [`slot${index}`, effect]));
 }
 
@@ -16,8 +16,8 @@ export default defineMachine({
   name: "desk",
   initial: { received: [] as string[] },
   transitions: {
-    fill: { apply: (state) => ({ state, effects: slots({ type: "idle" }) }) },
-    empty: { apply: (state) => ({ state, effects: slots(null) }) },
+    fill: { apply: (state) => ({ state, effects: fillEffectSlots({ type: "idle" }) }) },
+    empty: { apply: (state) => ({ state, effects: fillEffectSlots(null) }) },
     take: {
       input: any,
       apply: ({ received }, item) => ({

@@ -31,7 +31,7 @@ export const backupFile = "backup";
 export const passphraseFile = "passphrase";
 
 /** The header that authenticates a user whose token file is in the folder. */
-export function authorization(directory: string, user = "root"): Readonly<Record<string, string>> {
+export function authHeaders(directory: string, user = "root"): Readonly<Record<string, string>> {
   return { authorization: `Bearer ${readFileSync(join(directory, `${user}.token`), "utf8").trim()}` };
 }
 
@@ -47,7 +47,7 @@ export async function callRest(
   const response = await fetch(`${httpUrl}/v1/${path}`, {
     method,
     body: isJson ? JSON.stringify(body) : (body ?? null),
-    headers: { ...authorization(directory), ...(isJson && { "content-type": "application/json" }), ...headers },
+    headers: { ...authHeaders(directory), ...(isJson && { "content-type": "application/json" }), ...headers },
   });
   const text = await response.text();
   const hasJson = response.headers.get("content-type")?.includes("json") === true;
@@ -101,7 +101,7 @@ export async function observeFeatures(target: Target, lease: string): Promise<St
   const get = async (path: string): Promise<RestResponse["body"]> => (await callRest(target, "GET", path)).body;
   const statusFor = async (headers: Readonly<Record<string, string>>, key: string): Promise<number> =>
     (await callRest(target, "GET", `kv/${key}`, undefined, headers)).status;
-  const app = authorization(target.directory, "app");
+  const app = authHeaders(target.directory, "app");
   const { ttlMs, keys } = await get(`leases/${lease}`);
   const holder = await get("locks/held");
   return {

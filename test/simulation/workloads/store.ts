@@ -197,7 +197,7 @@ export class StoreWorkload {
     const { plan, history } = this.#context;
     const stream = this.#stream;
     const key = plan.keys[stream.below(plan.keys.length)] ?? "";
-    const single = (step: Step, conditions: readonly Condition[] = []): PlannedCall => ({
+    const singleStepCall = (step: Step, conditions: readonly Condition[] = []): PlannedCall => ({
       send: sendStep,
       request: history.createRequest([step], { conditions }),
       acceptsKey: !["get", "read", "renew", "revoke"].includes(step.kind),
@@ -206,26 +206,26 @@ export class StoreWorkload {
       case "get":
       case "put":
       case "delete":
-        return single({ kind, subject: key });
+        return singleStepCall({ kind, subject: key });
       case "conditional": {
         const condition = this.#conditionOn(key);
         const deletes = condition.revision !== undefined && stream.chance(0.3);
-        return single(deletes ? { kind: "delete", subject: key } : this.#randomPut(key), [condition]);
+        return singleStepCall(deletes ? { kind: "delete", subject: key } : this.#randomPut(key), [condition]);
       }
       case "expiring":
-        return single({ kind: "put", subject: key, ttlMs });
+        return singleStepCall({ kind: "put", subject: key, ttlMs });
       case "lease": {
         const lease = stream.pick([...this.#renewedAt.keys()].slice(-2));
-        if (stream.chance(0.6)) return single({ kind: "put", subject: key, lease });
-        return single({ kind: stream.pick(["renew", "renew", "revoke"]), subject: lease });
+        if (stream.chance(0.6)) return singleStepCall({ kind: "put", subject: key, lease });
+        return singleStepCall({ kind: stream.pick(["renew", "renew", "revoke"]), subject: lease });
       }
       case "execute":
-        return single(this.#randomStep(plan.transitions));
+        return singleStepCall(this.#randomStep(plan.transitions));
       case "readState":
-        return single(this.#randomStep(["read"]));
+        return singleStepCall(this.#randomStep(["read"]));
       case "deleteState": {
         const condition = this.#conditionOn(stream.pick(plan.accounts));
-        return single(
+        return singleStepCall(
           { kind: "reset", subject: condition.subject },
           condition.revision === undefined ? [] : [condition],
         );

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { frameGrpcMessage, splitConcurrency } from "./h2load.ts";
 import { parseDurationMs, parseH2load, mergeReports } from "./h2load-output.ts";
 
-const report = (counts: string) => `starting benchmark...
+const h2loadOutput = (counts: string) => `starting benchmark...
 Main benchmark duration is over for thread #0. Stopping all clients.
 
 finished in 3.00s, 22778.50 req/s, 1.44MB/s
@@ -19,7 +19,7 @@ const bad = "50 total, 50 started, 48 done, 40 succeeded, 3 failed, 4 errored, 2
 
 describe("parseH2load", () => {
   it("parses the rate, latencies and counts", () => {
-    expect(parseH2load(report(good))).toEqual({
+    expect(parseH2load(h2loadOutput(good))).toEqual({
       perSecond: 22_778.5,
       requests: 45_557,
       failed: 0,
@@ -29,12 +29,12 @@ describe("parseH2load", () => {
   });
 
   it("counts failed, errored and timed-out requests as failures", () => {
-    expect(parseH2load(report(bad))).toMatchObject({ requests: 40, failed: 9 });
+    expect(parseH2load(h2loadOutput(bad))).toMatchObject({ requests: 40, failed: 9 });
   });
 
   it("throws if the run received no responses", () => {
     const none = "0 total, 0 started, 0 done, 0 succeeded, 0 failed, 0 errored, 0 timeout";
-    expect(() => parseH2load(report(none))).toThrow("no responses");
+    expect(() => parseH2load(h2loadOutput(none))).toThrow("no responses");
   });
 
   it("includes h2load's output in the error if it contains no report", () => {

@@ -220,15 +220,15 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
   try {
     await withTimeout(`${keys.count} keys to be written`, withinMs, Promise.all(writers));
   } catch (error) {
-    const { operations, errors } = result();
+    const { operations, errors } = finishReport();
     const what = `${operations} keys were written, failures: ${JSON.stringify(errors)}`;
     throw new Error(`${messageOf(error)}; ${what}`, { cause: error });
   } finally {
     hasTimedOut = true;
   }
-  return result();
+  return finishReport();
 
-  function result(): LoadReport {
+  function finishReport(): LoadReport {
     recorder.end(performance.now());
     return recorder.reports()[0];
   }

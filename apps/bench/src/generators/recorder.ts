@@ -87,12 +87,12 @@ export interface Latencies {
 /** Decodes the histogram of a report. */
 export function latenciesOf({ histogram }: LoadReport): Latencies {
   const decoded = decodeFromCompressedBase64(histogram);
-  const at = (percentile: number): number => decoded.getValueAtPercentile(percentile) / MICROSECONDS;
+  const percentileMs = (percentile: number): number => decoded.getValueAtPercentile(percentile) / MICROSECONDS;
   return {
     meanMs: decoded.mean / MICROSECONDS,
-    p50Ms: at(50),
-    p90Ms: at(90),
-    p99Ms: at(99),
+    p50Ms: percentileMs(50),
+    p90Ms: percentileMs(90),
+    p99Ms: percentileMs(99),
     maxMs: decoded.maxValue / MICROSECONDS,
   };
 }

@@ -59,13 +59,13 @@ export function sessionDriver(endpoints: readonly string[], directWrites = false
 export function sessionsDriver(endpoints: readonly string[]): Driver {
   const drivers = endpoints.map((endpoint) => sessionDriver([endpoint]));
   let turn = 0;
-  const next = (): Driver => drivers[turn++ % drivers.length] as Driver;
+  const nextDriver = (): Driver => drivers[turn++ % drivers.length] as Driver;
   return {
     ...(drivers[0] as Driver),
-    put: (key, value) => next().put(key, value),
-    get: (key) => next().get(key),
-    modify: (key, value, isOver) => next().modify(key, value, isOver),
-    prepare: (key, value) => next().prepare(key, value),
+    put: (key, value) => nextDriver().put(key, value),
+    get: (key) => nextDriver().get(key),
+    modify: (key, value, isOver) => nextDriver().modify(key, value, isOver),
+    prepare: (key, value) => nextDriver().prepare(key, value),
     close() {
       for (const driver of drivers) driver.close();
     },

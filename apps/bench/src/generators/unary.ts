@@ -15,7 +15,7 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
     return { kv: new clients.KV(host, insecure, options), machine: new clients.Machine(host, insecure, options) };
   });
   let turn = 0;
-  const next = (): (typeof stubs)[number] => {
+  const nextStub = (): (typeof stubs)[number] => {
     turn = (turn + 1) % stubs.length;
     const stub = stubs[turn];
     if (stub === undefined) throw new Error("at least one endpoint is required");
@@ -23,10 +23,10 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
   };
   const execute = async (id: string, transition: string, input: object): Promise<void> => {
     const request = { machine: "tally", id, transition, inputJson: JSON.stringify(input) };
-    await callUnary((done) => next().machine.Execute(request, callOptions(), done));
+    await callUnary((done) => nextStub().machine.Execute(request, callOptions(), done));
   };
   const txn = (request: TxnRequest) =>
-    callUnary<TxnResponseReceived>((done) => next().kv.Txn(request, callOptions(), done));
+    callUnary<TxnResponseReceived>((done) => nextStub().kv.Txn(request, callOptions(), done));
   const ledger: Ledger = {
     read: async (names) => parseAccounts(names, await txn({ success: names.map(getOp) })),
     async swap(accounts) {
@@ -41,11 +41,11 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
   };
   return {
     async put(key, value) {
-      await callUnary((done) => next().kv.Put({ key, value }, callOptions(), done));
+      await callUnary((done) => nextStub().kv.Put({ key, value }, callOptions(), done));
     },
     async get(key) {
       const response = await callUnary<{ readonly version: string }>((done) =>
-        next().kv.Get({ key }, callOptions(), done),
+        nextStub().kv.Get({ key }, callOptions(), done),
       );
       if (response.version === "0") throw new Error("missing");
     },
@@ -59,7 +59,7 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
       let after = "";
       do {
         const request = { prefix, after, limit: Math.min(PAGE, maxEntries - entries.length) };
-        const page = await callUnary<ListResponseReceived>((done) => next().kv.List(request, callOptions(), done));
+        const page = await callUnary<ListResponseReceived>((done) => nextStub().kv.List(request, callOptions(), done));
         entries.push(...page.entries);
         after = page.next;
       } while (after !== "" && entries.length < maxEntries);

@@ -2,7 +2,7 @@ import type { MethodDefinition } from "@grpc/grpc-js";
 
 const identity = (bytes: Buffer): Buffer => bytes;
 
-function method(name: string, isStream: boolean): MethodDefinition<Buffer, Buffer> {
+function defineMethod(name: string, isStream: boolean): MethodDefinition<Buffer, Buffer> {
   return {
     path: `/quorate.bench.Echo/${name}`,
     requestStream: isStream,
@@ -18,4 +18,4 @@ function method(name: string, isStream: boolean): MethodDefinition<Buffer, Buffe
 export const echo: {
   readonly Unary: MethodDefinition<Buffer, Buffer>;
   readonly Stream: MethodDefinition<Buffer, Buffer>;
-} = { Unary: method("Unary", false), Stream: method("Stream", true) };
+} = { Unary: defineMethod("Unary", false), Stream: defineMethod("Stream", true) };

@@ -1,7 +1,7 @@
 import { applications, hotTransfersId, starvationId } from "../workloads/applications.ts";
 import { contenders } from "../workloads/contenders.ts";
 import type { Target } from "./targets.ts";
-import { metric, versus } from "./results.ts";
+import { metric, ratioToBaseline } from "./results.ts";
 
 const { etcd3Clients, quorateClients } = contenders;
 
@@ -13,7 +13,7 @@ export const applicationTargets: readonly Target[] = [
       sense: "at least",
       required,
       unit: "x",
-      values: versus(id, quorateClients, etcd3Clients),
+      values: ratioToBaseline(id, quorateClients, etcd3Clients),
     }),
   ),
   {
@@ -21,14 +21,14 @@ export const applicationTargets: readonly Target[] = [
     sense: "at most",
     required: 1,
     unit: "x",
-    values: versus(hotTransfersId, quorateClients, etcd3Clients, "p99Ms"),
+    values: ratioToBaseline(hotTransfersId, quorateClients, etcd3Clients, "p99Ms"),
   },
   {
     measure: "64 clients on 4 keys: longest wait vs etcd",
     sense: "at most",
     required: 1,
     unit: "x",
-    values: versus(starvationId, quorateClients, etcd3Clients, "longestGapMs"),
+    values: ratioToBaseline(starvationId, quorateClients, etcd3Clients, "longestGapMs"),
   },
   {
     measure: "64 clients on 4 keys: failed operations",

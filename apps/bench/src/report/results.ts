@@ -22,11 +22,11 @@ export function ratio(measured: Query, against: Query): Query {
 }
 
 /** A contender's metric as a multiple of the same metric of another contender in the cell. */
-export function versus(cell: string, contender: string, baseline: string, name?: string): Query {
+export function ratioToBaseline(cell: string, contender: string, baseline: string, name?: string): Query {
   return ratio(metric(cell, contender, name), metric(cell, baseline, name));
 }
 
 /** The highest throughput of these contenders in each repetition. */
-export function fastest(cell: string, contenders: readonly string[]): Query {
+export function maxThroughput(cell: string, contenders: readonly string[]): Query {
   return (results) => maxOfSeries(contenders.map((contender) => metric(cell, contender)(results)));
 }

@@ -11,7 +11,7 @@ import { contenders } from "../workloads/contenders.ts";
 import { listId } from "../workloads/lists.ts";
 import { sharedId } from "../workloads/shared.ts";
 import { watchId } from "../workloads/watches.ts";
-import { fastest, metric, ratio, versus } from "./results.ts";
+import { maxThroughput, metric, ratio, ratioToBaseline } from "./results.ts";
 import { zipSeries } from "../samples/statistics.ts";
 import type { Target } from "./targets.ts";
 
@@ -51,21 +51,21 @@ const sharedTargets: readonly Target[] = [
     sense: "at least",
     required: 1,
     unit: "x",
-    values: versus(shared, quorateUnary, etcdUnary),
+    values: ratioToBaseline(shared, quorateUnary, etcdUnary),
   },
   {
     measure: "put of shared keys, one session per node, vs etcd's fastest generator",
     sense: "at least",
     required: 1.3,
     unit: "x",
-    values: ratio(metric(shared, quorateSessions), fastest(shared, [etcdH2loadAlone, etcdUnary])),
+    values: ratio(metric(shared, quorateSessions), maxThroughput(shared, [etcdH2loadAlone, etcdUnary])),
   },
   {
     measure: "put of shared keys, one session per node: CPU time per put vs a single session",
     sense: "at most",
     required: 1.6,
     unit: "x",
-    values: versus(shared, quorateSessions, quorateSession, "nodeMicros"),
+    values: ratioToBaseline(shared, quorateSessions, quorateSession, "nodeMicros"),
   },
 ];
 
@@ -90,7 +90,7 @@ const manyKeysTargets: readonly Target[] = [
       sense: "at least",
       required: 1,
       unit: "x",
-      values: versus(listId(1_000), ours, etcdUnary),
+      values: ratioToBaseline(listId(1_000), ours, etcdUnary),
     }),
   ),
   {
@@ -115,7 +115,7 @@ const manyKeysTargets: readonly Target[] = [
     sense: "at least",
     required: 0.5,
     unit: "x",
-    values: versus("txn/2", quorateSession, etcdUnary),
+    values: ratioToBaseline("txn/2", quorateSession, etcdUnary),
   },
 ];
 
@@ -133,7 +133,7 @@ export const scenarioTargets: readonly Target[] = [
       sense: "at least",
       required: 0.5,
       unit: "x",
-      values: versus(id, messageContenders.messages, messageContenders.transactions),
+      values: ratioToBaseline(id, messageContenders.messages, messageContenders.transactions),
     }),
   ),
   {
@@ -148,35 +148,35 @@ export const scenarioTargets: readonly Target[] = [
     sense: "at most",
     required: 2,
     unit: "x",
-    values: versus(handoverId, handoverContender(1_000), handoverContender(50), "handoverCpuMs"),
+    values: ratioToBaseline(handoverId, handoverContender(1_000), handoverContender(50), "handoverCpuMs"),
   },
   {
     measure: "10,000,000 vs 10,000 keys: put throughput",
     sense: "at least",
     required: 0.8,
     unit: "x",
-    values: versus(largest, scaleContender(10_000_000), scaleContender(10_000)),
+    values: ratioToBaseline(largest, scaleContender(10_000_000), scaleContender(10_000)),
   },
   {
     measure: "10,000,000 vs 10,000 keys: resident memory of the largest node",
     sense: "at most",
     required: 1.5,
     unit: "x",
-    values: versus(largest, scaleContender(10_000_000), scaleContender(10_000), "residentMiB"),
+    values: ratioToBaseline(largest, scaleContender(10_000_000), scaleContender(10_000), "residentMiB"),
   },
   {
     measure: "9 vs 3 members on the same CPUs: put throughput",
     sense: "at least",
     required: 0.3,
     unit: "x",
-    values: versus(membersId, membersContender(9), membersContender(3)),
+    values: ratioToBaseline(membersId, membersContender(9), membersContender(3)),
   },
   {
     measure: "2 voters and a witness vs 3 voters: put throughput",
     sense: "at least",
     required: 1,
     unit: "x",
-    values: versus(witnessId, layouts.witness, layouts.voters),
+    values: ratioToBaseline(witnessId, layouts.witness, layouts.voters),
   },
   {
     measure: "catch-up time of a member that missed 1,000 writes among 100,000 keys",

@@ -5,7 +5,7 @@ import { sampleOf } from "../samples/sample.test-support.ts";
 import { scenarioTargets } from "./scenario-targets.ts";
 import { evaluateTargets, type Target, throughputTargets } from "./targets.ts";
 
-function target(sense: Target["sense"], values: readonly number[]): Target {
+function createTarget(sense: Target["sense"], values: readonly number[]): Target {
   return {
     measure: "something",
     sense,
@@ -26,11 +26,14 @@ describe("evaluateTargets", () => {
     ["at most", [1], "aim met"],
     ["at most", [], "not measured"],
   ] as const)("for an '%s' target and the values %j, returns the verdict '%s'", (sense, values, expected) => {
-    expect(evaluateTargets([target(sense, values)], new Map())[0]?.verdict).toBe(expected);
+    expect(evaluateTargets([createTarget(sense, values)], new Map())[0]?.verdict).toBe(expected);
   });
 
   it("reports the median and the number of repetitions", () => {
-    expect(evaluateTargets([target("at least", [1, 9, 3])], new Map())[0]).toMatchObject({ value: 3, repetitions: 3 });
+    expect(evaluateTargets([createTarget("at least", [1, 9, 3])], new Map())[0]).toMatchObject({
+      value: 3,
+      repetitions: 3,
+    });
   });
 });
 
@@ -46,10 +49,10 @@ describe("benchmark targets", () => {
   });
 
   it("estimate etcd's best read-modify-write rate as a get followed by a put", () => {
-    const etcd = (perSecond: number) => [sampleOf(contenders.etcdH2load, 1, perSecond)];
+    const etcdSamples = (perSecond: number) => [sampleOf(contenders.etcdH2load, 1, perSecond)];
     const results = new Map([
-      ["get/256/128B", etcd(30)],
-      ["put/256/128B", etcd(60)],
+      ["get/256/128B", etcdSamples(30)],
+      ["put/256/128B", etcdSamples(60)],
       ["modify/256/128B", [sampleOf(contenders.quorateSession, 1, 100), sampleOf(contenders.etcdUnary, 1, 5)]],
     ]);
     expect(targetValue("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);

@@ -1,5 +1,5 @@
 import { contenders } from "../workloads/contenders.ts";
-import { type Results, fastest, metric, type Query, ratio, versus } from "./results.ts";
+import { type Results, maxThroughput, metric, type Query, ratio, ratioToBaseline } from "./results.ts";
 import { maxOfSeries, median, zipSeries } from "../samples/statistics.ts";
 
 /** A performance target: a bound on a value that is computed from the samples of one run. */
@@ -47,11 +47,11 @@ const etcdContenders = [etcdH2load, etcdH2loadAlone, etcdUnary];
  * that depends on a response. Uses the grpc-js rate if that is higher.
  */
 const bestEtcdModifyRates: Query = (results) => {
-  const rates = (operation: string, contender: string) => metric(`${operation}/256/128B`, contender)(results);
+  const ratesOf = (operation: string, contender: string) => metric(`${operation}/256/128B`, contender)(results);
   const estimates = [etcdH2load, etcdH2loadAlone].map((contender) =>
-    zipSeries(rates("get", contender), rates("put", contender), (get, put) => 1 / (1 / get + 1 / put)),
+    zipSeries(ratesOf("get", contender), ratesOf("put", contender), (get, put) => 1 / (1 / get + 1 / put)),
   );
-  return maxOfSeries([rates("modify", etcdUnary), ...estimates]);
+  return maxOfSeries([ratesOf("modify", etcdUnary), ...estimates]);
 };
 
 /** The targets of throughput and latency. */
@@ -62,7 +62,7 @@ export const throughputTargets: readonly Target[] = [
     required: 0.7,
     aim: 1,
     unit: "x",
-    values: versus("put/256/128B", quorateH2load, etcdH2load),
+    values: ratioToBaseline("put/256/128B", quorateH2load, etcdH2load),
   },
   ...[256, 1024].map(
     (inFlight): Target => ({
@@ -71,7 +71,10 @@ export const throughputTargets: readonly Target[] = [
       required: 2.5,
       aim: 4,
       unit: "x",
-      values: ratio(metric(`put/${inFlight}/128B`, quorateSession), fastest(`put/${inFlight}/128B`, etcdContenders)),
+      values: ratio(
+        metric(`put/${inFlight}/128B`, quorateSession),
+        maxThroughput(`put/${inFlight}/128B`, etcdContenders),
+      ),
     }),
   ),
   ...[
@@ -85,7 +88,7 @@ export const throughputTargets: readonly Target[] = [
       required: 1,
       aim: 0.8,
       unit: "x",
-      values: versus("put/1/128B", ours, theirs, "meanMs"),
+      values: ratioToBaseline("put/1/128B", ours, theirs, "meanMs"),
     }),
   ),
   {
@@ -93,21 +96,21 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 1.2,
     unit: "x",
-    values: versus("get/256/128B", quorateH2load, etcdH2load),
+    values: ratioToBaseline("get/256/128B", quorateH2load, etcdH2load),
   },
   {
     measure: "linearizable get, 256 in flight: session vs etcd's fastest generator",
     sense: "at least",
     required: 4,
     unit: "x",
-    values: ratio(metric("get/256/128B", quorateSession), fastest("get/256/128B", etcdContenders)),
+    values: ratio(metric("get/256/128B", quorateSession), maxThroughput("get/256/128B", etcdContenders)),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and txn, both through grpc-js",
     sense: "at least",
     required: 2,
     unit: "x",
-    values: versus("modify/256/128B", quorateUnary, etcdUnary),
+    values: ratioToBaseline("modify/256/128B", quorateUnary, etcdUnary),
   },
   {
     measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and put, both through h2load",
@@ -121,7 +124,7 @@ export const throughputTargets: readonly Target[] = [
     sense: "at least",
     required: 6,
     unit: "x",
-    values: versus("modify/256/128B", quorateSession, etcdUnary),
+    values: ratioToBaseline("modify/256/128B", quorateSession, etcdUnary),
   },
   {
     measure: "read-modify-write, 256 in flight: session vs etcd's get and put through h2load, if faster",
@@ -139,7 +142,7 @@ export const throughputTargets: readonly Target[] = [
       sense: "at most",
       required: 1,
       unit: "x",
-      values: versus("list/1/128B", ours, etcdUnary, "meanMs"),
+      values: ratioToBaseline("list/1/128B", ours, etcdUnary, "meanMs"),
     }),
   ),
   {

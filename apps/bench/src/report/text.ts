@@ -2,7 +2,7 @@ import { limits } from "../limits/cell.ts";
 import { idleId } from "../scenarios/messages.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { formatDuration, formatPercent, formatRate, formatRatio } from "./numbers.ts";
-import { type Results, fastest } from "./results.ts";
+import { type Results, maxThroughput } from "./results.ts";
 import type { Sample } from "../samples/sample.ts";
 import { sumErrors, median, medianOf, ratios, series } from "../samples/statistics.ts";
 import { formatTable } from "./table.ts";
@@ -101,27 +101,27 @@ const minor = new Set(["failed", "retries", "longestGapMs", "longestSilenceMs", 
 
 function throughputRow(results: Results, cell: string, samples: readonly Sample[], contender: string): string[] {
   const value = (metric: string): number | undefined => medianOf(samples, contender, metric);
-  const show = (metric: string, write: (value: number) => string): string => {
+  const formatMedian = (metric: string, write: (value: number) => string): string => {
     const found = value(metric);
     return found === undefined ? NONE : write(found);
   };
   const { etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients } = contenders;
-  const etcd = fastest(cell, [etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients])(results);
+  const etcd = maxThroughput(cell, [etcdH2load, etcdH2loadAlone, etcdUnary, etcd3Clients])(results);
   const ratio = median([...ratios(series(samples, contender, "perSecond"), etcd).values()]);
   return [
     cell,
     contender,
-    show("perSecond", formatRate),
+    formatMedian("perSecond", formatRate),
     ratio === undefined ? NONE : formatRatio(ratio),
-    show("p50Ms", formatDuration),
-    show("p99Ms", formatDuration),
-    show("meanMs", formatDuration),
-    show("longestGapMs", formatDuration),
-    show("nodeMicros", (micros) => micros.toFixed(0)),
-    show("rounds", (rounds) => rounds.toFixed(2)),
-    show("syncs", (syncs) => syncs.toFixed(2)),
+    formatMedian("p50Ms", formatDuration),
+    formatMedian("p99Ms", formatDuration),
+    formatMedian("meanMs", formatDuration),
+    formatMedian("longestGapMs", formatDuration),
+    formatMedian("nodeMicros", (micros) => micros.toFixed(0)),
+    formatMedian("rounds", (rounds) => rounds.toFixed(2)),
+    formatMedian("syncs", (syncs) => syncs.toFixed(2)),
     formatShareOfLimit(results, cell, contender, value("perSecond")),
-    show("failed", formatRate),
+    formatMedian("failed", formatRate),
   ];
 }
 

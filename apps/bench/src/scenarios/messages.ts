@@ -43,12 +43,14 @@ type Operation = (client: Client) => Promise<unknown>;
 
 /** Compares messages, from the request that sends one until it is applied, with transactions on the same two keys. */
 export function messageCell({ id, title, senders, receivers, wantsReply }: MessageWorkload): Cell {
-  const pick = (prefix: string, count: number): string => `${prefix}${Math.floor(Math.random() * count)}`;
+  const randomId = (prefix: string, count: number): string => `${prefix}${Math.floor(Math.random() * count)}`;
   const send: Operation = (client) =>
-    client.machine("mailbox", pick("s", senders)).execute("send", { to: pick("r", receivers), wantsReply });
+    client.machine("mailbox", randomId("s", senders)).execute("send", { to: randomId("r", receivers), wantsReply });
   const transact: Operation = (client) =>
-    // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
-    client.txn({ then: [pick("s", senders), pick("r", receivers)].map((key) => ({ put: { key, value: "1" } })) });
+    client.txn({
+      // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+      then: [randomId("s", senders), randomId("r", receivers)].map((key) => ({ put: { key, value: "1" } })),
+    });
   return {
     id,
     title: `messages and two-key transactions with ${title}, ${IN_FLIGHT} in flight`,
@@ -93,12 +95,12 @@ export function idleCell(instances: number): Cell {
 
 async function measureIdleUsage(cluster: StoreCluster): Promise<Sample["metrics"]> {
   await waitUntilDrained(cluster, backlogs);
-  const operations = () => scrapeMetricTotal(cluster, "quorate_proposer_requests_total");
-  const before = await operations();
+  const countOperations = () => scrapeMetricTotal(cluster, "quorate_proposer_requests_total");
+  const before = await countOperations();
   const { rounds, cpuSeconds, seconds } = await measureUsage(cluster, () => sleep(IDLE_MS));
   return {
     roundsPerSecond: rounds / seconds,
-    operationsPerSecond: ((await operations()) - before) / seconds,
+    operationsPerSecond: ((await countOperations()) - before) / seconds,
     cpuPerSecondMs: (1_000 * cpuSeconds) / seconds,
   };
 }

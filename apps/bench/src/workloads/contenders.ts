@@ -152,7 +152,12 @@ function perOperation(
   { cpuSeconds, seconds, rounds, syncs }: Usage,
   perSecond: number,
 ): Readonly<Record<string, number>> {
-  const each = (total: number): number => (perSecond === 0 ? 0 : total / seconds / perSecond);
+  const divideByCount = (total: number): number => (perSecond === 0 ? 0 : total / seconds / perSecond);
   const nodeCores = cpuSeconds / seconds;
-  return { nodeCores, nodeMicros: each(cpuSeconds) * 1_000_000, rounds: each(rounds), syncs: each(syncs) };
+  return {
+    nodeCores,
+    nodeMicros: divideByCount(cpuSeconds) * 1_000_000,
+    rounds: divideByCount(rounds),
+    syncs: divideByCount(syncs),
+  };
 }

@@ -65,21 +65,21 @@ export function createTestbed(keysMax: number, log: (line: string) => void): Tes
     return started;
   };
 
-  const write = async (what: Preload["what"], keys: Keys, valueBytes: number, user: DriverKind): Promise<void> => {
+  const preload = async (what: Preload["what"], keys: Keys, valueBytes: number, user: DriverKind): Promise<void> => {
     const inFlight = Math.min(FILL_IN_FLIGHT_MAX, Math.ceil(FILL_IN_FLIGHT_BYTES_MAX / valueBytes));
     await (await generator(user)).preload({ what, keys, valueBytes, inFlight, withinMs: FILL_MS });
   };
 
   const preloadForPuts = async (keys: Keys, valueBytes: number, user: DriverKind): Promise<Keys> => {
     log(`writing ${keys.count} keys of ${valueBytes} B with ${user}`);
-    await write("put", keys, valueBytes, user);
+    await preload("put", keys, valueBytes, user);
     return keys;
   };
 
   const preloadForAllWorkloads = async (valueBytes: number, user: DriverKind): Promise<Keys> => {
     const count = Math.min(keysMax, Math.floor(KEYS_BYTES_MAX / valueBytes));
     const keys = await preloadForPuts({ prefix: `${user}/${valueBytes}`, count }, valueBytes, user);
-    if (user !== "etcd") await write("prepare", keys, valueBytes, user);
+    if (user !== "etcd") await preload("prepare", keys, valueBytes, user);
     return keys;
   };
 

@@ -33,8 +33,8 @@ it("a differential backup omits unchanged entries, and applying it to the full b
       expect(await collectEntries(applyDifferential(paginate(before, 2), paginate(changes, length)))).toEqual(
         await collectEntries(paginate(now, 9)),
       );
-      const same = (one: Entry, other: Entry) => JSON.stringify(one) === JSON.stringify(other);
-      expect(changes.filter((change) => before.some((entry) => same(entry, change)))).toEqual([]);
+      const isSameEntry = (one: Entry, other: Entry) => JSON.stringify(one) === JSON.stringify(other);
+      expect(changes.filter((change) => before.some((entry) => isSameEntry(entry, change)))).toEqual([]);
     }),
   );
 });

@@ -137,7 +137,15 @@ export function explainError(error: unknown, context: CommandContext): Explanati
   if (isQuorateError(error)) {
     const exitCode = exitCodeOf(error, context.effect);
     const { reason, outcome, message, metadata, refusal } = error;
-    const explanation = { exitCode, reason, outcome, message, to, next: nextStep(error, exitCode, context), metadata };
+    const explanation = {
+      exitCode,
+      reason,
+      outcome,
+      message,
+      to,
+      next: suggestNextStep(error, exitCode, context),
+      metadata,
+    };
     return refusal === undefined ? explanation : { ...explanation, refusal };
   }
   const invalid = error instanceof InvalidInput;
@@ -181,7 +189,7 @@ export function connectionHint(message: string): string {
     : "check --endpoints (or QUORATE_ENDPOINTS) and that a node is running there; see `quorate start --help`";
 }
 
-function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, context: CommandContext): string {
+function suggestNextStep({ reason, message }: QuorateError, exitCode: ExitCode, context: CommandContext): string {
   const known = Object.hasOwn(NEXT_BY_REASON, reason) ? NEXT_BY_REASON[reason] : undefined;
   if (exitCode === ExitCode.outcomeUnknown) {
     return /^(member|reconfig)/.test(context.command)

@@ -10,14 +10,14 @@ const progress = (phase: Progress["phase"], keysDone = 0): Progress => ({
   epoch: 2,
 });
 
-function recorder(isTTY: boolean) {
+function createSink(isTTY: boolean) {
   let text = "";
   return { isTTY, write: (chunk: string | Uint8Array) => void (text += String(chunk)), text: () => text };
 }
 
 describe("membership change progress", () => {
   it("is one line updated in place on a terminal", () => {
-    const sink = recorder(true);
+    const sink = createSink(true);
     const line = createProgressLine(sink, () => 0);
     line.show(progress("CATCH_UP", 1));
     line.show(progress("CATCH_UP", 2));
@@ -28,7 +28,7 @@ describe("membership change progress", () => {
   });
 
   it("prints a line per phase, and at most one per second within a phase, if the output is not a terminal", () => {
-    const sink = recorder(false);
+    const sink = createSink(false);
     let nowMs = 0;
     const line = createProgressLine(sink, () => nowMs);
     line.show(progress("CATCH_UP", 1));

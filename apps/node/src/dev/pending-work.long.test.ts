@@ -113,8 +113,8 @@ describe("pending work under quorate dev", { timeout: 120_000 }, () => {
     project.write("m.ts", moduleSource(machineSource("a", ["mailed"], work).replace('"mailed"]', '"new code"]')));
     await dev.waitForOutput("loaded a");
     attempts.shift()?.();
-    const states = () => Promise.all(["a/1", "a/2"].map((instance) => stateOf(dev, instance)));
-    await expect.poll(states).toContainEqual(["new code"]);
+    const readStates = () => Promise.all(["a/1", "a/2"].map((instance) => stateOf(dev, instance)));
+    await expect.poll(readStates).toContainEqual(["new code"]);
 
     project.write("m.ts", moduleSource(machineSource("a", [], 'effects: { mail: { type: "email" } }')));
     await dev.waitForOutput("loaded a");

@@ -159,11 +159,11 @@ describe("quorate dev", { timeout: 120_000 }, () => {
 
   it("applies each request exactly once, and keeps a watch open, while reloads migrate the state", async () => {
     // Each version keeps the count in its own field, so that code which runs on another version's state is noticed.
-    const counter = (version: number): string => `${header}
+    const counterSource = (version: number): string => `${header}
       export default defineMachine({ name: "m", version: ${version}, initial: { v${version}: 0 },
         migrate: (state, from) => ({ v${version}: state["v" + from] }),
         transitions: { add: { apply: ({ v${version}: n }) => ({ state: { v${version}: n + 1 }, output: n + 1 }) } } });`;
-    const project = new Project({ "m.ts": counter(1) });
+    const project = new Project({ "m.ts": counterSource(1) });
     const dev = await project.startDev("m.ts");
     const outputs = [await dev.execute("m/1", "add")];
     const stream = await fetch(`${dev.bannerValue("REST")}/v1/watch?machine=m`);
@@ -188,7 +188,7 @@ describe("quorate dev", { timeout: 120_000 }, () => {
       }
     });
     for (const version of [2, 3, 4, 5, 6]) {
-      project.write("m.ts", counter(version));
+      project.write("m.ts", counterSource(version));
       await expect.poll(() => events.includes(`"v${version}"`)).toBe(true);
     }
     isDone = true;
@@ -199,17 +199,17 @@ describe("quorate dev", { timeout: 120_000 }, () => {
   });
 
   it("warns if a reload changes the shape of the state or lowers the version", async () => {
-    const machine = (version: number, initial: string): string => `${header}
+    const machineSource = (version: number, initial: string): string => `${header}
       export default defineMachine({ name: "m", version: ${version}, initial: ${initial}, migrate: (state) => state,
         transitions: { touch: { apply: (state) => ({ state: { ...state, touched: true } }) } } });`;
-    const project = new Project({ "m.ts": machine(3, "{ a: 0 }") });
+    const project = new Project({ "m.ts": machineSource(3, "{ a: 0 }") });
     const dev = await project.startDev("m.ts");
     await dev.execute("m/1", "touch");
-    project.write("m.ts", machine(3, "{ a: 0, lines: [] }"));
+    project.write("m.ts", machineSource(3, "{ a: 0, lines: [] }"));
     await dev.waitForOutput(
       "(state.lines was added), but stored instances keep the old one. Set version: 4 and add migrate",
     );
-    project.write("m.ts", machine(2, "{ a: 0 }"));
+    project.write("m.ts", machineSource(2, "{ a: 0 }"));
     await dev.waitForOutput("the version of m was lowered from 3 to 2");
     expect(await dev.execute("m/1", "touch")).toBe("MACHINE_OUTDATED");
   });

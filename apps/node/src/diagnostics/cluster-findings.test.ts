@@ -60,7 +60,7 @@ function surveyOf(reports: readonly NodeReport[], silent: Readonly<Record<string
 }
 
 /** Returns the findings whose urgency is not `ok`, as text. */
-const problems = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
+const problemsOf = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
   clusterFindings(...given)
     .filter(({ urgency }) => urgency !== "ok")
     .map(({ urgency, about, check, found }) => `${urgency} ${about} ${check}: ${found}`);
@@ -74,19 +74,19 @@ const healthyExcept = (
 
 describe("clusterFindings", () => {
   it("reports no problems for a healthy cluster", () => {
-    expect(problems(surveyOf(healthy))).toEqual([]);
+    expect(problemsOf(surveyOf(healthy))).toEqual([]);
   });
 
   it("reports a dead member once, instead of once for each peer that cannot reach it", () => {
     const unreached = [member("n3").peerUrl];
     const alive = ["n1", "n2"].map((name) => report(name, { unreached }));
-    expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+    expect(problemsOf(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
       "must cluster members: n3 did not respond: it went UNREACHABLE",
     ]);
   });
 
   it("reports a lost quorum if too few members respond, even if the remaining member claims to be serving", () => {
-    const [first] = problems(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
+    const [first] = problemsOf(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
       each.includes("quorum"),
     );
     expect(first).toBe("must cluster quorum: 1 of 3 members responded, but a quorum is 2: reads and writes fail");
@@ -120,15 +120,15 @@ describe("clusterFindings", () => {
 
   it("distinguishes a development build from the previous and the next release", () => {
     const versions = ["0.3.0", "0.4.0-dev", "0.4.0"].map((version, index) => report(`n${index + 1}`, {}, { version }));
-    expect(problems(surveyOf(versions))).toEqual(["note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0"]);
+    expect(problemsOf(surveyOf(versions))).toEqual(["note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0"]);
   });
 
   it("does not report a member as dead if its peers reach it or it runs an older release", () => {
     const alive = ["n1", "n2"].map((name) => report(name));
-    expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+    expect(problemsOf(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
       expect.stringMatching(/^note cluster members: n3 .*not from here/),
     ]);
-    expect(problems(surveyOf(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
+    expect(problemsOf(surveyOf(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
       "note cluster members: n3 runs an older release that does not support diagnostics",
     ]);
   });
@@ -136,13 +136,13 @@ describe("clusterFindings", () => {
   it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
     "reports no lost quorum if the other members are running but the request to them fails with %s",
     (reason) => {
-      const lines = problems(surveyOf([report("n1")], { n2: reason, n3: reason }));
+      const lines = problemsOf(surveyOf([report("n1")], { n2: reason, n3: reason }));
       expect(lines).toHaveLength(2);
       expect(lines.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
       const joint = report("n1", { joint: true, joining: three });
-      expect(problems(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must"))).toEqual(
-        [],
-      );
+      expect(
+        problemsOf(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must")),
+      ).toEqual([]);
     },
   );
 
@@ -150,65 +150,67 @@ describe("clusterFindings", () => {
     const joining = ["n3", "n4", "n5"].map(member);
     const peers = ["n4", "n5"].map((name) => member(name).peerUrl);
     const changing = healthy.map((each) => ({ ...each, joint: true, joining, unreached: peers }));
-    expect(problems(surveyOf(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
+    expect(problemsOf(surveyOf(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
       "must cluster quorum: 1 of 3 members of the new configuration responded, but a quorum is 2: reads and writes fail",
     );
   });
 
   it("reports a network partition between two running members", () => {
-    expect(problems(surveyOf(healthyExcept("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
       "must n2 peers: the node cannot reach n3 at http://10.0.0.3:4270",
     ]);
   });
 
   it("reports clock skew from the median only if it exceeds the measurement uncertainty", () => {
-    expect(problems(surveyOf(healthyExcept("n2", { aheadMs: 5_000 })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n2", { aheadMs: 5_000 })))).toEqual([
       "must cluster clocks: the clock of n2 is 5 s ahead of that of n3",
     ]);
-    expect(problems(surveyOf(healthyExcept("n2", { aheadMs: -500 })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n2", { aheadMs: -500 })))).toEqual([
       "note cluster clocks: the clock of n2 is 0.5 s behind that of n1",
     ]);
-    expect(problems(surveyOf(healthyExcept("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
+    expect(problemsOf(surveyOf(healthyExcept("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
     const ahead = healthy.map((each) => ({ ...each, aheadMs: 60_000 }));
-    expect(problems(surveyOf(ahead))).toEqual([]);
-    expect(problems(surveyOf(ahead), "n4")).toEqual(["must cluster clocks: the clock of n4 is 60 s behind that of n2"]);
+    expect(problemsOf(surveyOf(ahead))).toEqual([]);
+    expect(problemsOf(surveyOf(ahead), "n4")).toEqual([
+      "must cluster clocks: the clock of n4 is 60 s behind that of n2",
+    ]);
   });
 
   it("reports an unfinished membership change and an unfinished format upgrade", () => {
     const joint = { joint: true, joining: [...three, member("n4")] };
     const changing = healthy.map((each) => ({ ...each, ...joint }));
-    expect(problems(surveyOf([...changing, report("n4", joint)]))).toEqual([
+    expect(problemsOf(surveyOf([...changing, report("n4", joint)]))).toEqual([
       "note cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4",
     ]);
-    expect(problems(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
+    expect(problemsOf(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
       "must cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4, and n4 did not respond",
     );
-    expect(problems(surveyOf(healthyExcept("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
       "must cluster formats: a format upgrade was started on n1 but not completed",
     ]);
   });
 
   it("reports a node that lags, is full, has no quorum, lacks TLS, or differs in machines, version or cluster ID", () => {
     const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
-    expect(problems(surveyOf(healthyExcept("n1", {}, { standings })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { standings })))).toEqual([
       expect.stringMatching(/^must n1 behind: .*7 keys/),
     ]);
-    expect(problems(surveyOf(healthyExcept("n1", { room: "low" })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", { room: "low" })))).toEqual([
       expect.stringMatching(/^must n1 space: .*full/),
     ]);
-    expect(problems(surveyOf(healthyExcept("n1", { isServing: false })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", { isServing: false })))).toEqual([
       expect.stringMatching(/^must n1 quorum: /),
     ]);
-    expect(problems(surveyOf(healthyExcept("n1", {}, { machines: [] })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { machines: [] })))).toEqual([
       expect.stringMatching(/^must cluster machines: .*icbm.*n1/),
     ]);
-    expect(problems(surveyOf(healthyExcept("n1", {}, { version: "2.0.0" })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { version: "2.0.0" })))).toEqual([
       "note cluster versions: n1: 2.0.0; n2, n3: 1.0.0",
     ]);
-    expect(problems(surveyOf(healthyExcept("n1", {}, { insecure: true })))).toEqual([
+    expect(problemsOf(surveyOf(healthyExcept("n1", {}, { insecure: true })))).toEqual([
       expect.stringMatching(/^note n1 encryption: .*TLS/),
     ]);
-    expect(problems(surveyOf(healthyExcept("n2", { clusterId: "c2" })))).toContain(
+    expect(problemsOf(surveyOf(healthyExcept("n2", { clusterId: "c2" })))).toContain(
       "must n2 cluster: the node belongs to cluster c2, but n1 belongs to c1",
     );
   });
@@ -218,7 +220,7 @@ describe("clusterFindings", () => {
     const members = [local, ...three.slice(1)];
     const all = healthy.map((each) => ({ ...each, members }));
     const survey = { ...surveyOf(all), answers: all.map((answer) => ({ endpoint: "x", answer })) };
-    expect(problems(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
+    expect(problemsOf(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
   });
 });
 
@@ -234,24 +236,24 @@ describe("clusterFindings with witnesses and standbys", () => {
       report("n2", { members }, { role: "voter" }),
       report("n3", { members }, { role: "witness", machines: [], registers: 0 }),
     ]);
-    expect(problems(survey)).toEqual([]);
+    expect(problemsOf(survey)).toEqual([]);
     const roles = clusterFindings(survey).filter(({ check }) => check === "role");
     expect(roles.map(({ found }) => found)).toEqual(["voter in zone a", "voter", "witness"]);
   });
 
   it("requires no action for a standby that is down or lacks a state machine", () => {
-    expect(problems({ ...surveyOf([...healthy, standbyReport()]), standbys: [standby] })).toEqual([]);
-    expect(problems({ ...surveyOf(healthy, { n4: "UNREACHABLE" }), standbys: [standby] })).toEqual([
+    expect(problemsOf({ ...surveyOf([...healthy, standbyReport()]), standbys: [standby] })).toEqual([]);
+    expect(problemsOf({ ...surveyOf(healthy, { n4: "UNREACHABLE" }), standbys: [standby] })).toEqual([
       expect.stringMatching(/^note cluster standbys: standby n4 did not respond/),
     ]);
-    expect(problems(surveyOf([...healthy, standbyReport({}, { machines: [] })]))).toEqual([
+    expect(problemsOf(surveyOf([...healthy, standbyReport({}, { machines: [] })]))).toEqual([
       expect.stringMatching(/^note cluster machines: .*n4, which autopilot therefore cannot promote/),
     ]);
   });
 
   it("does not use a standby's report as evidence that the members are running", () => {
     const silent = { n1: "UNREACHABLE", n2: "UNREACHABLE", n3: "UNREACHABLE" };
-    expect(problems(surveyOf([standbyReport({ isServing: false })], silent))).toContain(
+    expect(problemsOf(surveyOf([standbyReport({ isServing: false })], silent))).toContain(
       "must cluster quorum: 0 of 3 members responded, but a quorum is 2: reads and writes fail",
     );
   });

@@ -157,7 +157,7 @@ function pendingChangeFindings(
   const levels = reports.map(({ status }) => status);
   const upgrading = levels.filter(({ level, storeLevel }) => storeLevel > level && level > 0);
   if (upgrading.length > 0) {
-    const found = `a format upgrade was started on ${membersIn(upgrading)} but not completed`;
+    const found = `a format upgrade was started on ${formatMemberNames(upgrading)} but not completed`;
     findings.fail("formats", found, "run `quorate upgrade` again");
   } else findings.ok("formats", `the cluster uses format level ${newest.status.level}`);
   return findings.all;
@@ -190,7 +190,7 @@ function uniformityFindings(reports: readonly NodeReport[]): readonly Finding[] 
   const findings = new Findings("cluster");
   const versions = Map.groupBy(reports, ({ status }) => status.version);
   if (versions.size > 1) {
-    const found = [...versions].map(([version, group]) => `${membersIn(group)}: ${version}`).join("; ");
+    const found = [...versions].map(([version, group]) => `${formatMemberNames(group)}: ${version}`).join("; ");
     const todo = "complete the rolling upgrade: `quorate upgrade` requires the new release on every member";
     findings.note("versions", found, todo);
   } else findings.ok("versions", `all members run ${[...versions.keys()].join()}`);
@@ -199,7 +199,7 @@ function uniformityFindings(reports: readonly NodeReport[]): readonly Finding[] 
     // A witness runs no transitions, and a standby runs none until it is promoted (G2).
     const without = reports.filter(({ status }) => status.role !== "witness" && !status.machines.includes(machine));
     if (without.length === 0) continue;
-    const found = `state machine ${machine} is not loaded on ${membersIn(without)}`;
+    const found = `state machine ${machine} is not loaded on ${formatMemberNames(without)}`;
     const todo = "start every node with the same --machines";
     if (without.every(isStandby)) findings.note("machines", `${found}, which autopilot therefore cannot promote`, todo);
     else findings.fail("machines", found, todo);
@@ -314,6 +314,6 @@ function formatSeconds(ms: number): string {
   return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} s`;
 }
 
-function membersIn(reports: readonly { readonly member: string }[]): string {
+function formatMemberNames(reports: readonly { readonly member: string }[]): string {
   return reports.map(({ member }) => member).join(", ");
 }

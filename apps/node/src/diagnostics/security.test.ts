@@ -28,7 +28,7 @@ function factsOf(
   return describeTrust(new Certificates(settings, undefined, pino({ level: "silent" })), Date.now());
 }
 
-function finding(urgent: boolean, found: RegExp): unknown {
+function findingMatching(urgent: boolean, found: RegExp): unknown {
   return expect.objectContaining({ urgent, found: expect.stringMatching(found) });
 }
 
@@ -39,7 +39,7 @@ it("diagnostics warn about a CA shared by clients and peers, unless the allowed 
   const other = await issue("other", { subject: "CN=other", isCa: true });
   const n1 = await issue("n1", { subject: "CN=n1", issuer: ca });
   const forPeers = { "peer-trusted-ca-file": ca.certFile };
-  const shared = [finding(false, /share a CA/)];
+  const shared = [findingMatching(false, /share a CA/)];
   expect(factsOf(n1, ca.certFile, {}).security).toEqual(shared);
   expect(factsOf(n1, below.certFile, forPeers).security).toEqual(shared);
   expect(factsOf(n1, other.certFile, forPeers).security).toEqual([]);
@@ -52,7 +52,7 @@ it("diagnostics report a certificate from a different CA with the same name, whe
   const namesake = await issue("namesake", { subject: "CN=ca", isCa: true });
   const n1 = await issue("n1", { subject: "CN=n1", issuer: namesake, chain: [namesake] });
   const n2 = await issue("n2", { subject: "CN=n2", issuer: ca });
-  expect(factsOf(n1, ca.certFile).security).toEqual([finding(true, /CN=n1.*not issued by a CA in .*ca\.pem/)]);
+  expect(factsOf(n1, ca.certFile).security).toEqual([findingMatching(true, /CN=n1.*not issued by a CA in .*ca\.pem/)]);
   const [one, two] = [
     { member: "n1", ...factsOf(n1, namesake.certFile) },
     { member: "n2", ...factsOf(n2, ca.certFile) },
@@ -71,7 +71,7 @@ it("diagnostics report a CA in use that expires within an hour, but not one that
   const ofRoot = await issue("b", { subject: "CN=n1", issuer: root });
   const both = join(folder, "both.pem");
   writeFileSync(both, [old, root].map(({ certFile }) => readFileSync(certFile, "utf8")).join(""));
-  const expiring = [finding(true, /CN=old.*expires on/)];
+  const expiring = [findingMatching(true, /CN=old.*expires on/)];
   for (const trusted of [old.certFile, root.certFile, both]) expect(factsOf(ofOld, trusted).security).toEqual(expiring);
   expect(factsOf(ofRoot, old.certFile, { ...named, "peer-trusted-ca-file": root.certFile }).security).toEqual(expiring);
   expect(factsOf(ofRoot, both).security).toEqual([]);
@@ -89,7 +89,7 @@ it("diagnostics require action if a running node's certificate was renewed by an
   await start("n2", { tls: await tlsFor("n2", ca), join: [n1.url] });
   await tlsFor("n2", await issue("other", { subject: "CN=other", isCa: true }));
   await expect.poll(() => logOf("n2")).toContain("is not signed by");
-  const problems = async (insecureSkipVerify: boolean) => {
+  const findProblems = async (insecureSkipVerify: boolean) => {
     const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });
     onTestFinished(() => client.close());
     const surveyed = await surveyCluster([n1.url], async (endpoint) => {
@@ -101,6 +101,6 @@ it("diagnostics require action if a running node's certificate was renewed by an
     );
     return findings.map(({ found }) => found).join("\n");
   };
-  expect(await problems(false)).toMatch(/n2 presents a certificate that is not accepted.*CN=other/);
-  expect(await problems(true)).toMatch(/CN=n2.*was not issued by a CA in/);
+  expect(await findProblems(false)).toMatch(/n2 presents a certificate that is not accepted.*CN=other/);
+  expect(await findProblems(true)).toMatch(/CN=n2.*was not issued by a CA in/);
 });

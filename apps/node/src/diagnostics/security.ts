@@ -1,7 +1,7 @@
 import type { Examined, SecurityFinding } from "@quorate/client";
 import { moment, named, untimely } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { authoritiesInUse, issuersOf, missingUsage, parseCertificates, sharesAuthority } from "../net/tls/chain.ts";
+import { authoritiesInUse, issuersOf, findMissingUsage, parseCertificates, sharesAuthority } from "../net/tls/chain.ts";
 import { authorityExpiresSoon } from "../net/tls/expiry.ts";
 import { type Finding, Findings } from "./finding.ts";
 
@@ -68,7 +68,7 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   }
   const missing = all
     .filter((other) => other.member !== member)
-    .map(({ peerAuthorities = "" }) => missingUsage(peerChain, peerAuthorities))
+    .map(({ peerAuthorities = "" }) => findMissingUsage(peerChain, peerAuthorities))
     .find((each) => each !== undefined);
   if (missing !== undefined) {
     const todo =

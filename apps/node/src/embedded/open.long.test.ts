@@ -120,8 +120,8 @@ describe("an embedded node", () => {
   });
 
   it("completes running operations on close, keeps its data across a reopen, and leaves no process listeners", async () => {
-    const listeners = (): unknown => process.eventNames().map((name) => [name, process.listenerCount(name)]);
-    const before = listeners();
+    const listenerCounts = (): unknown => process.eventNames().map((name) => [name, process.listenerCount(name)]);
+    const before = listenerCounts();
     const node = await openTestNode("a");
     const writes = Array.from({ length: 100 }, (_, index) => node.put(`key-${index}`, "hello"));
     writes.push(node.put("greeting", "hello"), node.put("large", Buffer.alloc(1024 ** 2)));
@@ -136,7 +136,7 @@ describe("an embedded node", () => {
       outcome: "not-applied",
     });
     expect(Buffer.from((await (await openTestNode("a")).get("greeting"))?.value ?? []).toString()).toBe("hello");
-    expect(listeners()).toEqual(before);
+    expect(listenerCounts()).toEqual(before);
   });
 
   it("rejects a used port, a locked directory and invalid options, and releases its resources", async () => {

@@ -72,13 +72,13 @@ it("a promoted standby replaces its store if it starts from a copy taken before 
   const { storeId } = await s.status();
   await s.close();
   // An embedded node cannot restart its process, so the program opens it again.
-  const fromCopy = () => start("s", { ...options, dir: directoryOf("copy") });
-  const first = fromCopy()
+  const startFromCopy = () => start("s", { ...options, dir: directoryOf("copy") });
+  const first = startFromCopy()
     .then((node) => node.closed)
     .catch(() => undefined);
   await waitForLog(() => logOf("s"), /the store is damaged/);
   await first;
-  const replaced = await fromCopy();
+  const replaced = await startFromCopy();
   await waitForRole(replaced, "voter");
   expect((await replaced.status()).storeId).not.toBe(storeId);
   expect(await getText(replaced, "k")).toBe("1");

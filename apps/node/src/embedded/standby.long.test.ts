@@ -28,18 +28,18 @@ const waitForRole = (node: OpenNode, role: string): Promise<void> =>
 
 it("a standby proxies keys, watches, locks and transitions to a voter", async () => {
   const { start } = testNodes();
-  const machineOn = (node: string) =>
+  const machineForNode = (node: string) =>
     defineMachine({
       name: "where",
       initial: {},
       transitions: { ask: { apply: (state) => ({ state, output: node }) } },
     });
-  const voter = await start("a", { machines: [machineOn("a")], zone: "east" });
+  const voter = await start("a", { machines: [machineForNode("a")], zone: "east" });
   const standby = await start("s", {
     join: [voter.url],
     role: "standby",
     zone: "west",
-    machines: [machineOn("s")],
+    machines: [machineForNode("s")],
     http: "http://127.0.0.1:0",
   });
   expect(await standby.members()).toMatchObject({

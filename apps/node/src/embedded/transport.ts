@@ -8,11 +8,14 @@ export function embeddedTransport({ node, certificates, grpc }: NodeComponents, 
   const network = http2Transport(encryptionOf(certificates, node));
   const server = new RpcServer(node);
   // The member token identifies the node in the audit log, and is valid on this node immediately.
-  const authorization = (): string | undefined => node.access.pass && `Bearer ${node.access.pass}`;
+  const getAuthorization = (): string | undefined => node.access.pass && `Bearer ${node.access.pass}`;
   return {
     connect(url) {
       if (!ownUrls.includes(url)) return network.connect(url);
-      const connection = inProcessConnection(server, { authorization, isServing: () => grpc.isServing() });
+      const connection = inProcessConnection(server, {
+        authorization: getAuthorization,
+        isServing: () => grpc.isServing(),
+      });
       return { ready: Promise.resolve(connection), cancel: () => {} };
     },
     diagnose: (urls) => network.diagnose(urls.filter((url) => !ownUrls.includes(url))),

@@ -51,7 +51,7 @@ async function serve(node: RequestContext) {
     cluster.close();
     server.forceShutdown();
   });
-  const unary =
+  const unaryMethod =
     (client: Client, method: string): Call =>
     (message, { deadlineMs = 5_000 } = {}) =>
       new Promise((resolve, reject) => {
@@ -67,11 +67,11 @@ async function serve(node: RequestContext) {
   return {
     kv,
     cluster,
-    get: unary(kv, "get"),
-    put: unary(kv, "put"),
-    cas: unary(kv, "compareAndSet"),
-    list: unary(cluster, "memberList"),
-    abort: unary(cluster, "abort"),
+    get: unaryMethod(kv, "get"),
+    put: unaryMethod(kv, "put"),
+    cas: unaryMethod(kv, "compareAndSet"),
+    list: unaryMethod(cluster, "memberList"),
+    abort: unaryMethod(cluster, "abort"),
   };
 }
 

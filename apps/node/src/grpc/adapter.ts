@@ -119,15 +119,15 @@ class GrpcCall implements RpcCall {
 
   credentials(): Credentials {
     const call = this.#call;
-    const certificate = () => call.getAuthContext().sslPeerCertificate;
+    const getCertificate = () => call.getAuthContext().sslPeerCertificate;
     // grpc-js does not expose the HTTP/2 session, which is the cache key for the name.
     const { stream } = (call as { readonly call?: { readonly stream?: { readonly session?: object } } }).call ?? {};
     return {
       authorization: this.metadata("authorization")[0],
-      certified: () => cachedCommonName(stream?.session ?? call, certificate),
+      certified: () => cachedCommonName(stream?.session ?? call, getCertificate),
       from: () => call.getPeer(),
       isNode: this.peer !== undefined,
-      unlessUser: this.peer === "ca" ? [certificate()?.subject?.CN ?? []].flat() : [],
+      unlessUser: this.peer === "ca" ? [getCertificate()?.subject?.CN ?? []].flat() : [],
     };
   }
 

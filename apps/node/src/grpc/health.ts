@@ -57,9 +57,9 @@ export class Health {
       call.write(encodeStatus(this.#statuses.get(service) ?? "SERVICE_UNKNOWN"));
     };
     const List: handleUnaryCall<Buffer, Buffer> = (_, respond) => respond(null, this.#encodeAllStatuses());
-    const method = (name: string, responseStream = false) =>
+    const defineMethod = (name: string, responseStream = false) =>
       overBytes(`/grpc.health.v1.Health/${name}`, { requestStream: false, responseStream });
-    const methods = { Check: method("Check"), Watch: method("Watch", true), List: method("List") };
+    const methods = { Check: defineMethod("Check"), Watch: defineMethod("Watch", true), List: defineMethod("List") };
     server.addService(methods, { Check, Watch, List });
   }
 

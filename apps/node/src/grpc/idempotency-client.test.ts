@@ -25,9 +25,9 @@ async function setUp() {
     onTestFinished(() => client.close());
     return client;
   };
-  const records = () =>
+  const recordKeys = () =>
     [...servers.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => (a < b ? -1 : 1));
-  return { ...servers, ada: clientOf("ada"), bob: clientOf("bob"), records };
+  return { ...servers, ada: clientOf("ada"), bob: clientOf("bob"), records: recordKeys };
 }
 
 const add = async (client: Client) =>
@@ -148,10 +148,10 @@ describe("idempotency keys with authentication", () => {
   /** Ada and then Bob use one key, and Ada's record expires. */
   async function setUpWithExpiredFirstRecord() {
     const all = await setUp();
-    const { ada, bob, enable, replica, records } = all;
+    const { ada, bob, enable, replica, records: recordKeys } = all;
     await enable();
     await add(ada);
-    const [first = ""] = records();
+    const [first = ""] = recordKeys();
     await add(bob);
     const { successor } = JSON.parse(Buffer.from(replica.registers.get(first)!.payload).toString());
     await replica.write(first, Buffer.from(JSON.stringify(successor)));
@@ -190,11 +190,11 @@ describe("idempotency keys with authentication", () => {
   });
 
   it("refresh the shared record that a 0.2.0 member reads whenever another user's record is written", async () => {
-    const { ada, bob, enable, replica, records } = await setUp();
+    const { ada, bob, enable, replica, records: recordKeys } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
     await enable();
     await add(ada);
-    const [shared = ""] = records();
+    const [shared = ""] = recordKeys();
     expect(shared).toMatch(/^time\/lease\/~done\.[\w-]{32}$/);
     await add(bob);
     expect(replica.registers.get(shared)?.version).toBe(2);

@@ -28,11 +28,11 @@ function peerCallStatus(address: string, encrypt: Encrypt): Promise<status> {
 }
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-nodes-only-"));
-const file = (name: string): string => join(folder, name);
-const trustedCaFile = file("ca.pem");
+const pathOf = (name: string): string => join(folder, name);
+const trustedCaFile = pathOf("ca.pem");
 
 function certificatesOf(name: string): Certificates {
-  const [certFile, keyFile] = [file(`${name}.pem`), file(`${name}.key`)];
+  const [certFile, keyFile] = [pathOf(`${name}.pem`), pathOf(`${name}.key`)];
   const clients = { certFile, keyFile, trustedCaFile, certAuth: true, auto: false };
   const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
   const peers = { ...none, allowedNames: undefined };
@@ -48,9 +48,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 it("a client certificate cannot make peer RPCs, even on a connection that claims to be a peer's", async () => {
   const { port } = await startGrpcServer(memoryNode(new MemoryReplica()), certificatesOf("n1"));
   const address = `https://127.0.0.1:${port}`;
-  const alice = readCredentials({ ca: trustedCaFile, cert: file("alice.pem"), key: file("alice.key") });
-  const asClient: Encrypt = (socket, { host }) => secure({ host, port, socket }, alice).ready;
-  expect(await peerCallStatus(address, asClient)).toBe(status.PERMISSION_DENIED);
+  const alice = readCredentials({ ca: trustedCaFile, cert: pathOf("alice.pem"), key: pathOf("alice.key") });
+  const encryptAsClient: Encrypt = (socket, { host }) => secure({ host, port, socket }, alice).ready;
+  expect(await peerCallStatus(address, encryptAsClient)).toBe(status.PERMISSION_DENIED);
   expect(await peerCallStatus(address, encryptWith(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
   expect(await peerCallStatus(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);
 });

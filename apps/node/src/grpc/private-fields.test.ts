@@ -18,15 +18,15 @@ import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
 
 const value = Buffer.alloc(500_000, 1);
 
-async function mutualTls(): Promise<readonly [Certificates, ChannelCredentials]> {
+async function setUpMutualTls(): Promise<readonly [Certificates, ChannelCredentials]> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-private-fields-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeCertificates({ folder, nodes: [{ name: "n1", hosts: ["localhost"] }], clients: ["alice"], days: 2 });
-  const file = (name: string): string => join(folder, name);
-  const own = { certFile: file("n1.pem"), keyFile: file("n1.key"), trustedCaFile: file("ca.pem") };
+  const pathOf = (name: string): string => join(folder, name);
+  const own = { certFile: pathOf("n1.pem"), keyFile: pathOf("n1.key"), trustedCaFile: pathOf("ca.pem") };
   const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
   const sides = { clients: { ...none, ...own, certAuth: true }, peers: { ...none, allowedNames: undefined } };
-  const pems = await Promise.all(["ca.pem", "alice.key", "alice.pem"].map((name) => readFile(file(name))));
+  const pems = await Promise.all(["ca.pem", "alice.key", "alice.pem"].map((name) => readFile(pathOf(name))));
   const certificates = new Certificates({ ...sides, minVersion: "TLSv1.2" }, undefined, pino({ level: "silent" }));
   return [certificates, credentials.createSsl(pems[0], pems[1], pems[2])];
 }
@@ -39,13 +39,13 @@ async function serve([certificates, secrets]: readonly [Certificates | undefined
   return { node, kv };
 }
 
-const plaintext = async () => [undefined, credentials.createInsecure()] as const;
+const setUpPlaintext = async () => [undefined, credentials.createInsecure()] as const;
 
 describe("memory limits that depend on private fields", () => {
   // With a peer CA, another interceptor comes first.
   it.each([
-    ["plaintext", plaintext],
-    ["mutual TLS", mutualTls],
+    ["plaintext", setUpPlaintext],
+    ["mutual TLS", setUpMutualTls],
   ])("count large unary requests and unsent responses over %s", async (_, security) => {
     const { node, kv } = await serve(await security());
     const [admitted, unsent] = [vi.spyOn(node.arriving, "take"), vi.spyOn(node.answering, "lend")];

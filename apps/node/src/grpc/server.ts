@@ -14,7 +14,7 @@ import { isolateErrors } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { terminateTls } from "../net/tls/http2-listener.ts";
-import { plaintextOnly } from "../net/tls/first-byte.ts";
+import { acceptPlaintextOnly } from "../net/tls/first-byte.ts";
 import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
 import { sanitizeStatus } from "./error-boundary.ts";
@@ -92,7 +92,7 @@ export function createGrpcServer(
   const peerInjector = peerServer && createInjector(peerServer);
   const socketHandlerFor = (server: Server): ((socket: Socket) => void) => {
     const injector = createInjector(server);
-    if (certificates === undefined) return plaintextOnly(node.log, (socket) => injector.injectConnection(socket));
+    if (certificates === undefined) return acceptPlaintextOnly(node.log, (socket) => injector.injectConnection(socket));
     return terminateTls(certificates, node.log, (socket, isNode) => {
       if (!isNode || peerInjector === undefined) return injector.injectConnection(socket);
       limiter.markAsPeer(remoteAddressOf(socket));

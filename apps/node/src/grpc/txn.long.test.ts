@@ -35,7 +35,7 @@ function connectInProcess(replica: MemoryReplica): { readonly client: Client } {
   return connection;
 }
 
-const text = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString();
+const toText = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString();
 
 describe.each([
   ["over gRPC", connectOverGrpc],
@@ -44,7 +44,7 @@ describe.each([
   const setUp = async () => {
     const replica = new MemoryReplica();
     const { client } = await open(replica);
-    return { replica, client, value: async (key: string) => text((await client.get(key))?.value) };
+    return { replica, client, value: async (key: string) => toText((await client.get(key))?.value) };
   };
 
   it("commits keys and machines atomically when its function returns, and reads its own writes", async () => {
@@ -54,11 +54,11 @@ describe.each([
       const { state } = await tx.machine(article, "mug").get();
       const first = await tx.machine(article, "mug").execute("take");
       const second = await tx.machine("article", "mug").execute("take");
-      const before = text((await tx.get("note"))?.value);
+      const before = toText((await tx.get("note"))?.value);
       await tx.put("note", "new");
       await tx.put("gone", "soon");
       await tx.delete("gone");
-      const after = { note: text((await tx.get("note"))?.value), gone: await tx.get("gone") };
+      const after = { note: toText((await tx.get("note"))?.value), gone: await tx.get("gone") };
       expect([...replica.registers.keys()]).toEqual(["kv/note"]);
       return [
         state.stock,
@@ -78,7 +78,7 @@ describe.each([
     const { client, value } = await setUp();
     let runs = 0;
     const stock = await client.transaction(async (tx) => {
-      const limit = text((await tx.get("limit"))?.value);
+      const limit = toText((await tx.get("limit"))?.value);
       if (++runs === 1) await client.put("limit", "7");
       const { output } = await tx.machine(article, "mug").execute("take");
       if (runs === 2) await client.machine(article, "mug").execute("take");
@@ -125,10 +125,10 @@ describe.each([
     let runs = 0;
     const runComparison = (isOther: boolean) =>
       client.transaction(async (tx) => {
-        const a = text((await tx.get("a"))?.value);
+        const a = toText((await tx.get("a"))?.value);
         const both = [{ put: { key: "a", value: "2" } }, { put: { key: "b", value: "2" } }];
         if (++runs === 1) await client.txn({ then: both });
-        const b = text((await tx.get("b"))?.value);
+        const b = toText((await tx.get("b"))?.value);
         await tx.put("c", "written");
         if (a !== b || isOther) throw thrownError;
       });
@@ -172,7 +172,7 @@ describe.each([
     const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
     const increment = (): Promise<void> =>
       client.transaction(async (tx) => {
-        const count = Number(text((await tx.get("count"))?.value) ?? 0);
+        const count = Number(toText((await tx.get("count"))?.value) ?? 0);
         await sleep(5);
         await tx.put("count", String(count + 1));
       });
@@ -226,10 +226,10 @@ describe("update", () => {
       return { ...old, beta: false };
     });
     const entry = await client.get("config");
-    expect([runs, text(entry?.value), entry?.revision]).toEqual([2, '{"other":1,"beta":false}', revision]);
+    expect([runs, toText(entry?.value), entry?.revision]).toEqual([2, '{"other":1,"beta":false}', revision]);
     const counts = Array.from({ length: 20 }, () => client.update<number>("count", (count = 0) => count + 1));
     await Promise.all(counts);
-    expect(text((await client.get("count"))?.value)).toBe("20");
+    expect(toText((await client.get("count"))?.value)).toBe("20");
   });
 
   it("rejects a value that is not JSON, and a function that returns undefined", async () => {
@@ -237,7 +237,7 @@ describe("update", () => {
     await client.put("a", "plain text");
     await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("not valid JSON");
     await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("got undefined");
-    expect(text((await client.get("a"))?.value)).toBe("plain text");
+    expect(toText((await client.get("a"))?.value)).toBe("plain text");
   });
 });
 

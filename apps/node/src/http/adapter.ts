@@ -75,7 +75,7 @@ async function serve(
     ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
     : undefined;
   warnOfIgnoredQuery(pipeline, route, request);
-  const toRelayed = () => {
+  const encodeForProxy = () => {
     const query = route.query === undefined ? {} : request.query;
     const { params } = decoded;
     return encodeProxiedRequest(route, { params, query, headers, body: bodyOf(request), idempotencyKey });
@@ -84,7 +84,7 @@ async function serve(
     name: nameOf(request),
     deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
     idempotencyKey,
-    toRelayed: isProxiable(route) ? toRelayed : undefined,
+    toRelayed: isProxiable(route) ? encodeForProxy : undefined,
     traceparent: headers["traceparent"],
     tracestate: headers["tracestate"],
     signal: operation.blocks && closeSignalOf(raw.socket),

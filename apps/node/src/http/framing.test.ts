@@ -96,7 +96,7 @@ describe("pipelined requests", () => {
   it("are indexed in linear time", () => {
     const connection = new Connection(new Socket());
     let urlReads = 0;
-    const enter = (method: string, key: number) => {
+    const registerRequest = (method: string, key: number) => {
       const request = {
         method,
         get url() {
@@ -107,8 +107,8 @@ describe("pipelined requests", () => {
       const response = { writableFinished: false, destroyed: false };
       return connection.register(request as IncomingMessage, response as ServerResponse)?.request;
     };
-    for (let key = 0; key < 1_000; key++) expect(enter("PUT", key)).toBeUndefined();
-    expect(enter("GET", 5)).toMatchObject({ method: "PUT", url: "/v1/kv/5" });
+    for (let key = 0; key < 1_000; key++) expect(registerRequest("PUT", key)).toBeUndefined();
+    expect(registerRequest("GET", 5)).toMatchObject({ method: "PUT", url: "/v1/kv/5" });
     expect(urlReads).toBeLessThan(3_000);
   });
 

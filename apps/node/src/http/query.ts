@@ -26,7 +26,7 @@ export function readQuery(
   );
 }
 
-function singleValued<Value>(
+function singleValueParameter<Value>(
   description: string,
   schema: object,
   parse: (given: string, name: string) => Value,
@@ -41,12 +41,12 @@ function singleValued<Value>(
 
 /** A string, which may be empty. */
 export function text(description: string): Parameter<string | undefined> {
-  return singleValued(description, { type: "string" }, (given) => given);
+  return singleValueParameter(description, { type: "string" }, (given) => given);
 }
 
 /** A string that must not be empty. */
 export function nonEmpty(description: string): Parameter<string | undefined> {
-  return singleValued(description, { type: "string", minLength: 1 }, checkNotEmpty);
+  return singleValueParameter(description, { type: "string", minLength: 1 }, checkNotEmpty);
 }
 
 /** Makes an empty value count as absent, as in `?ttl=` from a template. */
@@ -65,7 +65,7 @@ export function texts(description: string): Parameter<readonly string[]> {
 
 /** A positive integer. The service checks its upper bound. */
 export function count(description: string): Parameter<number | undefined> {
-  return singleValued(description, { type: "integer", minimum: 1 }, (given, name) => {
+  return singleValueParameter(description, { type: "integer", minimum: 1 }, (given, name) => {
     if (given === "") return undefined;
     if (/^0*[1-9]\d*$/.test(given)) return Number(given);
     throw invalidArgument(name, `${name} must be a positive integer, got ${JSON.stringify(given)}`);
@@ -74,7 +74,7 @@ export function count(description: string): Parameter<number | undefined> {
 
 /** `true` or `false`. A name without a value, as in `?keys-only`, means true. */
 export function flag(description: string): Parameter<boolean | undefined> {
-  return singleValued(description, { type: "boolean", default: false }, (given, name) => {
+  return singleValueParameter(description, { type: "boolean", default: false }, (given, name) => {
     if (given === "true" || given === "false" || given === "") return given !== "false";
     throw invalidArgument(name, `${name} must be true or false, got ${JSON.stringify(given)}`);
   });
@@ -82,7 +82,7 @@ export function flag(description: string): Parameter<boolean | undefined> {
 
 /** A duration such as `30s` or `500ms`, in milliseconds. */
 export function duration(description: string): Parameter<number | undefined> {
-  return singleValued(description, { type: "string", examples: ["30s"] }, (given, name) => {
+  return singleValueParameter(description, { type: "string", examples: ["30s"] }, (given, name) => {
     try {
       return parseDurationMs(checkNotEmpty(given, name));
     } catch (error) {

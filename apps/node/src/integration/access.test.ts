@@ -167,11 +167,11 @@ describe("changes to users and roles", () => {
     const alarm = { at: 1, transition: "ring", set: "s", code: "c" };
     const tag = JSON.stringify({ alarms: { one: alarm, two: { ...alarm, by: "id-of-ada" } } });
     const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag };
-    const setters = () => Object.values(parseAlarms(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
+    const alarmOwners = () => Object.values(parseAlarms(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
     await eve.putState(entry);
-    expect(setters()).toEqual(["id-of-eve", "id-of-eve"]);
+    expect(alarmOwners()).toEqual(["id-of-eve", "id-of-eve"]);
     await root.putState(entry);
-    expect(setters()).toEqual([undefined, "id-of-ada"]);
+    expect(alarmOwners()).toEqual([undefined, "id-of-ada"]);
   });
 
   it("limit restored messages to instances that the user administers, and attribute them to that user", async () => {
@@ -388,7 +388,7 @@ describe("the lease ID of a lock holder", () => {
     const client = new GrpcClient(`127.0.0.1:${port}`, credentials.createInsecure());
     onTestFinished(() => client.close());
     const { path, requestSerialize, responseDeserialize } = services.Lock.Holder;
-    const holderFor = (user: string) =>
+    const readHolderAs = (user: string) =>
       new Promise((resolve, reject) => {
         const metadata = new Metadata();
         metadata.set("authorization", `Bearer ${tokenOf(user)}`);
@@ -397,8 +397,8 @@ describe("the lease ID of a lock holder", () => {
           error === null ? resolve(response) : reject(error),
         );
       });
-    expect(await holderFor("ada")).toMatchObject({ value: "root's", lease: "" });
-    expect(await holderFor("root")).toMatchObject({ lease: expect.stringMatching(/./) });
+    expect(await readHolderAs("ada")).toMatchObject({ value: "root's", lease: "" });
+    expect(await readHolderAs("root")).toMatchObject({ lease: expect.stringMatching(/./) });
     await ada.put("app/2", "x");
     await held.release();
   });

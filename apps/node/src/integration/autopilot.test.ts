@@ -24,20 +24,20 @@ async function setUp() {
     const env = { QUORATE_ENDPOINTS: url, QUORATE_DISCOVERY: "false", QUORATE_TOKEN: tokenOf(user) };
     return runCli(["autopilot", ...commandLine.split(" ")], { env, connect });
   };
-  const rest = async (): Promise<unknown> =>
+  const getRestStatus = async (): Promise<unknown> =>
     (await http.inject({ url: "/v1/autopilot", headers: { authorization: `Bearer ${tokenOf("guest")}` } })).json();
-  return { autopilot: client.autopilot, cli, rest };
+  return { autopilot: client.autopilot, cli, rest: getRestStatus };
 }
 
 it("autopilot is configured through the client, and shows the same status over REST", async () => {
-  const { autopilot, rest } = await setUp();
+  const { autopilot, rest: getRestStatus } = await setUp();
   expect(await autopilot.status()).toMatchObject({ state: "off", nodes: [], history: [] });
-  expect(await rest()).toEqual(await autopilot.status());
+  expect(await getRestStatus()).toEqual(await autopilot.status());
 
   expect((await autopilot.set({})).settings).toEqual({ voters: 1, replaceAfterMs: 300_000 });
   expect((await autopilot.set({ voters: 3 })).settings).toEqual({ voters: 3, replaceAfterMs: 300_000 });
   await expect.poll(async () => (await autopilot.status()).reason, { timeout: 20_000 }).toBe("no-standby");
-  expect(await rest()).toEqual(await autopilot.status());
+  expect(await getRestStatus()).toEqual(await autopilot.status());
 
   await autopilot.pause();
   const paused = { state: "paused", settings: { voters: 3, replaceAfterMs: 2_000 } };

@@ -60,28 +60,28 @@ async function setUp(via: "voter" | "standby" = "voter") {
   const client = connect({ endpoints: [node.url], token, discovery: false, timeoutMs: 20_000 });
   onTestFinished(() => client.close());
   const headers = { authorization: `Bearer ${token}` };
-  const rest = async (method: string, path: string) => {
+  const callRest = async (method: string, path: string) => {
     const response = await fetch(`${node.httpUrl}${path}`, { method, headers });
     const text = await response.text();
     return { status: response.status, text, body: text.startsWith("{") ? (JSON.parse(text) as unknown) : undefined };
   };
   const cli = (...argv: string[]) =>
     runCli(argv, { connect, env: { QUORATE_ENDPOINTS: node.url, QUORATE_TOKEN: token, QUORATE_TIMEOUT: "20s" } });
-  const added = async (id: string) => (await voter.machine(gate, id).get()).state.added;
-  return { node, client, rest, cli, added, logOf };
+  const readAdded = async (id: string) => (await voter.machine(gate, id).get()).state.added;
+  return { node, client, rest: callRest, cli, added: readAdded, logOf };
 }
 
 it.each(["voter", "standby"] as const)(
   "failures can be listed, retried and discarded through every interface of a %s",
   async (via) => {
-    const { node, client, rest, cli, added } = await setUp(via);
+    const { node, client, rest: callRest, cli, added: readAdded } = await setUp(via);
     const path = (failureId: string) => `/v1/failures/${encodeURIComponent(failureId)}`;
     const interfaces = {
       client: client.failures,
       embedded: node.failures,
       rest: {
-        retry: async (failureId: string) => (await rest("POST", `${path(failureId)}/retry`)).status === 204,
-        discard: async (failureId: string) => (await rest("DELETE", path(failureId))).status === 204,
+        retry: async (failureId: string) => (await callRest("POST", `${path(failureId)}/retry`)).status === 204,
+        discard: async (failureId: string) => (await callRest("DELETE", path(failureId))).status === 204,
       },
       cli: {
         retry: async (failureId: string) => (await cli("failures", "retry", failureId)).code === 0,
@@ -109,7 +109,7 @@ it.each(["voter", "standby"] as const)(
       });
       const json = JSON.parse(JSON.stringify([first])) as unknown;
       expect(await listFailures(node, { machine: gate, id, kind: "alarm" })).toEqual([first]);
-      expect((await rest("GET", "/v1/failures?machine=gate")).body).toEqual({ failures: json, next: null });
+      expect((await callRest("GET", "/v1/failures?machine=gate")).body).toEqual({ failures: json, next: null });
       expect(JSON.parse((await cli("failures", "list", "--json")).stdout)).toEqual({ failures: json });
       const discarded = first?.failureId ?? "";
       expect([await failures.discard(discarded), await failures.discard(discarded)], name).toEqual([true, false]);
@@ -118,13 +118,13 @@ it.each(["voter", "standby"] as const)(
       const retried = (await waitForFailures(client, 1))[0]?.failureId ?? "";
       await client.machine(gate, id).execute("open");
       expect([await failures.retry(retried), await failures.retry(retried)], name).toEqual([true, false]);
-      await vi.waitFor(async () => expect(await added(id)).toEqual([7]), longWait);
+      await vi.waitFor(async () => expect(await readAdded(id)).toEqual([7]), longWait);
     }
   },
 );
 
 it.each(["voter", "standby"] as const)("pending work is shown through every interface of a %s", async (via) => {
-  const { node, client, rest, cli } = await setUp(via);
+  const { node, client, rest: callRest, cli } = await setUp(via);
   await client.machine(gate, "a").execute("mail");
   const pending = await client.pending(gate, "a");
   expect(pending).toMatchObject({
@@ -134,17 +134,17 @@ it.each(["voter", "standby"] as const)("pending work is shown through every inte
   });
   expect(await node.pending("gate", "a")).toEqual(pending);
   const { alarms, effects } = JSON.parse(JSON.stringify(pending)) as Record<string, unknown>;
-  expect((await rest("GET", "/v1/machines/gate/a/pending")).body).toEqual({ alarms, messages: [], effects });
-  expect((await rest("GET", "/v1/machines/gate?pending")).body).toMatchObject({
+  expect((await callRest("GET", "/v1/machines/gate/a/pending")).body).toEqual({ alarms, messages: [], effects });
+  expect((await callRest("GET", "/v1/machines/gate?pending")).body).toMatchObject({
     machines: [{ id: "a", pending: { alarms: 1, messages: 0, effects: 1 } }],
   });
-  expect((await rest("GET", "/v1/machines/gate")).text).not.toContain("pending");
+  expect((await callRest("GET", "/v1/machines/gate")).text).not.toContain("pending");
   expect(JSON.parse((await cli("state", "gate", "a", "-w", "json")).stdout)).toMatchObject({ alarms, effects });
   expect((await cli("state", "gate", "a")).stderr).toMatch(/^alarm later: open at .*\neffect mail: email, waiting/);
 });
 
 it("`failures retry --all` retries a machine's failures, reports the skipped ones and updates the metrics", async () => {
-  const { client, rest, cli, added, logOf } = await setUp();
+  const { client, rest: callRest, cli, added: readAdded, logOf } = await setUp();
   await client.machine(gate, "sender").execute("tell");
   for (const id of ["deleted", "other"]) await client.machine(gate, id).execute("wake");
   expect((await waitForFailures(client, 5)).at(-1)).toMatchObject({
@@ -153,7 +153,7 @@ it("`failures retry --all` retries a machine's failures, reports the skipped one
     input: 3,
   });
   const waitForMetric = (text: string) =>
-    vi.waitFor(async () => expect((await rest("GET", "/metrics")).text).toContain(text), longWait);
+    vi.waitFor(async () => expect((await callRest("GET", "/metrics")).text).toContain(text), longWait);
   await waitForMetric('quorate_machine_failures_stored{kind="message"} 3');
   await waitForMetric('quorate_machine_failures_total{kind="alarm"} 2');
   expect(logOf("a").match(/message of state machine gate failed/g)).toHaveLength(1);
@@ -170,7 +170,7 @@ it("`failures retry --all` retries a machine's failures, reports the skipped one
     4,
     { retried: 4, skipped: [{ reason: "KEY_NOT_FOUND" }] },
   ]);
-  await vi.waitFor(async () => expect(await added("receiver")).toEqual([1, 2, 3]), longWait);
+  await vi.waitFor(async () => expect(await readAdded("receiver")).toEqual([1, 2, 3]), longWait);
   expect(await cli("failures", "discard", "--all")).toMatchObject({ code: 0, stdout: "discarded 1\n" });
   await waitForMetric('quorate_machine_failures_stored{kind="alarm"} 0');
   await waitForMetric("quorate_machine_messages_delivered_total 3");
@@ -178,7 +178,7 @@ it("`failures retry --all` retries a machine's failures, reports the skipped one
 });
 
 it("a retried effect keeps its ID, and retrying its rejected result does not run the effect again", async () => {
-  const { client, rest, added } = await setUp();
+  const { client, rest: callRest, added: readAdded } = await setUp();
   const ids: string[] = [];
   await using _ = client.work(
     gate,
@@ -204,9 +204,11 @@ it("a retried effect keeps its ID, and retrying its rejected result does not run
   expect(rejected).toMatchObject({ kind: "effect", code: "CLOSED", transition: "add", input: 5 });
   await client.machine(gate, "a").execute("open");
   await client.failures.retry(rejected?.failureId ?? "");
-  await vi.waitFor(async () => expect(await added("a")).toEqual([5]), longWait);
+  await vi.waitFor(async () => expect(await readAdded("a")).toEqual([5]), longWait);
   expect(ids).toEqual([ids[0], ids[0]]);
-  expect((await rest("GET", "/metrics")).text).toContain('quorate_machine_effect_attempts_total{outcome="failed"} 1');
+  expect((await callRest("GET", "/metrics")).text).toContain(
+    'quorate_machine_effect_attempts_total{outcome="failed"} 1',
+  );
 });
 
 it.each([
@@ -245,7 +247,7 @@ it.each(["voter", "standby"] as const)(
     const node =
       via === "voter" ? voter : await start("s", { ...(await optionsOf("s")), join: [voter.url], role: "standby" });
     await addAdministrator(voter);
-    const clientWith = (token: string | undefined) => {
+    const connectWithToken = (token: string | undefined) => {
       const client = connect({
         endpoints: [node.url],
         tls: { ca: readFileSync(ca.certFile) },
@@ -255,20 +257,24 @@ it.each(["voter", "standby"] as const)(
       onTestFinished(() => client.close());
       return client;
     };
-    const userWith = async (right: "read" | "execute" | "write") => {
+    const addUserWith = async (right: "read" | "execute" | "write") => {
       const user = `may-${right}`;
       await voter.auth.change({ addUser: user });
       await voter.auth.change({ addRole: user });
       await voter.auth.change({ grant: { role: user, permission: { right, on: "machine/gate/a", prefix: true } } });
       await voter.auth.change({ giveRole: { user, role: user } });
-      return clientWith((await voter.auth.change({ addToken: user })).token);
+      return connectWithToken((await voter.auth.change({ addToken: user })).token);
     };
-    const [reader, caller, writer] = [await userWith("read"), await userWith("execute"), await userWith("write")];
+    const [reader, caller, writer] = [
+      await addUserWith("read"),
+      await addUserWith("execute"),
+      await addUserWith("write"),
+    ];
     await voter.auth.change({ enabled: true });
     for (const id of ["a1", "a2", "hidden"]) await voter.machine(gate, id).execute("wake");
     const [first = "", second = "", hidden = ""] = (await waitForFailures(voter, 3)).map(({ failureId }) => failureId);
 
-    const anonymous = clientWith(undefined);
+    const anonymous = connectWithToken(undefined);
     await vi.waitFor(
       () => expect(listFailures(anonymous)).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }),
       longWait,

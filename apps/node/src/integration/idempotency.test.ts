@@ -45,11 +45,11 @@ describe("an operation with an idempotency key", () => {
 
   it("has the same result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
-    const withoutMachine = (key: string) =>
+    const addWithoutMachine = (key: string) =>
       runAsTransaction(memoryNode(replica), addStep, { idempotencyKey: key }, deadline());
     const applied = await add("applied first");
-    expect(await withoutMachine("applied first")).toEqual(applied);
-    await expect(withoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
+    expect(await addWithoutMachine("applied first")).toEqual(applied);
+    await expect(addWithoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
     await expect(add("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
     expect(replica.registers.get("machine/counter/a")?.version).toBe(1);
   });

@@ -12,11 +12,16 @@ const counter = defineMachine({
   },
 });
 const [first, reordered] = ['{"b":[{"y":1,"x":2}],"a":1}', '{ "a": 1.0, "b": [{ "x": 2, "y": 1 }] }'];
-const step = (input: string) => `{"execute":{"machine":"counter","id":"a","transition":"add","input":${input}}}`;
+const executeStepJson = (input: string) =>
+  `{"execute":{"machine":"counter","id":"a","transition":"add","input":${input}}}`;
 
 describe.each([
   ["a transition", "/v1/machines/counter/a/execute", (input: string) => `{"transition":"add","input":${input}}`],
-  ["a transaction", "/v1/txn", (input: string) => `{"then":[${step(input)}],"else":[${step(input)}]}`],
+  [
+    "a transaction",
+    "/v1/txn",
+    (input: string) => `{"then":[${executeStepJson(input)}],"else":[${executeStepJson(input)}]}`,
+  ],
 ])("the retry of %s with an idempotency key", (_, url, bodyOf) => {
   function setUp() {
     const { request, replica } = createRestFixture({ machines: new Map([[counter.name, counter]]) });

@@ -51,12 +51,12 @@ describe("an in-process connection", () => {
     const { path, requestSerialize } = services.Lock.Acquire;
     const call = open().call(path, undefined, events);
     call.write(requestSerialize({ name: "l", lease: lease.id, waitMs: 30_000 }));
-    const waiting = async (): Promise<number> =>
+    const countWaiters = async (): Promise<number> =>
       (await readHolder(node, { name: "l", otherThan: undefined }, 0)).waiting;
-    await expect.poll(waiting).toBe(1);
+    await expect.poll(countWaiters).toBe(1);
     call.cancel();
     expect(await ended).toMatchObject({ kind: "error", code: 1 });
-    await expect.poll(waiting).toBe(0);
+    await expect.poll(countWaiters).toBe(0);
   });
 
   it("buffers responses while the client is paused, and does not report success if they are dropped", async () => {

@@ -36,7 +36,7 @@ export async function startTestServers(
   }
   const before = decodeUsers(replica.registers.get(accessRegister)?.payload);
   const enabled = changeUsers(before, { kind: "enable" }, { user: "id-of-root", token: hashOf(tokenOf("root")) });
-  const enable = async (): Promise<void> => {
+  const enableAuth = async (): Promise<void> => {
     const payload = Buffer.from(JSON.stringify(enabled));
     await replica.write(accessRegister, payload);
     await node.access.ask(node.clock.now() + 50_000);
@@ -48,5 +48,5 @@ export async function startTestServers(
     node.stop();
     await http.close();
   });
-  return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable };
+  return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable: enableAuth };
 }

@@ -48,8 +48,13 @@ afterEach(async () => {
 /** Starts one node, and returns a client for each of its interfaces. */
 async function serve(requestTimeoutMs = 10_000) {
   const replica = new SlowReplica();
-  const budget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
-  const changes = { valueBytesMax: value.length, requestTimeoutMs, arriving: budget(), answering: budget() };
+  const createBudget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
+  const changes = {
+    valueBytesMax: value.length,
+    requestTimeoutMs,
+    arriving: createBudget(),
+    answering: createBudget(),
+  };
   const node = memoryNode(replica, changes);
   const { limiter, port } = await startGrpcServer(node);
   const metrics = createMetrics({ version: "0.0.0", status: () => undefined, peers: () => [] });
@@ -63,31 +68,34 @@ async function serve(requestTimeoutMs = 10_000) {
     () => kv.close(),
     () => client.close(),
   );
-  const unary = <Reply>(send: (callback: (error: Error | null, response?: Reply) => void) => unknown) =>
+  const callUnary = <Reply>(send: (callback: (error: Error | null, response?: Reply) => void) => unknown) =>
     new Promise<Reply | undefined>((resolve, reject) => {
       send((error, response) => (error === null ? resolve(response) : reject(error)));
     });
-  const rest = async (key: string, init: RequestInit = {}): Promise<Uint8Array> => {
+  const callRest = async (key: string, init: RequestInit = {}): Promise<Uint8Array> => {
     const response = await fetch(url + key, init);
     if (!response.ok) throw new Error(await response.text());
     return new Uint8Array(await response.arrayBuffer());
   };
-  const chunks = (bytes: Bytes) => new Blob([bytes]).stream();
+  const toStream = (bytes: Bytes) => new Blob([bytes]).stream();
   const edges = {
     "a call": {
-      put: (key: string, bytes: Bytes) => unary((done) => kv.put({ key, value: bytes }, done)),
+      put: (key: string, bytes: Bytes) => callUnary((done) => kv.put({ key, value: bytes }, done)),
       get: async (key: string) =>
-        (await unary<{ readonly value?: Uint8Array }>((done) => kv.get({ key }, done)))?.value,
+        (await callUnary<{ readonly value?: Uint8Array }>((done) => kv.get({ key }, done)))?.value,
     },
     "a session": {
       put: (key: string, bytes: Bytes) => client.put(key, bytes),
       get: async (key: string) => (await client.get(key))?.value,
     },
-    REST: { put: (key: string, body: Bytes) => rest(key, { method: "PUT", body }), get: (key: string) => rest(key) },
+    REST: {
+      put: (key: string, body: Bytes) => callRest(key, { method: "PUT", body }),
+      get: (key: string) => callRest(key),
+    },
     "REST in chunks": {
       put: (key: string, bytes: Bytes) =>
-        rest(key, { method: "PUT", body: chunks(bytes), duplex: "half" } as RequestInit),
-      get: (key: string) => rest(key),
+        callRest(key, { method: "PUT", body: toStream(bytes), duplex: "half" } as RequestInit),
+      get: (key: string) => callRest(key),
     },
   };
   return { node, replica, edges };

@@ -16,7 +16,7 @@ async function setUp() {
     onTestFinished(() => client.close());
     return client;
   };
-  const rest = (user: string, method: "POST" | "PUT" | "DELETE", url: string, body: object = {}) => {
+  const callRest = (user: string, method: "POST" | "PUT" | "DELETE", url: string, body: object = {}) => {
     const headers = { authorization: `Bearer ${tokenOf(user)}` };
     return servers.http.inject({
       method,
@@ -25,15 +25,15 @@ async function setUp() {
       ...(method === "DELETE" ? {} : { payload: JSON.stringify(body) }),
     });
   };
-  return { ...servers, rest, ada: connectAs("ada"), eve: connectAs("eve"), root: connectAs("root") };
+  return { ...servers, rest: callRest, ada: connectAs("ada"), eve: connectAs("eve"), root: connectAs("root") };
 }
 
 it("R27: only the owner of a lease and administrators may use it", async () => {
-  const { ada, eve, root, rest, enable, replica } = await setUp();
+  const { ada, eve, root, rest: callRest, enable, replica } = await setUp();
   await enable();
   await ada.lock("app/grpc");
-  await rest("ada", "POST", "/v1/locks/app%2Frest/acquire");
-  await rest("ada", "POST", "/v1/leases", { ttlMs: 60_000 });
+  await callRest("ada", "POST", "/v1/locks/app%2Frest/acquire");
+  await callRest("ada", "POST", "/v1/leases", { ttlMs: 60_000 });
   const leases: string[] = [];
   for await (const id of root.leases.list()) leases.push(id);
   expect(leases).toHaveLength(3);
@@ -43,13 +43,13 @@ it("R27: only the owner of a lease and administrators may use it", async () => {
     await expect(eve.leases.keepAlive(lease)).rejects.toMatchObject(denied);
     await expect(eve.put("eve/key", "", { lease })).rejects.toMatchObject(denied);
     const responses = await Promise.all([
-      rest("eve", "DELETE", `/v1/leases/${lease}`),
-      rest("eve", "POST", `/v1/leases/${lease}/keep-alive`),
-      rest("eve", "PUT", `/v1/kv/eve/key?lease=${lease}`),
-      rest("eve", "POST", "/v1/locks/app%2Frest/acquire", { lease }),
-      rest("eve", "POST", "/v1/locks/app%2Frest/release", { lease }),
+      callRest("eve", "DELETE", `/v1/leases/${lease}`),
+      callRest("eve", "POST", `/v1/leases/${lease}/keep-alive`),
+      callRest("eve", "PUT", `/v1/kv/eve/key?lease=${lease}`),
+      callRest("eve", "POST", "/v1/locks/app%2Frest/acquire", { lease }),
+      callRest("eve", "POST", "/v1/locks/app%2Frest/release", { lease }),
       // Even an administrator may not attach this key, because the owner could then not revoke the lease.
-      rest("root", "PUT", `/v1/kv/eve/key?lease=${lease}`),
+      callRest("root", "PUT", `/v1/kv/eve/key?lease=${lease}`),
     ]);
     expect(responses.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 403, 403, 403]);
     expect(replica.registers).toEqual(before);
@@ -84,25 +84,25 @@ it.each([
 ])(
   "R27: a user who loses write permission for %s cannot renew a lease that holds a lock there",
   async (right, name) => {
-    const { ada, rest, enable, change } = await setUp();
+    const { ada, rest: callRest, enable, change } = await setUp();
     await enable();
-    const { lease } = (await rest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
+    const { lease } = (await callRest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
     const { id: other } = await ada.leases.grant(60_000);
     await change({ kind: "revoke", role: "ada", grant: writeGrant(right) });
     await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
-    expect((await rest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
-    expect((await rest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
+    expect((await callRest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
+    expect((await callRest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
     expect(await ada.leases.keepAlive(other)).toBe(60_000);
-    await rest("root", "POST", `/v1/locks/${name}/release`, { lease });
+    await callRest("root", "POST", `/v1/locks/${name}/release`, { lease });
     expect(await ada.leases.keepAlive(lease)).toBe(10_000);
   },
 );
 
 it("a lease without an owner cannot keep a lock for a user who has lost the permission for it", async () => {
-  const { ada, rest, enable, change } = await setUp();
+  const { ada, rest: callRest, enable, change } = await setUp();
   const { id: lease } = await ada.leases.grant(60_000);
   await enable();
-  expect((await rest("ada", "POST", "/v1/locks/one/acquire", { lease })).statusCode).toBe(200);
+  expect((await callRest("ada", "POST", "/v1/locks/one/acquire", { lease })).statusCode).toBe(200);
   await change({ kind: "revoke", role: "ada", grant: writeGrant("one") });
   await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
 });

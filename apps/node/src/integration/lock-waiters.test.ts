@@ -18,17 +18,17 @@ async function setUp() {
   const url = await http.listen({ host: "127.0.0.1", port: 0 });
   const grpc = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
   onTestFinished(() => grpc.close());
-  const places = () => parseLock(replica.registers.get(register)).places;
-  const party = (lease: string) => ({ name, lease, by: "", value: "" });
+  const lockQueue = () => parseLock(replica.registers.get(register)).places;
+  const lockRequest = (lease: string) => ({ name, lease, by: "", value: "" });
   for (const id of ["first", "a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, noDeadline);
-  await acquireLock(node, party("first"), 0);
+  await acquireLock(node, lockRequest("first"), 0);
   return {
     node,
     replica,
-    places,
-    party,
-    queue: () => places().map(({ lease }) => lease),
-    release: (lease: string) => releaseLock(node, party(lease)),
+    places: lockQueue,
+    party: lockRequest,
+    queue: () => lockQueue().map(({ lease }) => lease),
+    release: (lease: string) => releaseLock(node, lockRequest(lease)),
     overRest: (body: object) => {
       const sent = request(`${url}/v1/locks/${name}/acquire`, { method: "POST", agent: false });
       const status = new Promise((resolve) => {
@@ -39,7 +39,7 @@ async function setUp() {
     },
     overGrpc: (lease: string) => {
       const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
-      const acquireRequest = { ...party(lease), waitMs: 30_000 };
+      const acquireRequest = { ...lockRequest(lease), waitMs: 30_000 };
       const { promise: acquired, resolve } = Promise.withResolvers<boolean | undefined>();
       const call = grpc.makeUnaryRequest(path, requestSerialize, responseDeserialize, acquireRequest, (_, response) =>
         resolve(response?.acquired),
@@ -50,7 +50,9 @@ async function setUp() {
     attempt: (lease: string, waitMs: number) => {
       const [ended, state] = [new AbortController(), { isClosed: false }];
       const connection = { ended: ended.signal, isClosed: () => state.isClosed };
-      const result = acquireOrLeave(node, party(lease), waitMs, connection).catch(({ reason }) => reason as string);
+      const result = acquireOrLeave(node, lockRequest(lease), waitMs, connection).catch(
+        ({ reason }) => reason as string,
+      );
       return { result, ended, state };
     },
   };
@@ -82,11 +84,11 @@ describe("a REST lock waiter", () => {
 
 describe("R24: a failed request never releases a lock that another request acquired", () => {
   it("when the retry has the same lease", async () => {
-    const { attempt, places, queue, release } = await setUp();
+    const { attempt, places: lockQueue, queue, release } = await setUp();
     const dead = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
     const [next, retry] = [attempt("b", 60_000), attempt("a", 60_000)];
-    await vi.waitFor(() => expect(places().map(({ requests }) => requests?.length)).toEqual([1, 2, 1]));
+    await vi.waitFor(() => expect(lockQueue().map(({ requests }) => requests?.length)).toEqual([1, 2, 1]));
     dead.state.isClosed = true;
     await release("first");
     expect([await dead.result, await retry.result, queue()]).toEqual(["LOCKED", 2, ["a", "b"]]);
@@ -107,7 +109,7 @@ describe("R24: a failed request never releases a lock that another request acqui
   });
 
   it("when it timed out just before its turn", async () => {
-    const { attempt, places, release, replica, queue } = await setUp();
+    const { attempt, places: lockQueue, release, replica, queue } = await setUp();
     const retry = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
     const entry = {
@@ -116,7 +118,7 @@ describe("R24: a failed request never releases a lock that another request acqui
       value: "",
       creation: "",
       bytesMax: 0,
-      grant: places()[1]?.grant,
+      grant: lockQueue()[1]?.grant,
       keepsPlace: false,
     };
     await replica.change(register, lockChange(["enter", { ...entry, request: "slow" }]), noDeadline);
@@ -127,7 +129,7 @@ describe("R24: a failed request never releases a lock that another request acqui
   });
 
   it("when an intervening request has timed out", async () => {
-    const { attempt, places, release, replica, queue } = await setUp();
+    const { attempt, places: lockQueue, release, replica, queue } = await setUp();
     const waiter = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
     const entry = {
@@ -136,7 +138,7 @@ describe("R24: a failed request never releases a lock that another request acqui
       value: "",
       creation: "",
       bytesMax: 0,
-      grant: places()[1]?.grant,
+      grant: lockQueue()[1]?.grant,
       keepsPlace: false,
     };
     for (const request of ["short", "reset"]) {
@@ -155,15 +157,15 @@ describe("R24: a failed request never releases a lock that another request acqui
 });
 
 it("a lock's queue entry is removed when all its requests abort, or when the latest one times out", async () => {
-  const { attempt, queue, places, node, party } = await setUp();
+  const { attempt, queue, places: lockQueue, node, party: lockRequest } = await setUp();
   const both = [attempt("a", 60_000), attempt("a", 60_000)];
-  await vi.waitFor(() => expect(places()[1]?.requests).toHaveLength(2));
+  await vi.waitFor(() => expect(lockQueue()[1]?.requests).toHaveLength(2));
   for (const [index, { ended, result }] of both.toReversed().entries()) {
     ended.abort();
     expect([await result, queue().length]).toEqual(["LOCKED", 2 - index]);
   }
   // Like a request whose node crashed, this one never withdraws.
-  await acquireLock(node, party("a"), 0);
+  await acquireLock(node, lockRequest("a"), 0);
   expect([await attempt("a", 5).result, queue()]).toEqual(["LOCKED", ["first"]]);
 });
 
@@ -178,11 +180,11 @@ describe("a cancelled gRPC lock acquisition", () => {
   });
 
   it("keeps its queue entry if a retry is waiting", async () => {
-    const { node, overGrpc, queue, places, release } = await setUp();
+    const { node, overGrpc, queue, places: lockQueue, release } = await setUp();
     const first = overGrpc("a");
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
     const retry = overGrpc("a");
-    await vi.waitFor(() => expect(places()[1]?.requests).toBeUndefined());
+    await vi.waitFor(() => expect(lockQueue()[1]?.requests).toBeUndefined());
     first.call.cancel();
     await release("first");
     expect(await retry.acquired).toBe(true);
@@ -203,29 +205,29 @@ describe("a cancelled gRPC lock acquisition", () => {
 
 describe("R24: a lock whose holder's lease has ended", () => {
   it.each([3, 4])("is not revived by granting the same lease ID again (level %i)", async (level) => {
-    const { node, replica, party } = await setUp();
+    const { node, replica, party: lockRequest } = await setUp();
     replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
-    const regrant = async () => {
+    const regrantLease = async () => {
       await revokeLease(node, "first", noDeadline);
       await grantLease(node, { id: "first", ttlMs: 60_000 }, noDeadline);
     };
-    await regrant();
-    expect(await acquireLock(node, party("first"), 0)).toEqual({ fence: 2, ahead: 0 });
-    await regrant();
+    await regrantLease();
+    expect(await acquireLock(node, lockRequest("first"), 0)).toEqual({ fence: 2, ahead: 0 });
+    await regrantLease();
     expect(await readHolder(node, { name, otherThan: undefined }, 0)).toMatchObject({ fence: 0 });
   });
 
   it("is not revived by granting the same lease ID again if release 0.2.0 stored the lock", async () => {
-    const { node, replica, party } = await setUp();
+    const { node, replica, party: lockRequest } = await setUp();
     const store = (key: string, payload: Uint8Array) =>
       replica.change(key, () => ({ kind: "write", payload, output: undefined }), noDeadline);
     await store("time/lease/old", encodeContent({ ttlMs: 60_000, registers: [] }));
     await store(register, encodeContent({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
     await renewLease(node, "old", noDeadline);
-    expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 7, ahead: 0 });
+    expect(await acquireLock(node, lockRequest("old"), 0)).toEqual({ fence: 7, ahead: 0 });
     await revokeLease(node, "old", noDeadline);
     await grantLease(node, { id: "old", ttlMs: 60_000 }, noDeadline);
-    expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 8, ahead: 0 });
+    expect(await acquireLock(node, lockRequest("old"), 0)).toEqual({ fence: 8, ahead: 0 });
   });
 
   it("can be acquired by a node of release 0.2.0 with a lease that a newer node granted", async () => {

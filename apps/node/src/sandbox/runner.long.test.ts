@@ -14,11 +14,11 @@ const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url
 describe("Runner", () => {
   let runner: Runner;
   const log: Logger = pino({ level: "silent" });
-  const runIn = (id: string, ...transitions: readonly string[]) => {
+  const runInInstance = (id: string, ...transitions: readonly string[]) => {
     const steps = transitions.map((name) => [name] as const);
     return runner.run(subjectOf(id), { state: undefined, version: 1 }, steps);
   };
-  const run = (...transitions: readonly string[]) => runIn("a", ...transitions);
+  const run = (...transitions: readonly string[]) => runInInstance("a", ...transitions);
 
   beforeAll(async () => {
     const failureLog = new FailureLog(realClock, log);
@@ -49,17 +49,17 @@ describe("Runner", () => {
     async () => {
       const instances = ["a", "b", "c", "d", "e", "f"];
       // All jobs are sent in one message, with the terminating ones first.
-      const good = instances.map((id) => runIn(`${id}-good`, "add"));
-      const endless = instances.map((id) => runIn(id, "loop"));
+      const good = instances.map((id) => runInInstance(`${id}-good`, "add"));
+      const endless = instances.map((id) => runInInstance(id, "loop"));
       expect(await Promise.all(good)).toEqual(instances.map(() => [{ kind: "applied", state: "1", output: "1" }]));
       const results = (await Promise.all(endless)).flat();
       const messages = results.map((result) => String(result.kind === "rejected" && result.message));
       // The remaining instances were not run, so their alarms would stay pending.
       expect(results.filter((result) => "isUntried" in result && result.isUntried)).toHaveLength(instances.length - 1);
-      const isNew = (message: string) => message === "it exceeded the CPU time limit of 500ms and was killed";
-      expect(messages.filter(isNew)).toHaveLength(1);
+      const isKillMessage = (message: string) => message === "it exceeded the CPU time limit of 500ms and was killed";
+      expect(messages.filter(isKillMessage)).toHaveLength(1);
       const known = "it was killed recently for exceeding a limit, and is blocked for up to 10s";
-      expect(messages.filter((message) => !isNew(message))).toEqual(instances.slice(1).map(() => known));
+      expect(messages.filter((message) => !isKillMessage(message))).toEqual(instances.slice(1).map(() => known));
     },
     queueTimeoutMs,
   );

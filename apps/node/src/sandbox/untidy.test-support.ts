@@ -2,11 +2,11 @@ import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
 /** A machine with misbehaving transitions: asynchronous errors, endless loops and oversized outputs. */
-const untidy: ReturnType<typeof define> = define();
+const untidy: ReturnType<typeof defineTestMachine> = defineTestMachine();
 
 export default untidy;
 
-function define() {
+function defineTestMachine() {
   const transitions = {
     add: { apply: (count: number) => ({ state: count + 1, output: count + 1 }) },
     /** Accepts even numbers and converts strings to numbers. Validating 0 loops forever. */

@@ -23,14 +23,15 @@ export async function runLifecycle(
   const { node: services, exits, diagnose } = parts;
   const self: StandbyNode = { replica, options, address, signal: stopping, encrypt, log, services, diagnose };
   let isReady = false;
-  const ready = (): void => {
+  const reportReady = (): void => {
     if (!isReady) onReady();
     isReady = true;
   };
   try {
     for (let contacts = standbyContactsOf(self); ; contacts = await eraseRemovedStore(self)) {
-      if (!isRemoved(self)) await (contacts === undefined ? becomeMember(self) : serveAsStandby(self, contacts, ready));
-      if (!isRemoved(self)) await serveAsMember(self, ready);
+      if (!isRemoved(self))
+        await (contacts === undefined ? becomeMember(self) : serveAsStandby(self, contacts, reportReady));
+      if (!isRemoved(self)) await serveAsMember(self, reportReady);
       const removedAt = performance.now();
       if (!(await shouldReturnAsStandby(self))) return exits.stopAfterRemoval(performance.now() - removedAt);
       stopping.throwIfAborted();
@@ -54,7 +55,7 @@ function isRemoved({ replica }: StandbyNode): boolean {
 }
 
 /** Resolves when the member has been removed. */
-async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void> {
+async function serveAsMember(self: StandbyNode, reportReady: () => void): Promise<void> {
   const { replica, options, services, log } = self;
   const { cluster, store, configuration } = replica.status();
   log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "running as a member of the cluster");
@@ -65,7 +66,7 @@ async function serveAsMember(self: StandbyNode, ready: () => void): Promise<void
     log.warn(`${options.name} is already a member; --never-promote takes effect after \`quorate member remove\``);
   }
   services.role.refresh();
-  ready();
+  reportReady();
   const removed = new AbortController();
   const signal = AbortSignal.any([self.signal, removed.signal]);
   const stopListening = services.role.onChange(() => void (isRemoved(self) && removed.abort()));

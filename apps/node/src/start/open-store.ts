@@ -140,7 +140,9 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     if (event.kind !== "fatal" || !isDamage(event.error)) return exits.observe(event);
     const reason = reasonOf(event.error);
     log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
-    const recorded = blankIdentity(opening).then((blank) => recordDamage(dataDirectory, causeOf(event.error), blank));
+    const recorded = blankStoreIdentity(opening).then((blank) =>
+      recordDamage(dataDirectory, causeOf(event.error), blank),
+    );
     recorded.then(
       () => exits.restart(store, event.error),
       (why: unknown) => {
@@ -191,7 +193,7 @@ function throwIrreplaceable(damage: unknown, why: unknown): never {
 }
 
 /** Returns the identity of the store if it opens and is blank, otherwise undefined. */
-async function blankIdentity(opening: Promise<Replica>): Promise<{ node: string; store: string } | undefined> {
+async function blankStoreIdentity(opening: Promise<Replica>): Promise<{ node: string; store: string } | undefined> {
   const status = (await opening.catch(() => undefined))?.status();
   return status?.stage.kind === "blank" ? status : undefined;
 }

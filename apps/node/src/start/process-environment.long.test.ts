@@ -96,15 +96,15 @@ describe("SIGTERM during startup", () => {
       stdio: ["ignore", "pipe", "inherit"],
     });
     const ended = once(outer, "exit");
-    const first = (): number => Number(readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8"));
+    const initPid = (): number => Number(readFileSync(`/proc/${outer.pid}/task/${outer.pid}/children`, "utf8"));
     try {
       await expect
-        .poll(() => first() > 0 && hasSignalHandler("SIGTERM", first()), { interval: 1, timeout: 20_000 })
+        .poll(() => initPid() > 0 && hasSignalHandler("SIGTERM", initPid()), { interval: 1, timeout: 20_000 })
         .toBe(true);
-      kill(first(), "SIGTERM");
+      kill(initPid(), "SIGTERM");
       expect(await Promise.race([ended, once(outer.stdout, "data").then(() => "ready")])).toEqual([0, null]);
     } finally {
-      if (outer.exitCode === null) kill(first(), "SIGKILL");
+      if (outer.exitCode === null) kill(initPid(), "SIGKILL");
       await ended;
     }
   });

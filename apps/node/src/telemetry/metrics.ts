@@ -252,13 +252,15 @@ function addNodeMetrics(
 
 /** Gauges with one sample per peer or member. */
 function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSources): void {
-  const up = (): Sample[] => [...peers()].map(([peer, isUp]) => [{ peer }, Number(isUp)]);
-  registry.gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", up, ["peer"]);
-  const blocked = (): Sample[] => (status()?.collection.blockedBy ?? []).map((peer) => [{ peer }, 1]);
+  const peerUpSamples = (): Sample[] => [...peers()].map(([peer, isUp]) => [{ peer }, Number(isUp)]);
+  registry.gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", peerUpSamples, [
+    "peer",
+  ]);
+  const gcBlockedSamples = (): Sample[] => (status()?.collection.blockedBy ?? []).map((peer) => [{ peer }, 1]);
   registry.gauge(
     "quorate_gc_blocked",
     "1 for each unresponsive or suspended member that blocks garbage collection",
-    blocked,
+    gcBlockedSamples,
     ["peer"],
   );
   const addLagGauge = (name: string, help: string, field: "isBehind" | "missing"): void => {

@@ -45,14 +45,14 @@ function decodeSpans(message: Buffer): readonly ReceivedSpan[] {
     readFields(resource, 2).flatMap((scope) => readFields(scope, 2)),
   );
   return spans.map((span) => {
-    const text = (number: number, encoding: "hex" | "utf8"): string =>
+    const readText = (number: number, encoding: "hex" | "utf8"): string =>
       readFields(span, number)[0]?.toString(encoding) ?? "";
     return {
-      traceId: text(1, "hex"),
-      id: text(2, "hex"),
-      parentId: text(4, "hex"),
-      name: text(5, "utf8"),
-      traceState: text(3, "utf8"),
+      traceId: readText(1, "hex"),
+      id: readText(2, "hex"),
+      parentId: readText(4, "hex"),
+      name: readText(5, "utf8"),
+      traceState: readText(3, "utf8"),
     };
   });
 }

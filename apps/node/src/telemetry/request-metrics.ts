@@ -29,11 +29,11 @@ export class RequestMetrics {
       samples,
       ["op", "outcome"],
     );
-    const unknown = (): number => ended.read.unknown + ended.change.unknown;
+    const countUnknown = (): number => ended.read.unknown + ended.change.unknown;
     registry.scrapedCounter(
       `${prefix}_outcome_unknown_total`,
       "Operations that ended with an unknown outcome",
-      unknown,
+      countUnknown,
     );
   }
 
@@ -45,19 +45,23 @@ export class RequestMetrics {
 
   /** The histograms, which the registry does not have. */
   text(): string {
-    const histogram = (name: string, help: string, of: Record<OperationEvent["operation"], Distribution>): string =>
+    const formatHistogram = (
+      name: string,
+      help: string,
+      of: Record<OperationEvent["operation"], Distribution>,
+    ): string =>
       [
         `# HELP ${prefix}_${name} ${help}`,
         `# TYPE ${prefix}_${name} histogram`,
         ...kinds.flatMap((op) => of[op].toPrometheusLines(`${prefix}_${name}`, `op="${op}"`)),
         "",
       ].join("\n");
-    const seconds = histogram(
+    const seconds = formatHistogram(
       "request_duration_seconds",
       "Latency of operations, including readiness probes",
       this.#seconds,
     );
-    return `${seconds}\n${histogram("rounds_per_request", "Paxos rounds per operation; more than 2 indicates that several nodes write the same keys", this.#rounds)}`;
+    return `${seconds}\n${formatHistogram("rounds_per_request", "Paxos rounds per operation; more than 2 indicates that several nodes write the same keys", this.#rounds)}`;
   }
 }
 

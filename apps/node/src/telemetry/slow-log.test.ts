@@ -8,7 +8,7 @@ import { SlowLog } from "./slow-log.ts";
 beforeEach(() => vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => vi.useRealTimers());
 
-const store = (name: string): StoreId => `store-${name}` as StoreId;
+const storeIdOf = (name: string): StoreId => `store-${name}` as StoreId;
 
 function setUp() {
   const lines: Record<string, unknown>[] = [];
@@ -18,7 +18,7 @@ function setUp() {
   const status = (): ReplicaStatus => replica.status();
   const slow = new SlowLog({ slowMs: 300, clock: { now: () => performance.now() }, log, status });
   /** Simulates an operation that is queued for `waitingMs` and then runs these steps in sequence. */
-  const operate = (key: string, waitingMs: number, ...steps: readonly Omit<SlowStep, "key">[]): void => {
+  const simulateOperation = (key: string, waitingMs: number, ...steps: readonly Omit<SlowStep, "key">[]): void => {
     vi.advanceTimersByTime(waitingMs);
     for (const step of steps) {
       vi.advanceTimersByTime(step.tookMs);
@@ -27,18 +27,18 @@ function setUp() {
     const tookMs = waitingMs + steps.reduce((sum, step) => sum + step.tookMs, 0);
     if (tookMs >= slow.delays.operationMs) slow.delays.onOperation({ key, kind: "change", tookMs });
   };
-  return { slow, lines, operate };
+  return { slow, lines, operate: simulateOperation };
 }
 
 describe("SlowLog", () => {
   it("logs the latency of each phase, the last member to respond and the members that had not", () => {
-    const { slow, lines, operate } = setUp();
+    const { slow, lines, operate: simulateOperation } = setUp();
     slow.recordSync(40);
-    operate(
+    simulateOperation(
       "kv/a",
       50,
-      { step: "prepare", tookMs: 100, last: store("n3"), silent: [] },
-      { step: "accept", tookMs: 400, last: store("n2"), silent: [store("n3")] },
+      { step: "prepare", tookMs: 100, last: storeIdOf("n3"), silent: [] },
+      { step: "accept", tookMs: 400, last: storeIdOf("n2"), silent: [storeIdOf("n3")] },
     );
     expect(lines).toEqual([
       expect.objectContaining({
@@ -59,7 +59,7 @@ describe("SlowLog", () => {
     const { slow, lines } = setUp();
     vi.advanceTimersByTime(1_000);
     // The step began 600 ms before the operation arrived, and ended 400 ms after.
-    slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 1_000, last: store("n3"), silent: [] });
+    slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 1_000, last: storeIdOf("n3"), silent: [] });
     slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 400 });
     expect(lines).toEqual([expect.objectContaining({ waitingMs: 400, last: "n3" })]);
     expect(lines[0]).not.toHaveProperty("acceptMs");
@@ -69,15 +69,20 @@ describe("SlowLog", () => {
     const { slow, lines } = setUp();
     vi.advanceTimersByTime(500);
     slow.recordSync(290);
-    slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 310, last: store("n1"), silent: [store("n2")] });
+    slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 310, last: storeIdOf("n1"), silent: [storeIdOf("n2")] });
     slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 310 });
     expect(lines).toEqual([expect.objectContaining({ syncMs: 290, msg: expect.stringContaining("fsync took 290") })]);
   });
 
   it("logs the first slow operation and one summary per minute, and nothing once operations are fast", () => {
-    const { lines, operate } = setUp();
+    const { lines, operate: simulateOperation } = setUp();
     for (let count = 0; count < 100; count++) {
-      operate(`kv/${count}`, 0, { step: "accept", tookMs: count === 50 ? 900 : 400, last: store("n2"), silent: [] });
+      simulateOperation(`kv/${count}`, 0, {
+        step: "accept",
+        tookMs: count === 50 ? 900 : 400,
+        last: storeIdOf("n2"),
+        silent: [],
+      });
     }
     expect(lines).toHaveLength(1);
     vi.advanceTimersByTime(60_000);
@@ -89,14 +94,14 @@ describe("SlowLog", () => {
     ]);
     vi.advanceTimersByTime(600_000);
     expect(lines).toHaveLength(2);
-    operate("kv/a", 300);
+    simulateOperation("kv/a", 300);
     expect(lines).toHaveLength(3);
   });
 
   it("ignores readiness probes, and operations and fsyncs below the threshold", () => {
-    const { slow, lines, operate } = setUp();
-    operate("probe/ready", 5_000);
-    operate("kv/a", 299);
+    const { slow, lines, operate: simulateOperation } = setUp();
+    simulateOperation("probe/ready", 5_000);
+    simulateOperation("kv/a", 299);
     slow.recordSync(299);
     expect(lines).toEqual([]);
     slow.recordSync(300);

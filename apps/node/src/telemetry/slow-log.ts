@@ -99,14 +99,14 @@ export class SlowLog {
 
   #latencyBreakdownOf(key: string, tookMs: number): SlowFacts {
     const now = this.#clock.now();
-    const during = ({ endedAtMs }: Pick<Sync, "endedAtMs">): boolean => endedAtMs > now - tookMs;
-    const steps = this.#steps.forKey(key).filter(during);
+    const overlapsOperation = ({ endedAtMs }: Pick<Sync, "endedAtMs">): boolean => endedAtMs > now - tookMs;
+    const steps = this.#steps.forKey(key).filter(overlapsOperation);
     const own = steps.filter((step) => isStepOfOperation(step, now - tookMs));
     const parts: Record<string, number> = {};
     for (const step of own) parts[`${step.step}Ms`] = (parts[`${step.step}Ms`] ?? 0) + Math.round(step.tookMs);
     const known = Object.values(parts).reduce((sum, part) => sum + part, 0);
     const longest = steps.toSorted((a, b) => b.tookMs - a.tookMs)[0];
-    const syncs = this.#syncs.filter(during).map((sync) => Math.round(sync.tookMs));
+    const syncs = this.#syncs.filter(overlapsOperation).map((sync) => Math.round(sync.tookMs));
     const names = memberNameResolver(this.#status());
     const silent = longest?.silent?.map(names) ?? [];
     return {

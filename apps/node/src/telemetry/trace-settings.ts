@@ -45,7 +45,7 @@ export function traceSettingsOf(environment: Environment, warn: (message: string
     return undefined;
   }
   const sampler = variables.choice("OTEL_TRACES_SAMPLER", samplers) ?? "parentbased_always_on";
-  const limit = (name: string): number | undefined =>
+  const readSpanLimit = (name: string): number | undefined =>
     variables.integer(`OTEL_SPAN_${name}`, 0) ?? variables.integer(`OTEL_${name}`, 0);
   return {
     endpoint,
@@ -62,8 +62,8 @@ export function traceSettingsOf(environment: Environment, warn: (message: string
       maxExportBatchSize: variables.integer("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1) ?? 512,
     },
     spanLimits: {
-      attributeCountLimit: limit("ATTRIBUTE_COUNT_LIMIT") ?? 128,
-      attributeValueLengthLimit: limit("ATTRIBUTE_VALUE_LENGTH_LIMIT") ?? Number.POSITIVE_INFINITY,
+      attributeCountLimit: readSpanLimit("ATTRIBUTE_COUNT_LIMIT") ?? 128,
+      attributeValueLengthLimit: readSpanLimit("ATTRIBUTE_VALUE_LENGTH_LIMIT") ?? Number.POSITIVE_INFINITY,
     },
   };
 }
@@ -98,14 +98,14 @@ class Variables {
 
   integer(name: string, min: number): number | undefined {
     const isValid = (value: number): boolean => Number.isInteger(value) && value >= min && value <= integerMax;
-    return this.#number(name, isValid, `an integer between ${min} and ${integerMax}`);
+    return this.#readNumber(name, isValid, `an integer between ${min} and ${integerMax}`);
   }
 
   ratio(name: string): number | undefined {
-    return this.#number(name, (value) => value >= 0 && value <= 1, "a number between 0 and 1");
+    return this.#readNumber(name, (value) => value >= 0 && value <= 1, "a number between 0 and 1");
   }
 
-  #number(name: string, isValid: (value: number) => boolean, expected: string): number | undefined {
+  #readNumber(name: string, isValid: (value: number) => boolean, expected: string): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
     return isValid(Number(text)) ? Number(text) : this.#ignore(name, expected, text);

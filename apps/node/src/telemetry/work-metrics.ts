@@ -6,45 +6,47 @@ export type WorkSources = Pick<Services, "workCounters" | "failureIndex">;
 
 /** Adds the metrics about messages, effects and failures. Without sources, they have no samples. */
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
-  const from = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
+  const collector = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
     sources === undefined ? [] : read(sources);
   registry.scrapedCounter(
     "quorate_machine_messages_delivered_total",
     "Messages between state machine instances that this node delivered",
-    from(({ workCounters }) => workCounters.messagesDelivered),
+    collector(({ workCounters }) => workCounters.messagesDelivered),
   );
   registry.gauge(
     "quorate_machine_messages_pending",
     "Undelivered messages in this node's store",
-    from(({ workCounters }) => workCounters.messagesPending),
+    collector(({ workCounters }) => workCounters.messagesPending),
   );
   registry.scrapedCounter(
     "quorate_machine_effect_attempts_total",
     "Attempts of effects whose end this node recorded; the outcome is done, retried or timeout if another attempt follows, or failed",
-    from(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
+    collector(({ workCounters }) => samplesOf("outcome", workCounters.effects)),
     ["outcome"],
   );
   registry.gauge(
     "quorate_machine_effects_pending",
     "Effects in this node's store that are waiting or running",
-    from(({ workCounters }) => workCounters.effectsPending),
+    collector(({ workCounters }) => workCounters.effectsPending),
   );
   registry.scrapedCounter(
     "quorate_machine_failures_total",
     "Failures that this node recorded; the kind is alarm, message or effect",
-    from(({ workCounters }) => samplesOf("kind", workCounters.failures)),
+    collector(({ workCounters }) => samplesOf("kind", workCounters.failures)),
     ["kind"],
   );
   registry.gauge(
     "quorate_machine_failures_stored",
     "Failures in this node's store that remain until they are retried or discarded",
-    from(({ failureIndex: { counts, expiring } }) => samplesOf("kind", { ...counts, alarm: counts.alarm - expiring })),
+    collector(({ failureIndex: { counts, expiring } }) =>
+      samplesOf("kind", { ...counts, alarm: counts.alarm - expiring }),
+    ),
     ["kind"],
   );
   registry.gauge(
     "quorate_machine_failures_expiring",
     "Failures in this node's store of alarms whose transition called reject; they expire after 24 hours",
-    from(({ failureIndex }) => failureIndex.expiring),
+    collector(({ failureIndex }) => failureIndex.expiring),
   );
 }
 

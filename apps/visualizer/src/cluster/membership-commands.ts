@@ -83,13 +83,13 @@ function unavailable(why: string): ProposedCommand {
   return { kind: "refused", why };
 }
 
-function isFree({ stage, isPaused }: NodeView): boolean {
+function canJoin({ stage, isPaused }: NodeView): boolean {
   return (stage === "blank" || stage === "retired") && !isPaused;
 }
 
 /** A running non-member if there is one, otherwise the name of a new node; undefined at the node limit. */
 function selectNewMember(view: StageView): string | undefined {
   const { nodes } = view;
-  const free = nodes.find((node) => isFree(node) && !membersOf(view).includes(node.name));
+  const free = nodes.find((node) => canJoin(node) && !membersOf(view).includes(node.name));
   return free?.name ?? (nodes.length < stageLimits.nodes ? `n${nodes.length + 1}` : undefined);
 }

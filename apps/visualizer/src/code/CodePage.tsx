@@ -30,10 +30,10 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
     if (route.kind !== "run") page.restoreDraft();
   }, [page, route]);
   useLayoutEffect(() => {
-    const listen = (event: KeyboardEvent) => onKey(page, event);
-    document.addEventListener("keydown", listen);
+    const onPageKeyDown = (event: KeyboardEvent) => onKey(page, event);
+    document.addEventListener("keydown", onPageKeyDown);
     return () => {
-      document.removeEventListener("keydown", listen);
+      document.removeEventListener("keydown", onPageKeyDown);
       page.player.stop();
     };
   }, [page]);

@@ -31,10 +31,10 @@ describe("editor draft storage", () => {
   it("loads no draft if the stored value is malformed or storage access throws", () => {
     expect(loadDraft(fakeStorage(new Map([["quorate-draft", "[1"]])))).toBeUndefined();
     expect(loadDraft(fakeStorage(new Map([["quorate-draft", '{"base":{},"texts":3}']])))).toBeUndefined();
-    const forbidden = (): never => {
+    const throwForbidden = (): never => {
       throw new Error("forbidden");
     };
-    const store = { getItem: forbidden, setItem: forbidden, removeItem: forbidden };
+    const store = { getItem: throwForbidden, setItem: throwForbidden, removeItem: throwForbidden };
     saveDraft({ base, texts: { ...base, engine: "" } }, store);
     expect(loadDraft(store)).toBeUndefined();
   });

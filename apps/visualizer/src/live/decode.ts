@@ -28,23 +28,23 @@ export function fieldsOf(value: unknown, path = "the response"): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new StrangeAnswer(`${path} must be an object`);
   const record = value as Readonly<Record<string, unknown>>;
-  function typed<Type>(name: string, is: (field: unknown) => field is Type, kind: string): Type {
+  function typedField<Type>(name: string, is: (field: unknown) => field is Type, kind: string): Type {
     const field = record[name];
     if (is(field)) return field;
     throw new StrangeAnswer(`${path}: "${name}" must be a ${kind}`);
   }
   return {
-    text: (name) => typed(name, isText, "string"),
-    textOrNull: (name) => typed(name, orNull(isText), "string"),
-    number: (name) => typed(name, isNumber, "number"),
-    numberOrNull: (name) => typed(name, orNull(isNumber), "number"),
-    flag: (name) => typed(name, (field) => typeof field === "boolean", "boolean"),
+    text: (name) => typedField(name, isText, "string"),
+    textOrNull: (name) => typedField(name, orNull(isText), "string"),
+    number: (name) => typedField(name, isNumber, "number"),
+    numberOrNull: (name) => typedField(name, orNull(isNumber), "number"),
+    flag: (name) => typedField(name, (field) => typeof field === "boolean", "boolean"),
     json: (name) => record[name],
     has: (name) => record[name] !== undefined && record[name] !== null,
-    texts: (name) => typed(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
+    texts: (name) => typedField(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
     fields: (name) => fieldsOf(record[name], name),
     fieldsOrNull: (name) => (record[name] === null ? null : fieldsOf(record[name], name)),
-    list: (name) => typed(name, Array.isArray, "list").map((each: unknown) => fieldsOf(each, name)),
+    list: (name) => typedField(name, Array.isArray, "list").map((each: unknown) => fieldsOf(each, name)),
   };
 }
 

@@ -45,17 +45,17 @@ export const emptyHistory: MetricsHistory = { readings: [], dataPoints: [] };
 
 /** Extracts the plotted values from a node's metrics. */
 export function readingOf(metrics: Metrics, atMs: number): Reading {
-  const requests = (labels: Readonly<Record<string, string>>) =>
+  const requestCount = (labels: Readonly<Record<string, string>>) =>
     sumSamples(metrics, "quorate_proposer_requests_total", labels);
   const durationOf = (op: string) => bucketsOf(metrics, "quorate_proposer_request_duration_seconds", { op });
   return {
     atMs,
     counters: {
-      changes: requests({ op: "change", outcome: "applied" }),
+      changes: requestCount({ op: "change", outcome: "applied" }),
       // The node's own readiness reads are not client calls.
-      reads: requests({ op: "read", outcome: "applied" }) - sumSamples(metrics, "quorate_proposer_probes_total"),
-      refused: requests({ outcome: "not-applied" }),
-      unknown: requests({ outcome: "unknown" }),
+      reads: requestCount({ op: "read", outcome: "applied" }) - sumSamples(metrics, "quorate_proposer_probes_total"),
+      refused: requestCount({ outcome: "not-applied" }),
+      unknown: requestCount({ outcome: "unknown" }),
       syncs: sumSamples(metrics, "quorate_disk_batch_fsync_duration_seconds_count"),
       frames: sumSamples(metrics, "quorate_network_frame_messages_count"),
       messages: sumSamples(metrics, "quorate_network_frame_messages_sum"),

@@ -106,14 +106,14 @@ describe("live view of a cluster with a witness", () => {
 });
 
 describe("live page warnings", () => {
-  const peers = (...up: readonly number[]) =>
+  const peerMetrics = (...up: readonly number[]) =>
     ok(up.map((value, index) => `quorate_network_peer_up{peer="http://n${index + 2}:1"} ${value}`).join("\n"));
 
   it("report a lost majority only if enough members are known to be unreachable", () => {
     const three = { membership: ok(stable(1, "n1", "n2", "n3")) };
-    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peers(1, 0) }))).toEqual([]);
-    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peers(0) }))).toEqual([]);
-    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peers(0, 0) }))).toEqual([
+    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peerMetrics(1, 0) }))).toEqual([]);
+    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peerMetrics(0) }))).toEqual([]);
+    expect(lostMajorityWarnings(afterPoll(initialState, 1, { ...three, metrics: peerMetrics(0, 0) }))).toEqual([
       "No majority: 1 of 3 reachable, 2 needed. Reads and writes are unavailable.",
     ]);
   });

@@ -73,13 +73,16 @@ export interface QuorumSet {
 
 /** The voter sets of the configuration: one, or the old and the new one while joint. */
 export function quorumSetsOf({ joint, members, joining }: Membership): readonly QuorumSet[] {
-  const ring = (name: string, set: Membership["members"]): QuorumSet => ({
+  const toQuorumSet = (name: string, set: Membership["members"]): QuorumSet => ({
     label: `${name}${labels.members.majority(majorityOf(set.length), set.length)}`,
     stores: new Set(set.map(({ storeId }) => storeId)),
   });
   return joint
-    ? [ring(`${labels.members.old}: `, filterVoters(members)), ring(`${labels.members.new}: `, filterVoters(joining))]
-    : [ring("", filterVoters(members))];
+    ? [
+        toQuorumSet(`${labels.members.old}: `, filterVoters(members)),
+        toQuorumSet(`${labels.members.new}: `, filterVoters(joining)),
+      ]
+    : [toQuorumSet("", filterVoters(members))];
 }
 
 /** The majority size for `count` members. */

@@ -11,11 +11,11 @@ const counter = vi.hoisted(() => ({ steps: 0 }));
 
 vi.mock("../world/index.ts", async (load) => {
   const world = await load<typeof worldModule>();
-  const counted: typeof apply = (...step) => {
+  const countingApply: typeof apply = (...step) => {
     counter.steps++;
     return world.apply(...step);
   };
-  return { ...world, apply: counted };
+  return { ...world, apply: countingApply };
 });
 
 beforeEach(() => {
@@ -74,9 +74,9 @@ describe("ReplayCache", () => {
       { kind: "deliver", message: 99 },
       { kind: "step", general: 0 },
     ]);
-    const shown = (): World => replayCache.worldAt(run, 3);
-    expect(shown).toThrow(ImpossibleMomentError);
-    expect(shown).toThrow("event 2 of this run cannot be replayed: message 99 is not in flight");
+    const replayThirdAction = (): World => replayCache.worldAt(run, 3);
+    expect(replayThirdAction).toThrow(ImpossibleMomentError);
+    expect(replayThirdAction).toThrow("event 2 of this run cannot be replayed: message 99 is not in flight");
     expect(replayCache.worldAt(run, 1).generals[0]?.phase).toBe("ready");
   });
 
@@ -96,10 +96,10 @@ describe("ReplayCache", () => {
     };
     // Each lookup replays fewer actions than the distance between two checkpoints.
     expect(countReplayedActions(scrub)).toBeLessThan((2 * last * 25) / 10);
-    const back = (): void => {
+    const stepBackwards = (): void => {
       for (let id = 3_000; id > 2_900; id--) replayCache.worldAt(run, id);
     };
-    expect(countReplayedActions(back)).toBeLessThan(200);
+    expect(countReplayedActions(stepBackwards)).toBeLessThan(200);
     expect(countReplayedActions(() => run.moments.map(({ id }) => replayCache.eventsAt(run, id)))).toBe(0);
   });
 });

@@ -34,7 +34,7 @@ function checkCalls(calls: readonly Call[], on: CompiledScenario = compiled): Ve
   return checkLinearizability(on, { generals, operations });
 }
 
-function signed(...names: string[]): Value {
+function stateSignedBy(...names: string[]): Value {
   return { signed: names, launched: names.length >= 2 };
 }
 
@@ -46,8 +46,8 @@ describe("linearizability verdict", () => {
   });
 
   it("finds the order that explains the returned results", () => {
-    const lee: Call = { by: 0, at: [1, 9], told: signed("Ross", "Lee") };
-    expect(checkCalls([lee, { by: 1, at: [2, 5], told: signed("Ross") }])).toEqual({
+    const lee: Call = { by: 0, at: [1, 9], told: stateSignedBy("Ross", "Lee") };
+    expect(checkCalls([lee, { by: 1, at: [2, 5], told: stateSignedBy("Ross") }])).toEqual({
       kind: "linearizable",
       order: [1, 0],
     });
@@ -55,18 +55,18 @@ describe("linearizability verdict", () => {
 
   it("merges operations on several keys into one order", () => {
     const verdict = checkCalls([
-      { by: 0, at: [1, 2], told: signed("Lee"), key: "b" },
-      { by: 1, at: [3, 10], told: signed("Grant", "Ross"), key: "a" },
-      { by: 2, at: [4, 6], told: signed("Grant"), key: "a" },
-      { by: 2, at: [7, 8], told: signed("Lee", "Grant"), key: "b" },
+      { by: 0, at: [1, 2], told: stateSignedBy("Lee"), key: "b" },
+      { by: 1, at: [3, 10], told: stateSignedBy("Grant", "Ross"), key: "a" },
+      { by: 2, at: [4, 6], told: stateSignedBy("Grant"), key: "a" },
+      { by: 2, at: [7, 8], told: stateSignedBy("Lee", "Grant"), key: "b" },
     ]);
     expect(verdict).toEqual({ kind: "linearizable", order: [0, 2, 1, 3] });
   });
 
   it("names the two conflicting operations and the acknowledged write that was lost", () => {
     const verdict = checkCalls([
-      { by: 0, at: [1, 4], told: signed("Lee") },
-      { by: 1, at: [2, 6], told: signed("Ross") },
+      { by: 0, at: [1, 4], told: stateSignedBy("Lee") },
+      { by: 1, at: [2, 6], told: stateSignedBy("Ross") },
     ]);
     expect(verdict).toEqual({
       kind: "violation",
@@ -83,8 +83,8 @@ describe("linearizability verdict", () => {
     for (const [first, last] of orders) {
       const names = [generals[first]?.name ?? "", generals[last]?.name ?? ""] as const;
       const verdict = checkCalls([
-        { by: first, at: [1, 3], told: signed(names[1], names[0]) },
-        { by: last, at: [2, 4], told: signed(names[0], names[1]) },
+        { by: first, at: [1, 3], told: stateSignedBy(names[1], names[0]) },
+        { by: last, at: [2, 4], told: stateSignedBy(names[0], names[1]) },
       ]);
       expect(verdict).toMatchObject({ kind: "violation", pair: [1, 0] });
       expect("words" in verdict && verdict.words).toMatch(new RegExp(`^${names[1]} received .* after ${names[0]} had`));
@@ -93,24 +93,24 @@ describe("linearizability verdict", () => {
 
   it("excludes operations that are consistent with both from the conflicting pair", () => {
     const verdict = checkCalls([
-      { by: 2, at: [1, 2], told: signed("Grant") },
-      { by: 0, at: [3, 4], told: signed("Grant", "Lee") },
-      { by: 1, at: [5, 6], told: signed("Grant", "Ross") },
+      { by: 2, at: [1, 2], told: stateSignedBy("Grant") },
+      { by: 0, at: [3, 4], told: stateSignedBy("Grant", "Lee") },
+      { by: 1, at: [5, 6], told: stateSignedBy("Grant", "Ross") },
       { by: 0, at: [7] },
     ]);
     expect(verdict).toMatchObject({ kind: "violation", pair: [2, 1] });
   });
 
   it("lets an operation with an unknown outcome take effect any time after its call, or never", () => {
-    const ross: Call = { by: 1, at: [5, 6], told: signed("Lee", "Ross") };
-    const alone: Call = { by: 1, at: [5, 6], told: signed("Ross") };
+    const ross: Call = { by: 1, at: [5, 6], told: stateSignedBy("Lee", "Ross") };
+    const alone: Call = { by: 1, at: [5, 6], told: stateSignedBy("Ross") };
     for (const lee of [
       { by: 0, at: [1] },
       { by: 0, at: [1, 2], told: "unknown" },
     ] as const) {
       expect(checkCalls([lee, ross])).toEqual({ kind: "linearizable", order: [0, 1] });
       expect(checkCalls([lee, alone])).toEqual({ kind: "linearizable", order: [1] });
-      const late = { by: 0, at: [8, 9], told: signed("Ross", "Lee") } as const;
+      const late = { by: 0, at: [8, 9], told: stateSignedBy("Ross", "Lee") } as const;
       expect(checkCalls([lee, alone, late])).toEqual({ kind: "linearizable", order: [1, 2] });
     }
     expect(
@@ -122,7 +122,7 @@ describe("linearizability verdict", () => {
   });
 
   it("reports a single result that no order can explain", () => {
-    expect(checkCalls([{ by: 0, at: [1, 2], told: signed("Ross") }])).toMatchObject({
+    expect(checkCalls([{ by: 0, at: [1, 2], told: stateSignedBy("Ross") }])).toMatchObject({
       kind: "violation",
       pair: [0, 0],
       part: [0],
@@ -136,7 +136,7 @@ describe("linearizability verdict", () => {
       function bad(state, name) { return state.signed.foo.bar; }
       function endless(state, name) { while (true) { state = state; } }`;
     const on = compilePreset("launch", { texts: { ...texts, machine } });
-    const lee: Call = { by: 0, at: [1, 2], told: signed("Lee") };
+    const lee: Call = { by: 0, at: [1, 2], told: stateSignedBy("Lee") };
     expect(checkCalls([{ ...lee, action: "bad" }], on)).toMatchObject({
       kind: "undecided",
       words: expect.stringContaining("No verdict: bad failed when the checker replayed it: "),
@@ -161,7 +161,7 @@ describe("linearizability verdict", () => {
     for (const action of ["bad", "ring"]) {
       const calls: readonly Call[] = [
         { by: 0, at: [1], action },
-        { by: 1, at: [2, 3], told: signed("Grant") },
+        { by: 1, at: [2, 3], told: stateSignedBy("Grant") },
       ];
       expect(checkCalls(calls, on)).toEqual({ kind: "undecided", words: expect.stringContaining(`${action} failed`) });
     }

@@ -13,11 +13,11 @@ export function deliver(compiled: CompiledScenario, world: World, id: number): A
   const acceptor = rest.acceptors.findIndex(({ name }) => name === message.to);
   if (acceptor >= 0) return serveRequest(compiled, rest, acceptor, message);
   const general = rest.generals.findIndex(({ name }) => name === message.to);
-  if (rest.generals[general]?.phase === "crashed") return messageLost(rest, message, "down");
+  if (rest.generals[general]?.phase === "crashed") return loseMessage(rest, message, "down");
   return deliverResponse(compiled, rest, general, message);
 }
 
-function messageLost(world: World, message: Message, why: "chosen" | "down"): ActionResult {
+function loseMessage(world: World, message: Message, why: "chosen" | "down"): ActionResult {
   return {
     kind: "applied",
     world: { ...world, moment: world.moment + 1 },
@@ -27,7 +27,7 @@ function messageLost(world: World, message: Message, why: "chosen" | "down"): Ac
 
 function serveRequest(compiled: CompiledScenario, world: World, index: number, message: Message): ActionResult {
   const acceptor = world.acceptors[index] as Acceptor;
-  if (!acceptor.isUp) return messageLost(world, message, "down");
+  if (!acceptor.isUp) return loseMessage(world, message, "down");
   const disk = copyValue(acceptor.disk);
   const globals = { self: { name: acceptor.name }, acceptors: compiled.acceptors };
   const ended = callFunction(compiled.program, message.handler, [disk, copyValue(message.body)], globals);
@@ -96,7 +96,7 @@ export function slotsOf(disk: Value): Readonly<Record<string, Value>> {
 export function dropMessage(world: World, id: number): ActionResult {
   const message = world.network.find((each) => each.id === id);
   if (message === undefined) return impossible(`message ${id} is not in flight`);
-  return messageLost({ ...world, network: world.network.filter((each) => each !== message) }, message, "chosen");
+  return loseMessage({ ...world, network: world.network.filter((each) => each !== message) }, message, "chosen");
 }
 
 /** Inserts a copy of a message directly after it. */

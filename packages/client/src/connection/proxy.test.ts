@@ -13,21 +13,21 @@ function createPool(seeds: readonly string[], discovery = true): EndpointPool {
 }
 
 const advertised = ["http://member:1", "https://member:2", "http://joining:1", "http://hinted:1", "https://hinted:2"];
-const usedBy = (pool: EndpointPool): string[] => advertised.filter((url) => pool.find(url) !== undefined);
+const advertisedUrlsIn = (pool: EndpointPool): string[] => advertised.filter((url) => pool.find(url) !== undefined);
 
 describe("advertised URLs", () => {
   it("are all used by a client with plaintext endpoints", () => {
-    expect(usedBy(createPool(["http://seed:1"]))).toEqual(advertised);
+    expect(advertisedUrlsIn(createPool(["http://seed:1"]))).toEqual(advertised);
   });
 
   it("are used only if they are https:// or listed as endpoints, when any endpoint uses TLS", () => {
-    expect(usedBy(createPool(["https://seed:1"]))).toEqual(["https://member:2", "https://hinted:2"]);
+    expect(advertisedUrlsIn(createPool(["https://seed:1"]))).toEqual(["https://member:2", "https://hinted:2"]);
     const mixed = createPool(["https://seed:1", "http://member:1"]);
-    expect(usedBy(mixed)).toEqual(["http://member:1", "https://member:2", "https://hinted:2"]);
+    expect(advertisedUrlsIn(mixed)).toEqual(["http://member:1", "https://member:2", "https://hinted:2"]);
   });
 
   it("are ignored if discovery is disabled", async () => {
-    expect(usedBy(createPool(["http://seed:1"], false))).toEqual([]);
+    expect(advertisedUrlsIn(createPool(["http://seed:1"], false))).toEqual([]);
     const [first, second] = await startFakeNodes(2);
     first.members = [first, second].map(({ name, url }) => ({ name, peerUrl: url }));
     const client = connectTo([first], { discovery: false });

@@ -140,10 +140,10 @@ export class Session {
     const time = this.platform.now();
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
-      const answered = (answer: SessionAnswer, header: SessionHeader | null): void => {
+      const onHedgeResponse = (answer: SessionAnswer, header: SessionHeader | null): void => {
         if (this.drop(call)) call.onResponse(answer, header);
       };
-      other.send(new HedgedCall(call, answered), call.deadline - time);
+      other.send(new HedgedCall(call, onHedgeResponse), call.deadline - time);
     }
   }
 
@@ -341,9 +341,9 @@ function tooLargeFailure(bytes: number, elements: number): SessionFailure {
 class HedgedCall extends SessionCall {
   readonly onResponse: SessionCall["onResponse"];
 
-  constructor({ operation, kind }: SessionCall, answered: SessionCall["onResponse"]) {
+  constructor({ operation, kind }: SessionCall, onHedgeResponse: SessionCall["onResponse"]) {
     super(operation, kind);
-    this.onResponse = answered;
+    this.onResponse = onHedgeResponse;
   }
 
   onFailure(): void {}

@@ -50,7 +50,7 @@ export function callUnary(
         return { kind: "delete", deleted: parseUint64(deleted) };
       });
     case "compareAndSet":
-      return send(KV.CompareAndSet, compareRequest(operation), ({ revision, version }) => {
+      return send(KV.CompareAndSet, toCasRequest(operation), ({ revision, version }) => {
         return { kind: "compareAndSet", revision, version: parseUint64(version) };
       });
     case "execute": {
@@ -116,7 +116,7 @@ function ifRevisionOf({ ifRevision }: { readonly ifRevision: string | undefined 
   return ifRevision === undefined ? {} : { ifRevision };
 }
 
-function compareRequest({ key, expected, value }: SessionOperation & { readonly kind: "compareAndSet" }): WriteRequest {
+function toCasRequest({ key, expected, value }: SessionOperation & { readonly kind: "compareAndSet" }): WriteRequest {
   const request = { key, value: bufferOf(value) };
   return expected?.kind === "revision" ? { ...request, revision: expected.revision } : { ...request, absent: {} };
 }

@@ -38,7 +38,7 @@ function rejectLossyValue(this: unknown, key: string, value: unknown): unknown {
   // An undefined property is simply omitted, but an undefined array element would become null.
   if (given === undefined && !Array.isArray(this)) return value;
   if (!isLossy(given, value)) return value;
-  const what = typeof given === "number" ? String(given) : nameOf(given);
+  const what = typeof given === "number" ? String(given) : describeType(given);
   const advice = what === "Promise" ? "; an await may be missing" : "";
   throw invalidArgument(`input must be JSON-serializable, got ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
 }
@@ -68,7 +68,7 @@ function hidesContent(value: object): boolean {
   return Object.keys(value).length === 0 || /^\[object (Error|Map|Set)\]$/.test(kind) || value instanceof Error;
 }
 
-function nameOf(value: unknown): string {
+function describeType(value: unknown): string {
   if (typeof value !== "object" || value === null) return typeof value;
   if (Object.prototype.toString.call(value) === "[object Date]") return "an invalid Date";
   return value.constructor?.name ?? "object";

@@ -121,8 +121,8 @@ describe("acquiring a lock", () => {
 
 describe("during an outage", () => {
   const startOutage = () => {
-    const failures = () => Array.from({ length: 9_999 }, () => ({ afterMs: 500, reason: "UNREACHABLE" }));
-    plans = { lease: failures(), lock: failures(), renewal: failures(), release: failures() };
+    const planFailures = () => Array.from({ length: 9_999 }, () => ({ afterMs: 500, reason: "UNREACHABLE" }));
+    plans = { lease: planFailures(), lock: planFailures(), renewal: planFailures(), release: planFailures() };
   };
   const campaign = (options?: CallOptions) => createElection(runner, locks, "a").campaign("me", options);
 

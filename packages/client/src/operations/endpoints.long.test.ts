@@ -29,8 +29,8 @@ describe("endpoint selection", () => {
   it("keeps using the configured endpoint after discovery, even before any write has completed", async () => {
     const [other, given] = await startFakeNodes(2);
     setMembers([other, given]);
-    const slowly = (): Promise<object> => new Promise((resolve) => setTimeout(resolve, 100, { revision: "r" }));
-    for (const node of [other, given]) node.on["Put"] = slowly;
+    const respondSlowly = (): Promise<object> => new Promise((resolve) => setTimeout(resolve, 100, { revision: "r" }));
+    for (const node of [other, given]) node.on["Put"] = respondSlowly;
     const client = connectTo([given]);
     const puts = [client.put("k", "v")];
     await vi.waitFor(() => expect(client.endpoints).toHaveLength(2));

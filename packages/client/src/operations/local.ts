@@ -75,8 +75,8 @@ export class LocalOperator implements Operator {
 /** Resolves with undefined if the signal is aborted first. */
 function raceWithAbort<Value>(promise: Promise<Value>, stop: AbortSignal): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
-    const stopped = (): void => resolve(undefined);
-    onAbort(stop, stopped);
-    promise.then(resolve, reject).finally(() => offAbort(stop, stopped));
+    const handleAbort = (): void => resolve(undefined);
+    onAbort(stop, handleAbort);
+    promise.then(resolve, reject).finally(() => offAbort(stop, handleAbort));
   });
 }

@@ -23,7 +23,7 @@ async function putUntil(client: Client, isDone: () => boolean): Promise<void> {
   }
 }
 
-async function putUntilAt(client: Client, node: FakeNode): Promise<void> {
+async function putUntilRoutedTo(client: Client, node: FakeNode): Promise<void> {
   const before = node.callCount("Put");
   await putUntil(client, () => node.callCount("Put") > before);
 }
@@ -36,7 +36,7 @@ async function putMany(client: Client): Promise<void> {
 describe("an owner hint", () => {
   it("redirects writes to the owner, but not reads", async () => {
     const { home: preferred, owner, client } = await startCluster();
-    await putUntilAt(client, owner);
+    await putUntilRoutedTo(client, owner);
     await client.delete("k");
     await client.compareAndSet("k", { absent: true }, "v");
     await client.get("k");
@@ -46,7 +46,7 @@ describe("an owner hint", () => {
 
   it("is not replaced by other hints until it expires", async () => {
     const { home: preferred, owner, third, client } = await startCluster();
-    await putUntilAt(client, owner);
+    await putUntilRoutedTo(client, owner);
     preferred.ownerUrl = third.url;
     for (let elapsedMs = 0; elapsedMs < 3_000; elapsedMs += 100) {
       await Promise.all([client.put("k", "v"), client.get("k")]);
@@ -57,12 +57,12 @@ describe("an owner hint", () => {
       await client.put("k", "v");
       vi.advanceTimersByTime(500);
     }
-    await putUntilAt(client, third);
+    await putUntilRoutedTo(client, third);
   });
 
   it("is dropped when the owner hints at a third node, and that second hint is not followed", async () => {
     const { home: preferred, owner, third, client } = await startCluster();
-    await putUntilAt(client, owner);
+    await putUntilRoutedTo(client, owner);
     [preferred.ownerUrl, owner.ownerUrl] = ["", third.url];
     for (let elapsedMs = 0; elapsedMs < 2_000; elapsedMs += 100) {
       await client.put("k", "v");
@@ -90,7 +90,7 @@ describe("an owner hint", () => {
     const { home: preferred, owner, client } = await startCluster({ discovery: false });
     await putMany(client);
     expect(owner.calls).toEqual([]);
-    await putUntilAt(connectTo([preferred, owner], { discovery: false, directWrites: true }), owner);
+    await putUntilRoutedTo(connectTo([preferred, owner], { discovery: false, directWrites: true }), owner);
   });
 
   it("sends no write to a node of another cluster", async () => {
@@ -112,7 +112,7 @@ describe("an owner hint", () => {
   it("is abandoned when the owner rejects a write, which is retried at the preferred endpoint", async () => {
     const { home: preferred, owner, client } = await startCluster();
     owner.on["Put"] = () => Promise.reject(new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied"));
-    await putUntilAt(client, owner);
+    await putUntilRoutedTo(client, owner);
     const before = preferred.callCount("Put");
     await putMany(client);
     expect([preferred.callCount("Put") - before, owner.callCount("Put")]).toEqual([60, 1]);
@@ -120,11 +120,11 @@ describe("an owner hint", () => {
 
   it("is followed again after the owner has restarted", async () => {
     const { home: preferred, owner, client } = await startCluster();
-    await putUntilAt(client, owner);
+    await putUntilRoutedTo(client, owner);
     await owner.stop();
-    await putUntilAt(client, preferred);
+    await putUntilRoutedTo(client, preferred);
     await owner.restart();
     vi.advanceTimersByTime(5_000);
-    await putUntilAt(client, owner);
+    await putUntilRoutedTo(client, owner);
   });
 });

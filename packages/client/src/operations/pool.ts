@@ -44,11 +44,11 @@ export class EndpointPool {
    */
   nextUntried(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
     const time = this.platform.now();
-    const penalty = (endpoint: Endpoint): number => Math.max(0, endpoint.avoidUntil - time);
+    const avoidMsLeft = (endpoint: Endpoint): number => Math.max(0, endpoint.avoidUntil - time);
     let best: Endpoint | undefined;
     for (const endpoint of this.endpoints.values()) {
       if (tried.has(endpoint)) continue;
-      const [mine, least] = [penalty(endpoint), best === undefined ? Number.POSITIVE_INFINITY : penalty(best)];
+      const [mine, least] = [avoidMsLeft(endpoint), best === undefined ? Number.POSITIVE_INFINITY : avoidMsLeft(best)];
       if (best === undefined || mine < least || (mine === least && endpoint === this.preferred)) best = endpoint;
     }
     return best;

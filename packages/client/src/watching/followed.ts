@@ -76,20 +76,20 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     this.startedAt = startedAt;
     this.watching = watching;
     if (watching instanceof Watcher) watching.trackProgress();
-    let synced = (): void => {};
-    let failed: (error: QuorateError) => void = () => {};
+    let resolveReady = (): void => {};
+    let rejectReady: (error: QuorateError) => void = () => {};
     this.ready = new Promise((resolve, reject) => {
-      synced = resolve;
-      failed = reject;
+      resolveReady = resolve;
+      rejectReady = reject;
     });
     // A caller that does not await `ready` gets the error from `closed`.
     this.ready.catch(() => undefined);
-    this.closed = this.consumeEvents(synced).then(
+    this.closed = this.consumeEvents(resolveReady).then(
       () => undefined,
       (error: QuorateError) => error,
     );
     // This has no effect if `ready` has already resolved.
-    void this.closed.then((error) => failed(error ?? closedBeforeReadyError()));
+    void this.closed.then((error) => rejectReady(error ?? closedBeforeReadyError()));
   }
 
   get currentAt(): Date | undefined {
@@ -106,7 +106,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     this.watching.close();
   }
 
-  private async consumeEvents(synced: () => void): Promise<void> {
+  private async consumeEvents(resolveReady: () => void): Promise<void> {
     /** The last change of each key in the current group. The initial contents are one group. */
     const group = new Map<string, Change>();
     for await (const event of this.watching) {
@@ -120,7 +120,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
       group.clear();
       if (event.type !== "synced") continue;
       this.isReady = true;
-      synced();
+      resolveReady();
     }
   }
 

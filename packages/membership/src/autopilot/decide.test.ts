@@ -10,7 +10,7 @@ import { type TestNode, candidateOf, parseNode, replaceAfterMs, viewOf } from ".
 const seed = Number(process.env["SEED"]);
 
 const deadNode = (text: string, unreachableMs = replaceAfterMs): TestNode => ({ ...parseNode(text), unreachableMs });
-const stores = (...names: readonly string[]) => names as readonly StoreId[];
+const storeIds = (...names: readonly string[]) => names as readonly StoreId[];
 const witness: TestNode = { name: "w", role: "witness", zone: "c" };
 
 function summarizeDecision(view: AutopilotView): string {
@@ -95,15 +95,15 @@ describe("autopilot decisions", () => {
     ],
     [
       "replaces a leaving voter without waiting for the rate limit",
-      viewOf(three, ["s1"], { leaving: stores("n2"), settledMs: 0 }),
+      viewOf(three, ["s1"], { leaving: storeIds("n2"), settledMs: 0 }),
       "leaving -n2 +s1",
     ],
     [
       "keeps a leaving voter if no standby is available",
-      viewOf(three, [], { leaving: stores("n2") }),
+      viewOf(three, [], { leaving: storeIds("n2") }),
       "no-standby leaving -n2",
     ],
-    ["replaces a dead voter before a leaving one", viewOf(broken, ["s1"], { leaving: stores("n1") }), "dead -n3 +s1"],
+    ["replaces a dead voter before a leaving one", viewOf(broken, ["s1"], { leaving: storeIds("n1") }), "dead -n3 +s1"],
     ["adds a voter if the cluster is below the target size", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
     ["does not grow to an even number of voters", viewOf(["n1"], ["s1"]), "too-few-standbys grow +s1"],
     ["keeps voters that an operator added beyond the target", viewOf([...three, "n4"], []), "above-target"],
@@ -137,7 +137,9 @@ describe("autopilot decisions", () => {
     ],
     [
       "skips a standby that the remaining voter cannot reach",
-      viewOf(["n1", "n2", witness], [{ ...deadNode("s1"), unreachableFrom: ["n1"] }, "s2"], { leaving: stores("n2") }),
+      viewOf(["n1", "n2", witness], [{ ...deadNode("s1"), unreachableFrom: ["n1"] }, "s2"], {
+        leaving: storeIds("n2"),
+      }),
       "leaving -n2 +s2",
     ],
     [
@@ -248,10 +250,10 @@ describe("autopilot on randomly generated clusters", () => {
   it("converges, leaving no zone with two more voters than a zone that has a standby", () => {
     checkProperty((_, { voters, others, reason }) => {
       if (reason !== "healthy") return;
-      const sizeOf = ({ zone }: TestNode): number => voters.filter((each) => each.zone === zone).length;
-      const largest = Math.max(0, ...voters.filter(({ zone }) => zone !== undefined).map(sizeOf));
+      const zoneSizeOf = ({ zone }: TestNode): number => voters.filter((each) => each.zone === zone).length;
+      const largest = Math.max(0, ...voters.filter(({ zone }) => zone !== undefined).map(zoneSizeOf));
       const usable = others.filter(({ zone, unreachableMs }) => zone !== undefined && unreachableMs === undefined);
-      expect(usable.filter((standby) => sizeOf(standby) + 2 <= largest)).toEqual([]);
+      expect(usable.filter((standby) => zoneSizeOf(standby) + 2 <= largest)).toEqual([]);
     });
   });
 });

@@ -44,7 +44,7 @@ export class Scenario {
   }
 
   begin(
-    names: string,
+    joinStoreIds: string,
     {
       replace = [],
       dryRun = false,
@@ -54,11 +54,11 @@ export class Scenario {
   ): this {
     const more = `${dryRun ? ", dry run" : ""}${allowDegraded ? ", degraded if need be" : ""}`;
     const what = upgrade ? "upgrade of" : "change to";
-    this.note(`${what} ${names}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`);
+    this.note(`${what} ${joinStoreIds}${more}${replace.length > 0 ? `, replacing ${replace.join(" ")}` : ""}`);
     return this.#recordStep(
       beginChange({
         current: this.#world.register,
-        request: changeRequest(names, { replace: replace as readonly NodeId[], dryRun, allowDegraded, upgrade }),
+        request: changeRequest(joinStoreIds, { replace: replace as readonly NodeId[], dryRun, allowDegraded, upgrade }),
         cluster,
         version: 1,
         self: member("1").store,
@@ -253,10 +253,10 @@ function formatResult(result: ChangeResult): string {
 
 function formatConfiguration(configuration: Configuration): string {
   const { epoch, id } = configuration;
-  const names = (list: readonly Member[]): string => list.map(({ store }) => store).join(" ");
+  const joinStoreIds = (list: readonly Member[]): string => list.map(({ store }) => store).join(" ");
   const sets =
     configuration.kind === "stable"
-      ? `stable(${names(configuration.members)})`
-      : `joint(${names(configuration.old)} | ${names(configuration.new)})`;
+      ? `stable(${joinStoreIds(configuration.members)})`
+      : `joint(${joinStoreIds(configuration.old)} | ${joinStoreIds(configuration.new)})`;
   return `${sets}@${epoch} ${id}${configuration.level === undefined ? "" : ` level ${configuration.level}`}`;
 }

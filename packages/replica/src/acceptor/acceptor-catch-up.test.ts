@@ -12,7 +12,7 @@ type Test = Awaited<ReturnType<typeof startMember>>;
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(3) });
 const [old, other] = [Uint8Array.of(1), Uint8Array.of(2)];
 
-function fill(
+function fillRequest(
   ...entries: readonly (readonly [key: string, ballot: ReturnType<typeof ballotOf>, value: Uint8Array])[]
 ): FencedBody {
   return {
@@ -25,7 +25,7 @@ function fill(
   };
 }
 
-const scan = (values: boolean, after?: string): FencedBody => ({ kind: "scan", after, values });
+const scanRequest = (values: boolean, after?: string): FencedBody => ({ kind: "scan", after, values });
 
 let test: Test;
 /** The configuration entries of the membership change. The joint one has epoch 2. */
@@ -60,7 +60,10 @@ describe("R7: a catch-up copy from an older epoch", () => {
     await send({ kind: "prepare", key: "k", ballot: ballotOf(50) }, test.first);
     await adoptJoint();
     await send({ kind: "prepare", key: "l", ballot: ballotOf(9, 2) });
-    expect(await send(fill(["k", ballotOf(5), old], ["l", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fillRequest(["k", ballotOf(5), old], ["l", ballotOf(5), old]))).toEqual({
+      kind: "filled",
+      refused: [],
+    });
     expect(await readStored("k")).toEqual({ promised: ballotOf(50), accepted: ballotOf(5), value: old });
     expect(await readStored("l")).toEqual({ promised: ballotOf(9, 2), accepted: ballotOf(5), value: old });
   });
@@ -69,8 +72,8 @@ describe("R7: a catch-up copy from an older epoch", () => {
     await send({ kind: "accept", key: "k", ballot: ballotOf(7), value: other, next: undefined }, test.first);
     await adoptJoint();
     const batches = test.store.batches.length;
-    expect(await send(fill(["k", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
-    expect(await send(fill(["k", ballotOf(7), other]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fillRequest(["k", ballotOf(5), old]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fillRequest(["k", ballotOf(7), other]))).toEqual({ kind: "filled", refused: [] });
     expect(test.store.batches).toHaveLength(batches);
     expect(await readStored("k")).toMatchObject({ accepted: ballotOf(7), value: other });
   });
@@ -79,7 +82,7 @@ describe("R7: a catch-up copy from an older epoch", () => {
     await send({ kind: "accept", key: "k", ballot: ballotOf(20), value: tombstone, next: undefined }, test.first);
     await send({ kind: "collect", key: "k", ballot: ballotOf(20) }, test.first);
     await adoptJoint();
-    expect(await send(fill(["k", ballotOf(5), tombstone]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fillRequest(["k", ballotOf(5), tombstone]))).toEqual({ kind: "filled", refused: [] });
     expect(await readStored("k")).toEqual({ promised: ballotOf(20), accepted: ballotOf(5), value: tombstone });
   });
 });
@@ -88,7 +91,9 @@ describe("R7: a catch-up copy from the current epoch", () => {
   it("is rejected by a higher promise, without affecting the other keys of the request (C6)", async () => {
     await adoptJoint();
     await send({ kind: "prepare", key: "k", ballot: ballotOf(9, 2) });
-    expect(await send(fill(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old]))).toEqual({
+    expect(
+      await send(fillRequest(["j", ballotOf(3), old], ["k", ballotOf(4, 2), old], ["l", ballotOf(4, 2), old])),
+    ).toEqual({
       kind: "filled",
       refused: ["k"],
     });
@@ -99,8 +104,8 @@ describe("R7: a catch-up copy from the current epoch", () => {
   it("is rejected if a higher ballot was accepted, and acknowledged if its own ballot was", async () => {
     await adoptJoint();
     await send({ kind: "accept", key: "k", ballot: ballotOf(9, 2), value: other, next: ballotOf(10, 2) });
-    expect(await send(fill(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
-    expect(await send(fill(["k", ballotOf(9, 2), other]))).toEqual({ kind: "filled", refused: [] });
+    expect(await send(fillRequest(["k", ballotOf(4, 2), old]))).toEqual({ kind: "filled", refused: ["k"] });
+    expect(await send(fillRequest(["k", ballotOf(9, 2), other]))).toEqual({ kind: "filled", refused: [] });
     expect(await readStored("k")).toEqual({ promised: ballotOf(10, 2), accepted: ballotOf(9, 2), value: other });
   });
 });
@@ -110,7 +115,7 @@ describe("a catch-up copy", () => {
     await adoptJoint();
     const batches = test.store.batches.length;
     const release = test.store.block("write");
-    const response = test.request(fill(["k", ballotOf(4), old], ["l", ballotOf(5), tombstone]), links.joint);
+    const response = test.request(fillRequest(["k", ballotOf(4), old], ["l", ballotOf(5), tombstone]), links.joint);
     await test.clock.settle();
     expect(response).toEqual([]);
     release();
@@ -122,20 +127,23 @@ describe("a catch-up copy", () => {
   });
 
   it("is rejected unless it is sent in the joint configuration that the store has adopted (R2)", async () => {
-    expect(await send(fill(["k", ballotOf(0), old]), test.first)).toMatchObject({
+    expect(await send(fillRequest(["k", ballotOf(0), old]), test.first)).toMatchObject({
       kind: "refused",
       why: "wrong-epoch",
     });
-    expect(await send(fill(["k", ballotOf(4), old]))).toMatchObject({ kind: "refused", why: "behind" });
+    expect(await send(fillRequest(["k", ballotOf(4), old]))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
-    expect(await send(fill(["k", ballotOf(4), old]), test.first)).toMatchObject({ kind: "refused", why: "stale" });
+    expect(await send(fillRequest(["k", ballotOf(4), old]), test.first)).toMatchObject({
+      kind: "refused",
+      why: "stale",
+    });
     expect(await readStored("k")).toBeUndefined();
   });
 
   it("is rejected and not written if its ballot has a future epoch or an implausible counter (R1, R20)", async () => {
     await adoptJoint();
-    expect(await send(fill(["k", ballotOf(1, 3), old]))).toMatchObject({ kind: "refused", why: "wrong-epoch" });
-    expect(await send(fill(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
+    expect(await send(fillRequest(["k", ballotOf(1, 3), old]))).toMatchObject({ kind: "refused", why: "wrong-epoch" });
+    expect(await send(fillRequest(["k", ballotOf(absurdJump * 2), old]))).toMatchObject({
       kind: "refused",
       why: "absurd-counter",
     });
@@ -145,7 +153,7 @@ describe("a catch-up copy", () => {
   it("never overwrites the configuration register", async () => {
     await adoptJoint();
     const before = await readStored(configurationKey);
-    expect(await send(fill([configurationKey, ballotOf(900), old]))).toEqual({
+    expect(await send(fillRequest([configurationKey, ballotOf(900), old]))).toEqual({
       kind: "filled",
       refused: [configurationKey],
     });
@@ -155,7 +163,7 @@ describe("a catch-up copy", () => {
   it("is not cached, so that it does not evict the keys that clients use", async () => {
     await adoptJoint();
     await send({ kind: "accept", key: "hot", ballot: ballotOf(4, 2), value: other, next: undefined });
-    await send(fill(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
+    await send(fillRequest(["hot", ballotOf(5), old], ["cold", ballotOf(5), old]));
     const release = test.store.block("get");
     const hot = test.request({ kind: "read", key: "hot" }, links.joint);
     await test.clock.settle();
@@ -171,10 +179,10 @@ describe("a catch-up copy", () => {
 
 describe("R5: a scan request", () => {
   it("is served only while the request's configuration is the durably adopted one", async () => {
-    expect(await send(scan(true))).toMatchObject({ kind: "refused", why: "behind" });
+    expect(await send(scanRequest(true))).toMatchObject({ kind: "refused", why: "behind" });
     await adoptJoint();
-    expect(await send(scan(true))).toMatchObject({ kind: "scanned" });
-    expect(await send(scan(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
+    expect(await send(scanRequest(true))).toMatchObject({ kind: "scanned" });
+    expect(await send(scanRequest(true), test.first)).toMatchObject({ kind: "refused", why: "stale" });
   });
 
   it("returns accepted values and tombstones, and skips registers that hold only a promise", async () => {
@@ -183,8 +191,8 @@ describe("R5: a scan request", () => {
     await send({ kind: "prepare", key: "c", ballot: ballotOf(6) }, test.first);
     await adoptJoint();
     const page = { keys: ["a", "b"], ballots: [ballotOf(4), ballotOf(5)], end: undefined, total: 3 };
-    expect(await send(scan(true))).toEqual({ kind: "scanned", page: { ...page, values: [other, tombstone] } });
-    expect(await send(scan(false))).toEqual({ kind: "scanned", page: { ...page, values: undefined } });
-    expect(await send(scan(false, "a"))).toMatchObject({ page: { keys: ["b"], end: undefined } });
+    expect(await send(scanRequest(true))).toEqual({ kind: "scanned", page: { ...page, values: [other, tombstone] } });
+    expect(await send(scanRequest(false))).toEqual({ kind: "scanned", page: { ...page, values: undefined } });
+    expect(await send(scanRequest(false, "a"))).toMatchObject({ page: { keys: ["b"], end: undefined } });
   });
 });

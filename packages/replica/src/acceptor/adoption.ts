@@ -50,34 +50,34 @@ export function adopt(
   retainedLinks: number = defaultRetainedEntries,
 ): AdoptionStep {
   const { identity } = state;
-  const unchanged = (answer: ResponseBody): AdoptionStep => ({ state, answer, link: undefined });
+  const keepState = (answer: ResponseBody): AdoptionStep => ({ state, answer, link: undefined });
   const start = state.history.length === 0 ? initialHistory(state, offer.entries) : state.history;
   if (start === undefined) {
     const detail = `none of the received configurations includes store ${identity.store} and matches its bootstrap reservation`;
-    return unchanged({ kind: "refused", why: "not-voting", detail });
+    return keepState({ kind: "refused", why: "not-voting", detail });
   }
   const step = extendConfigurationHistory(start, offer.entries);
   if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (rule R3)`);
   const epoch = adoptedConfiguration(state)?.epoch ?? 0;
-  if (step.kind === "gap") return unchanged({ kind: "refused", why: "behind", epoch });
+  if (step.kind === "gap") return keepState({ kind: "refused", why: "behind", epoch });
   if (step.kind === "unfit")
-    return unchanged(rejectInvalidSuccessor(reporters, step.epoch, adoptedConfiguration(state)));
+    return keepState(rejectInvalidSuccessor(reporters, step.epoch, adoptedConfiguration(state)));
   const extended = step.kind === "extended" ? step.chain : start;
   const history = state.history.length === 0 ? dropAbortedAttempts(state, extended) : extended;
   const added = history.filter(({ configuration }) => configuration.epoch > epoch);
   const entry = added.at(-1);
-  if (entry === undefined) return unchanged(adoptionResponse(state));
+  if (entry === undefined) return keepState(adoptionResponse(state));
 
   // A correct member never sends such an entry: all members record a level before it is used, and new members are
   // checked for it (R26).
   const level = levelOf(entry.configuration);
   if (level > newestLevel) {
     const detail = `configuration ${entry.configuration.id} uses format level ${level}; ${knownLevels}`;
-    return unchanged({ kind: "refused", why: "not-voting", detail });
+    return keepState({ kind: "refused", why: "not-voting", detail });
   }
   for (const { ballot } of added) {
     const rejection = checkBallotCounter(reporters, ballot);
-    if (rejection !== undefined) return unchanged(rejection);
+    if (rejection !== undefined) return keepState(rejection);
   }
   const retained = truncateHistory(history, retainedLinks);
   replaceHistory(pending, state.history, retained);

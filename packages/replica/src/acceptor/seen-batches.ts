@@ -40,10 +40,10 @@ export class SeenBatches {
   record(store: StoreId, sighting: Sighting, configuration: Configuration | undefined): void {
     const known = this.sightingsOf(store);
     const { process, durable } = sighting;
-    const isSame = (each: Sighting) => mayShareStart(each.process, process);
-    if (known.some((each) => isSame(each) && each.durable >= durable)) return;
+    const isSameStart = (each: Sighting) => mayShareStart(each.process, process);
+    if (known.some((each) => isSameStart(each) && each.durable >= durable)) return;
     if (configuration === undefined || findMember(configuration, store) === undefined) return;
-    const others = known.filter((each) => !isSame(each));
+    const others = known.filter((each) => !isSameStart(each));
     // Fast path: the only known process of this store reports a later batch.
     const highest =
       others.length === 0

@@ -35,7 +35,7 @@ type Step = (from: Configuration) => Configuration;
 const backup: Step = (from) => withSnapshot(from as Stable, [], idAfter(from));
 const commit: Step = (from) => leaveJoint(from, idAfter(from));
 const abort: Step = (from) => abortJoint(from, idAfter(from));
-const toggle =
+const toggleMember =
   (member: Member): Step =>
   (from) => {
     const { members } = from as Stable;
@@ -86,7 +86,7 @@ function diskWith(member: Member, links: readonly ConfigurationEntry[], retained
 }
 
 /** x is added by an aborted change at epoch 2, and again by the change at epoch 5. */
-const addedTwice = historyOf(4, toggle(x), abort, backup, toggle(x), commit);
+const addedTwice = historyOf(4, toggleMember(x), abort, backup, toggleMember(x), commit);
 const backups = historyOf(4, backup, backup, backup, backup);
 
 describe("T1 to T3: all configuration histories of up to seven epochs", () => {
@@ -94,7 +94,7 @@ describe("T1 to T3: all configuration histories of up to seven epochs", () => {
     yield history;
     const last = history.at(-1)?.configuration as Configuration;
     if (history.length === 7) return;
-    for (const step of last.kind === "joint" ? [commit, abort] : [backup, toggle(x), toggle(y)]) {
+    for (const step of last.kind === "joint" ? [commit, abort] : [backup, toggleMember(x), toggleMember(y)]) {
       yield* histories([...history, entryOf(step(last))]);
     }
   }
@@ -136,7 +136,7 @@ describe("T2: retirement", () => {
   });
 
   it("distinguishes a removed member from an aborted join with only one retained configuration", () => {
-    const history = historyOf(4, toggle(x), commit, toggle(x), commit);
+    const history = historyOf(4, toggleMember(x), commit, toggleMember(x), commit);
     const disk = diskWith(x, history.slice(0, 4), 1);
     disk.adopt(history.slice(4));
     expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: true });

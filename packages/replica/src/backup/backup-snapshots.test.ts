@@ -49,11 +49,11 @@ describe("backup snapshot (R25)", () => {
     const a = cluster.node("a");
     await cluster.put(a, "key", "1");
     await (await a.replica.cut(cluster.now() + 5_000)).close();
-    const batches = () => cluster.nodes.map(({ replica }) => replica.status().durableSequence);
-    const before = batches();
+    const batchNumbers = () => cluster.nodes.map(({ replica }) => replica.status().durableSequence);
+    const before = batchNumbers();
     expect(await cluster.get(a, "key")).toBe("1");
     expect(await cluster.get(cluster.node("b"), "key")).toBe("1");
-    expect(batches()).toEqual(before);
+    expect(batchNumbers()).toEqual(before);
   });
 
   it("includes writes that the coordinating member missed while it was down", async () => {

@@ -67,7 +67,7 @@ export class SnapshotCoordinator {
     const from = this.#requireStableConfiguration();
     const next = withSnapshot(from, await this.#selectResponsiveMajority(from), newId());
     try {
-      await this.#establish(from, next);
+      await this.#establishSnapshot(from, next);
     } catch (error) {
       this.#abandoned = [...this.#abandoned, next].slice(-abandonedMax);
       this.#releaseAbandoned();
@@ -81,7 +81,7 @@ export class SnapshotCoordinator {
     };
   }
 
-  async #establish(from: Stable, next: Stable): Promise<void> {
+  async #establishSnapshot(from: Stable, next: Stable): Promise<void> {
     const { currentConfiguration, register, failpoint, narrate, clock, roundMs } = this.#options;
     await failpoint("cut-decide");
     const decided = await register.decide(from.id, next);

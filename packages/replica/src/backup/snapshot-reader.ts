@@ -66,7 +66,7 @@ export class SnapshotReader implements BackupSnapshot {
   async *pages(): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
     let prefetched = this.#startPrefetch(undefined);
     for (let started = await prefetched.shift(); started !== undefined; started = await prefetched.shift()) {
-      prefetched.push(this.#after(prefetched.at(-1) ?? Promise.resolve(started)));
+      prefetched.push(this.#startPageAfter(prefetched.at(-1) ?? Promise.resolve(started)));
       const { page, parts } = started;
       const { entries, end } = mergeSnapshotPages([toSnapshotPage(page), ...(await parts)]);
       if (entries.length > 0) yield entries;
@@ -84,14 +84,16 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   /** Starts prefetching pages, so that they are read while the caller processes the current one. */
-  #startPrefetch(after: string | undefined): Promise<StartedPage | undefined>[] {
-    const prefetched: Promise<StartedPage | undefined>[] = [suppressUnhandledRejection(this.#startPage(after))];
+  #startPrefetch(startPageAfter: string | undefined): Promise<StartedPage | undefined>[] {
+    const prefetched: Promise<StartedPage | undefined>[] = [
+      suppressUnhandledRejection(this.#startPage(startPageAfter)),
+    ];
     while (prefetched.length < aheadMax)
-      prefetched.push(this.#after(prefetched.at(-1) as Promise<StartedPage | undefined>));
+      prefetched.push(this.#startPageAfter(prefetched.at(-1) as Promise<StartedPage | undefined>));
     return prefetched;
   }
 
-  #after(before: Promise<StartedPage | undefined>): Promise<StartedPage | undefined> {
+  #startPageAfter(before: Promise<StartedPage | undefined>): Promise<StartedPage | undefined> {
     return suppressUnhandledRejection(
       before.then((started) =>
         started?.page.end === undefined ? undefined : started.paused.then(() => this.#startPage(started.page.end)),
@@ -100,27 +102,27 @@ export class SnapshotReader implements BackupSnapshot {
   }
 
   /** Reads a page of this node's own store, and asks the others whether they hold the same. */
-  async #startPage(after: string | undefined): Promise<StartedPage> {
+  async #startPage(startPageAfter: string | undefined): Promise<StartedPage> {
     const { snapshotMembers, self, clock } = this.#options;
     const paused = sleep(clock, pageMs);
-    const request = { after, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
+    const request = { after: startPageAfter, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
     const begunMs = clock.now();
     const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
     this.#pageEntries = clock.now() - begunMs > longMs ? largePageEntries : pageEntries;
     const others = snapshotMembers.filter(({ store }) => store !== self);
-    const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page)));
+    const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, startPageAfter, page)));
     return { page, parts: suppressUnhandledRejection(parts), paused };
   }
 
   /** Returns another member's snapshot of the page's range, or nothing if it is identical. */
   async #fetchIfDifferent(
     member: Member,
-    after: string | undefined,
+    startPageAfter: string | undefined,
     { keys, end, sum }: ScanPage,
   ): Promise<SnapshotPage> {
     const exclusiveEnd = end === undefined ? undefined : keyAfter(end);
     const entriesMax = Math.max(1, keys.length);
-    const theirs = await this.#page(member, { after, end: exclusiveEnd, entriesMax, sum });
+    const theirs = await this.#page(member, { after: startPageAfter, end: exclusiveEnd, entriesMax, sum });
     const isSame = theirs.sum === sum && theirs.end === undefined;
     // Keys beyond the end of the page were not compared.
     return isSame ? { keys: [], ballots: [], values: [], end } : { ...toSnapshotPage(theirs), end: theirs.end ?? end };

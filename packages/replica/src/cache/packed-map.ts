@@ -46,7 +46,7 @@ export class PackedMap {
   readonly #index = new HashIndex();
   #wanted = "";
   readonly #isWanted = (address: number): boolean =>
-    keyEquals(this.#segmentOf(address), this.#wordOf(address), this.#wanted);
+    keyEquals(this.#segmentOf(address), this.#wordOffsetOf(address), this.#wanted);
 
   constructor(bytesMax: number) {
     this.#segmentWords = Math.floor(Math.min(segmentBytesMax, bytesMax / segmentsMin) / 4);
@@ -62,7 +62,7 @@ export class PackedMap {
     const address = this.#find(key);
     if (address === 0) return undefined;
     const { words, bytes } = this.#segmentOf(address);
-    const at = this.#wordOf(address);
+    const at = this.#wordOffsetOf(address);
     const start = (at + headerWords) * 4 + keyBytesOf(words, at);
     return bytes.subarray(start, start + (words[at + 2] as number));
   }
@@ -70,7 +70,7 @@ export class PackedMap {
   delete(key: string): void {
     const address = this.#find(key);
     if (address === 0) return;
-    this.#drop(this.#segmentOf(address), this.#wordOf(address), address);
+    this.#drop(this.#segmentOf(address), this.#wordOffsetOf(address), address);
   }
 
   /** Stores a copy of the value. The entry is silently dropped if it is too large or the index rejects it. */
@@ -104,12 +104,12 @@ export class PackedMap {
     return this.#segments[Math.floor(address / this.#segmentWords)] as Segment;
   }
 
-  #wordOf(address: number): number {
+  #wordOffsetOf(address: number): number {
     return address % this.#segmentWords;
   }
 
   #drop({ words }: Segment, at: number, address: number): void {
-    this.#liveWords -= lengthOf(words, at);
+    this.#liveWords -= entryWordsOf(words, at);
     this.#index.remove(words[at] as number, address);
   }
 
@@ -140,7 +140,7 @@ export class PackedMap {
     const liveMax = keepsLiveEntries ? this.#segmentsMax * this.#segmentWords * liveShare : 0;
     segment.end = 1;
     for (let at = 1, length = 0; at < end; at += length) {
-      length = lengthOf(words, at);
+      length = entryWordsOf(words, at);
       const hash = words[at] as number;
       if (!this.#index.has(hash, base + at)) continue;
       if (this.#liveWords > liveMax) {
@@ -163,7 +163,7 @@ function keyBytesOf(words: Uint32Array, at: number): number {
 }
 
 /** Returns the size of an entry in words. */
-function lengthOf(words: Uint32Array, at: number): number {
+function entryWordsOf(words: Uint32Array, at: number): number {
   return headerWords + Math.ceil((keyBytesOf(words, at) + (words[at + 2] as number)) / 4);
 }
 

@@ -162,12 +162,12 @@ const stages = new WeakMap<ConfigurationHistory, { readonly identity: Identity; 
 export function stageOf({ identity, history }: Pick<DurableState, "identity" | "history">): Stage {
   const known = stages.get(history);
   if (known?.identity === identity) return known.stage;
-  const stage = findStage(identity, history);
+  const stage = computeStage(identity, history);
   stages.set(history, { identity, stage });
   return stage;
 }
 
-function findStage(identity: Identity, history: ConfigurationHistory): Stage {
+function computeStage(identity: Identity, history: ConfigurationHistory): Stage {
   const configuration = history.at(-1)?.configuration;
   if (configuration === undefined) return { kind: "blank" };
   if (identity.retired !== undefined) return { kind: "retired", removed: identity.retired.removed };

@@ -120,9 +120,9 @@ describe("the envelope codec", () => {
 
   it("encodes a repeated process id only once", () => {
     const process = "a-process-with-a-long-id" as ProposerId;
-    const by = (counter: number): Ballot => ({ epoch: 1, counter, proposer: process });
-    const written: Envelope = { ...emptyEnvelope, ballot: by(9), version: 1, payload: Uint8Array.of(7) };
-    const envelope = recordApplied(written, { origin: process, number: 3, ballot: by(9) });
+    const ballotAt = (counter: number): Ballot => ({ epoch: 1, counter, proposer: process });
+    const written: Envelope = { ...emptyEnvelope, ballot: ballotAt(9), version: 1, payload: Uint8Array.of(7) };
+    const envelope = recordApplied(written, { origin: process, number: 3, ballot: ballotAt(9) });
     const text = Buffer.from(encodeEnvelope(envelope)).toString("latin1");
     expect(text.split(process)).toHaveLength(2);
     expect(decodeEnvelope(encodeEnvelope(envelope))).toEqual(envelope);

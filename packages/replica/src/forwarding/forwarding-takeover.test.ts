@@ -26,7 +26,7 @@ function recordedNumbers(accept: Sent | undefined, { frame }: Sent): readonly nu
 }
 
 /** Returns the deduplication entry of the first forwarded operation, as applied by b at counter 20. */
-function entryAt20({ frame }: Sent): Envelope["entries"][number] {
+function appliedEntryOf({ frame }: Sent): Envelope["entries"][number] {
   return { origin: frame.from.process, number: 1, ballot: node.ballotOfB(20) };
 }
 
@@ -116,7 +116,7 @@ describe("forwarding: taking a key over from its owner", () => {
     const sent = await node.takeForward();
     await node.reply(sent, attemptedReply(node.ballotOfB(20), "told"));
     await node.clock.advance(100);
-    await node.promise({ ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] });
+    await node.promise({ ...rivalEnvelope("xa", 25), entries: [appliedEntryOf(sent)] });
     const [toB] = await node.take("accept");
     expect(proposalOf(toB).text).toBe("xa");
     node.respondTo(toB, accepted());
@@ -129,7 +129,7 @@ describe("forwarding: taking a key over from its owner", () => {
     const sent = await node.takeForward();
     await node.clock.advance(130);
     await node.reply(sent, attemptedReply(node.ballotOfB(20), "late"));
-    await node.promise({ ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] });
+    await node.promise({ ...rivalEnvelope("xa", 25), entries: [appliedEntryOf(sent)] });
     node.respondTo((await node.take("accept"))[0], accepted());
     await node.clock.settle();
     expect(change.result()).toMatchObject({ output: "late" });
@@ -139,7 +139,7 @@ describe("forwarding: taking a key over from its owner", () => {
     const change = node.startAppend("a");
     const sent = await node.takeForward();
     await node.clock.advance(130);
-    const found = { ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] };
+    const found = { ...rivalEnvelope("xa", 25), entries: [appliedEntryOf(sent)] };
     await node.promise(found);
     expect(change.result()).toBe("pending");
     await node.reply(sent, attemptedReply(node.ballotOfB(20), "late"));
@@ -159,7 +159,7 @@ describe("forwarding: taking a key over from its owner", () => {
       const change = node.startAppend("a");
       const sent = await node.takeForward();
       await node.reply(sent, { kind: "declined" });
-      const found = { ...rivalEnvelope("xa", 25), entries: [entryAt20(sent)] };
+      const found = { ...rivalEnvelope("xa", 25), entries: [appliedEntryOf(sent)] };
       await node.promise(found);
       await node.clock.advance(4 * testLimits.backoffMinMs);
       const asked = await node.take("forward", "prepare");

@@ -170,7 +170,7 @@ export class PeerChannelSender implements PeerChannel {
   #expire(nowMs: number): void {
     const { peers, exchange, currentConfiguration, roundMs } = this.#options;
     const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
-    const classify = (store: StoreId, sinceMs: number): void => {
+    const classifySilence = (store: StoreId, sinceMs: number): void => {
       // A sample that spans a process pause can be arbitrarily long.
       const distanceMs = Math.min(peers.distanceOf(store) ?? 0, roundMs);
       if (nowMs - sinceMs >= silentMs + 4 * Math.max(distanceMs, this.phaseMs)) silent.add(store);
@@ -178,12 +178,12 @@ export class PeerChannelSender implements PeerChannel {
     };
     for (const [store, sinceMs] of this.#silentSinceMs) {
       if (peers.silentSinceMs(store, sinceMs) > sinceMs) this.#silentSinceMs.delete(store);
-      else classify(store, sinceMs);
+      else classifySilence(store, sinceMs);
     }
     // The oldest request comes first, so all requests to an unresponsive coordinator fail together.
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
       const silentSinceMs = peers.silentSinceMs(store, sentAtMs);
-      classify(store, silentSinceMs);
+      classifySilence(store, silentSinceMs);
       if (!silent.has(store) && nowMs < untilMs) continue;
       if (!this.#silentSinceMs.has(store)) this.#silentSinceMs.set(store, silentSinceMs);
       end(undefined);

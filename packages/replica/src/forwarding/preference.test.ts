@@ -5,7 +5,7 @@ import { isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./
 const [ab, ac, bc] = [21.8, 169, 189.2];
 
 describe("the decision to forward", () => {
-  const decide = (owner: number, others: readonly number[], own: number, forwarded?: number) =>
+  const shouldForward = (owner: number, others: readonly number[], own: number, forwarded?: number) =>
     isWorthForwarding({ owner, forwarded, own, others });
 
   it("treats an owner on the local network as near", () => {
@@ -16,20 +16,20 @@ describe("the decision to forward", () => {
 
   it("runs locally if two round trips to a nearby quorum are faster than forwarding", () => {
     // The two near regions take a key over from each other, and from the far one.
-    expect(decide(ab, [ab, ac], ab)).toBe(false);
-    expect(decide(ab, [ab, bc], ab)).toBe(false);
-    expect(decide(ac, [ab, ac], ab)).toBe(false);
-    expect(decide(bc, [ab, bc], ab)).toBe(false);
+    expect(shouldForward(ab, [ab, ac], ab)).toBe(false);
+    expect(shouldForward(ab, [ab, bc], ab)).toBe(false);
+    expect(shouldForward(ac, [ab, ac], ab)).toBe(false);
+    expect(shouldForward(bc, [ab, bc], ab)).toBe(false);
   });
 
   it("forwards from a distant region if that saves a round trip", () => {
-    expect(decide(ac, [ac, bc], ac)).toBe(true);
-    expect(decide(ac, [ac, bc], ac, ac + ab)).toBe(true);
-    expect(decide(ac, [ac, bc], ac, 2 * ac)).toBe(false);
+    expect(shouldForward(ac, [ac, bc], ac)).toBe(true);
+    expect(shouldForward(ac, [ac, bc], ac, ac + ab)).toBe(true);
+    expect(shouldForward(ac, [ac, bc], ac, 2 * ac)).toBe(false);
   });
 
   it("does not assume that equally distant nodes are close to each other", () => {
-    expect(decide(100, [100, 100], 100)).toBe(false);
+    expect(shouldForward(100, [100, 100], 100)).toBe(false);
   });
 });
 

@@ -198,19 +198,19 @@ describe("replayed prepare, accept and collect messages (R14)", () => {
 describe("an in-doubt operation whose key is deleted, collected and recreated (R17)", () => {
   it("is not applied twice, although the new register has no record of it", async () => {
     const [a, b, c] = await startThree();
-    const isA = (address: string) => address === a.address;
+    const isNodeA = (address: string) => address === a.address;
     // Node a's change is applied, but a receives no acknowledgement, and its later requests are all dropped.
     let isSilenced = false;
     cluster.network.filter((frame, from, to) => {
-      if (isA(to) && (isSilenced ? hasMessageKind(frame, "answer") : hasBodyKind(frame, "accepted"))) return "drop";
-      return isSilenced && isA(from) && hasMessageKind(frame, "question") ? "drop" : "deliver";
+      if (isNodeA(to) && (isSilenced ? hasMessageKind(frame, "answer") : hasBodyKind(frame, "accepted"))) return "drop";
+      return isSilenced && isNodeA(from) && hasMessageKind(frame, "question") ? "drop" : "deliver";
     });
     const inDoubt = cluster.change(a, "key", append("once;"), 25_000).catch((error: unknown) => error);
     await cluster.until("the change is applied", async () => (await cluster.get(b, "key")) === "once;");
     isSilenced = true;
     await cluster.remove(b, "key");
     await cluster.until("b and c have collected it", () => [b, c].every((node) => registerCountOf(node) === 1));
-    cluster.network.filter((_, from, to) => (isA(from) || isA(to) ? "drop" : "deliver"));
+    cluster.network.filter((_, from, to) => (isNodeA(from) || isNodeA(to) ? "drop" : "deliver"));
     expect(await cluster.change(c, "key", append("new;"))).toMatchObject({ output: "new;", version: 1 });
     cluster.network.filter(undefined);
     expect(await inDoubt).toMatchObject({ outcome: "unknown" });

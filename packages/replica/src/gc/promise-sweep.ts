@@ -68,22 +68,23 @@ export class PromiseSweep {
   }
 
   async #sweep(): Promise<void> {
-    for (let due = this.#due(); due.size > 0 && !this.#stopped; due = this.#due()) {
+    for (let findDue = this.#findDue(); findDue.size > 0 && !this.#stopped; findDue = this.#findDue()) {
       // If the host stops meanwhile, it reports the reason itself.
-      await this.#options.drop(due).catch(() => this.stop());
+      await this.#options.drop(findDue).catch(() => this.stop());
       // Promises that changed meanwhile were tracked again with a later time, so they stay.
-      for (const [key, promised] of due) if (this.#tracked.get(key)?.promised === promised) this.#tracked.delete(key);
+      for (const [key, promised] of findDue)
+        if (this.#tracked.get(key)?.promised === promised) this.#tracked.delete(key);
     }
   }
 
-  #due(): ReadonlyMap<string, Ballot> {
+  #findDue(): ReadonlyMap<string, Ballot> {
     const { clock, settleMs, mayDrop } = this.#options;
-    const due = new Map<string, Ballot>();
-    if (!mayDrop()) return due;
+    const findDue = new Map<string, Ballot>();
+    if (!mayDrop()) return findDue;
     for (const [key, { promised, sinceMs }] of this.#tracked) {
-      if (sinceMs + settleMs > clock.now() || due.size >= batchMax) break;
-      due.set(key, promised);
+      if (sinceMs + settleMs > clock.now() || findDue.size >= batchMax) break;
+      findDue.set(key, promised);
     }
-    return due;
+    return findDue;
   }
 }

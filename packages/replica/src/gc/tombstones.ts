@@ -85,11 +85,11 @@ export class Tombstones {
     const known = this.#known.get(key);
     if (known === undefined) return false;
     this.#known.delete(key);
-    const queue = this.#queue(key);
-    queue.delete(key);
-    const { oldest } = queue;
+    const queueOf = this.#queueOf(key);
+    queueOf.delete(key);
+    const { oldest } = queueOf;
     // Only removing the oldest counts as progress: other members may keep collecting newer keys and not know this one.
-    if (oldest === undefined || known.sinceMs <= oldest.sinceMs) queue.progressAtMs = nowMs;
+    if (oldest === undefined || known.sinceMs <= oldest.sinceMs) queueOf.progressAtMs = nowMs;
     return true;
   }
 
@@ -98,12 +98,12 @@ export class Tombstones {
    * it.
    */
   takeDue(nowMs: number): Tombstone | undefined {
-    for (const [rank, queue] of this.#queues.entries()) {
-      const { oldest } = queue;
+    for (const [rank, queueOf] of this.#queues.entries()) {
+      const { oldest } = queueOf;
       if (oldest === undefined) continue;
-      const dueMs = Math.max(oldest.sinceMs + this.#settleMs, queue.progressAtMs) + rank * this.#turnMs;
+      const dueMs = Math.max(oldest.sinceMs + this.#settleMs, queueOf.progressAtMs) + rank * this.#turnMs;
       if (dueMs > nowMs) continue;
-      queue.delete(oldest.key);
+      queueOf.delete(oldest.key);
       this.#taken.add(oldest.key);
       return oldest;
     }
@@ -129,7 +129,7 @@ export class Tombstones {
    * Restarts all waits after collection was blocked, so that members that rank before this one get their full turns.
    */
   restart(nowMs: number): void {
-    for (const queue of this.#queues) queue.progressAtMs = nowMs;
+    for (const queueOf of this.#queues) queueOf.progressAtMs = nowMs;
   }
 
   /** Recomputes the ranks of all keys after a membership change. */
@@ -150,10 +150,10 @@ export class Tombstones {
   #enqueue(tombstone: Tombstone): void {
     const { key } = tombstone;
     if (this.#taken.has(key)) return;
-    this.#queue(key).add(tombstone);
+    this.#queueOf(key).add(tombstone);
   }
 
-  #queue(key: string): RankQueue {
+  #queueOf(key: string): RankQueue {
     const rank = this.#rankOf(key);
     while (this.#queues.length <= rank) this.#queues.push(new RankQueue());
     return this.#queues[rank] as RankQueue;

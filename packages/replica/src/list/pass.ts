@@ -93,8 +93,8 @@ function mergeIdenticalPages(
   context: Context | undefined,
 ): Omit<PassResult, "stores"> {
   const found: ScannedKey[] = [];
-  const past = end === undefined ? keys.length : lowerBoundOf(end, keys);
-  for (let index = lowerBoundOf(from, keys); index < past; index++) {
+  const past = end === undefined ? keys.length : lowerBoundIndex(end, keys);
+  for (let index = lowerBoundIndex(from, keys); index < past; index++) {
     const ballot = ballots[index] as Ballot;
     const isChosen = context !== undefined && isFromCurrentMembers(ballot, context);
     found.push({ key: keys[index] as string, ballot, value: isChosen ? values?.[index] : undefined });
@@ -112,7 +112,7 @@ function isFromCurrentMembers(ballot: Ballot, { epoch, since }: Context): boolea
 }
 
 /** Returns the index of the first of the sorted keys that is not below `key`. */
-function lowerBoundOf(key: string, keys: readonly string[]): number {
+function lowerBoundIndex(key: string, keys: readonly string[]): number {
   return findFirstIndex(keys.length, (index) => compareKeys(keys[index] as string, key) >= 0);
 }
 

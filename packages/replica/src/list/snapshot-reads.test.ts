@@ -88,14 +88,14 @@ describe("snapshot read of a range (R21)", () => {
   });
 
   it("retries if a tombstone's revision changed or is unknown", async () => {
-    const deleted = (revision?: number) => [...ab, { key: "c", isDeleted: true, ...(revision && { revision }) }];
+    const withTombstone = (revision?: number) => [...ab, { key: "c", isDeleted: true, ...(revision && { revision }) }];
     const { snapshots, queries } = createFixture([
-      deleted(3),
-      deleted(5),
-      deleted(),
-      deleted(),
-      deleted(5),
-      deleted(5),
+      withTombstone(3),
+      withTombstone(5),
+      withTombstone(),
+      withTombstone(),
+      withTombstone(5),
+      withTombstone(5),
     ]);
     await snapshots.list(query, 9);
     // Three attempts, and the first scan for a transaction that this replica does not support.

@@ -26,11 +26,11 @@ it.each(stepNames)(
   "a coordinator crash at %s ends with the old or new members, loses no write, and does not block clients",
   { timeout: 60_000 },
   async (step) => {
-    const { a, b, c, killed } = await startClusterWithCrashAt(step);
+    const { a, b, c, killed: runUntilCrash } = await startClusterWithCrashAt(step);
     await Promise.all(Array.from({ length: keysTotal }, (_, key) => cluster.put(a, `k${key}`, "v")));
     const writing = startWriting(b);
     const epoch = a.replica.status().configuration?.epoch ?? 0;
-    await killed();
+    await runUntilCrash();
     const alive = cluster.nodes.filter((node) => node !== c);
     const reachable = step.endsWith("abort") ? alive.filter(({ node }) => !"de".includes(node)) : alive;
     const wanted = undecided.includes(step) ? epoch : epoch + 2;
@@ -78,7 +78,7 @@ async function startClusterWithCrashAt(step: StepName) {
   });
   await reconfigure(a, [a, b, c]);
   const [d, e] = [await cluster.add("d"), await cluster.add("e")];
-  const killed = async (): Promise<void> => {
+  const runUntilCrash = async (): Promise<void> => {
     isArmed = true;
     const target = step.endsWith("abort") ? [b, c, d, e] : [b, c, d];
     const change = reconfigure(step === "reconfig-consult" ? b : c, target);
@@ -90,7 +90,7 @@ async function startClusterWithCrashAt(step: StepName) {
     }
     await dead.promise;
   };
-  return { a, b, c, killed };
+  return { a, b, c, killed: runUntilCrash };
 }
 
 function isolateAddresses(...addresses: readonly string[]): void {

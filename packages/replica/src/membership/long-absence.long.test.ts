@@ -102,10 +102,10 @@ describe("T3: a member that was down for many epochs", () => {
     await n3.restart();
     await waitForSameEpoch(n3, n1);
     await cluster.pause(1_000);
-    const batches = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
-    const before = batches();
+    const durableSequences = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
+    const before = durableSequences();
     expect(await cluster.get(n3, "key")).toBe("1");
-    expect(batches()).toEqual(before);
+    expect(durableSequences()).toEqual(before);
   });
 });
 
@@ -122,10 +122,10 @@ describe("T5: the upgrade from level 3", () => {
     await upgrade(n1, [n1, n2, n3]);
     expect(storedEntries.slice(0, 2).map(({ size }) => size)).toEqual([defaultRetainedEntries, defaultRetainedEntries]);
     await cluster.pause(1_000);
-    const batches = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
-    const before = batches();
+    const durableSequences = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
+    const before = durableSequences();
     expect(await cluster.get(n3, "key")).toBe("1");
-    expect(batches()).toEqual(before);
+    expect(durableSequences()).toEqual(before);
   });
 
   it("lets a member catch up that recorded the level but crashed before adopting the new epoch", async () => {

@@ -34,7 +34,12 @@ const unknown = {
   message: expect.stringContaining("continues in the background"),
 };
 const isJoint = () => a.replica.status().configuration?.kind === "joint";
-const request = () => ({ target: targets([a, b, c, d]), replace: [], expectedEpoch: undefined, dryRun: false });
+const addMemberRequest = () => ({
+  target: targets([a, b, c, d]),
+  replace: [],
+  expectedEpoch: undefined,
+  dryRun: false,
+});
 /** Commits a change to four members, whose coordinator then waits for d (R11) because d never receives epoch 5. */
 async function commitWithoutNotifyingD(): Promise<{ readonly end: Promise<void> }> {
   cluster.network.filter(({ messages }, _, to) => {
@@ -50,7 +55,7 @@ async function commitWithoutNotifyingD(): Promise<{ readonly end: Promise<void> 
 
 describe("membership request deadlines", () => {
   it("a change that is still running fails with OUTCOME_UNKNOWN and continues in the background", async () => {
-    const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 5_000);
+    const change = a.replica.reconfigure(addMemberRequest(), () => {}, cluster.now() + 5_000);
     await expect(change).rejects.toMatchObject(unknown);
     expect(isJoint()).toBe(true);
     expect(a.replica.status().progress).toMatchObject({ phase: "CATCH_UP" });
@@ -62,7 +67,9 @@ describe("membership request deadlines", () => {
   });
 
   it("an abort that has no quorum fails with OUTCOME_UNKNOWN and continues in the background", async () => {
-    const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000).catch((error: unknown) => error);
+    const change = a.replica
+      .reconfigure(addMemberRequest(), () => {}, cluster.now() + 30_000)
+      .catch((error: unknown) => error);
     await cluster.until("the change is joint", isJoint);
     for (const node of [b, c]) node.crash();
     await expect(a.replica.abort(cluster.now() + 5_000)).rejects.toMatchObject(unknown);
@@ -79,7 +86,11 @@ describe("membership request deadlines", () => {
 
   it("a change that times out while queued behind another one is never started", async () => {
     const { end: first } = await commitWithoutNotifyingD();
-    const second = a.replica.reconfigure({ ...request(), target: targets([a, b]) }, () => {}, cluster.now() + 1);
+    const second = a.replica.reconfigure(
+      { ...addMemberRequest(), target: targets([a, b]) },
+      () => {},
+      cluster.now() + 1,
+    );
     await expect(second).rejects.toMatchObject({ reason: "RECONFIG_IN_PROGRESS", outcome: "not-applied" });
     await first;
     const later = cluster.now() + 5_000;
@@ -89,7 +100,7 @@ describe("membership request deadlines", () => {
 
   it("a change whose deadline has already passed is not started", async () => {
     const reports: Progress[] = [];
-    const change = a.replica.reconfigure(request(), (progress) => reports.push(progress), cluster.now() - 1);
+    const change = a.replica.reconfigure(addMemberRequest(), (progress) => reports.push(progress), cluster.now() - 1);
     await expect(change).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
     const later = cluster.now() + 5_000;
     await cluster.until("it would have begun", () => cluster.now() > later);
@@ -98,7 +109,7 @@ describe("membership request deadlines", () => {
   });
 
   it("an abort whose deadline has already passed is not started", async () => {
-    const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000);
+    const change = a.replica.reconfigure(addMemberRequest(), () => {}, cluster.now() + 30_000);
     await cluster.until("the change is joint", isJoint);
     const abort = a.replica.abort(cluster.now());
     await expect(abort).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
@@ -108,7 +119,7 @@ describe("membership request deadlines", () => {
 
   it("a dry run that times out is reported as not applied", async () => {
     d.crash();
-    const dryRun = a.replica.reconfigure({ ...request(), dryRun: true }, () => {}, cluster.now() + 300);
+    const dryRun = a.replica.reconfigure({ ...addMemberRequest(), dryRun: true }, () => {}, cluster.now() + 300);
     await expect(dryRun).rejects.toMatchObject({
       reason: "NO_QUORUM",
       outcome: "not-applied",
@@ -119,7 +130,9 @@ describe("membership request deadlines", () => {
 
 describe("aborting a membership change", () => {
   it("resolves with the restored stable configuration when requested on a joining member", async () => {
-    const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000).catch((error: unknown) => error);
+    const change = a.replica
+      .reconfigure(addMemberRequest(), () => {}, cluster.now() + 30_000)
+      .catch((error: unknown) => error);
     await cluster.until("the newcomer is joint", () => d.replica.status().configuration?.kind === "joint");
     const { configuration } = await d.replica.abort(cluster.now() + 20_000);
     expect(configuration).toMatchObject({ kind: "stable", epoch: 5, members: [{}, {}, {}] });
@@ -128,7 +141,9 @@ describe("aborting a membership change", () => {
 
   it("resolves with the current configuration if the change is not joint yet", async () => {
     d.crash();
-    const change = a.replica.reconfigure(request(), () => {}, cluster.now() + 30_000).catch((error: unknown) => error);
+    const change = a.replica
+      .reconfigure(addMemberRequest(), () => {}, cluster.now() + 30_000)
+      .catch((error: unknown) => error);
     await cluster.until("the change is under way", () => a.replica.status().progress?.phase === "PROBING");
     const { configuration } = await a.replica.abort(cluster.now() + 20_000);
     expect(configuration).toMatchObject({ kind: "stable", epoch: 3, members: [{}, {}, {}] });

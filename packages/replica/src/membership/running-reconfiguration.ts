@@ -132,7 +132,7 @@ export class RunningReconfiguration {
   }
 
   #perform(effect: Effect): void {
-    const { currentConfiguration, register } = this.#options;
+    const { currentConfiguration, register: runRegisterRound } = this.#options;
     // The effects of a catch-up are performed only while its epoch is the current one (R2).
     if ("epoch" in effect && effect.kind !== "consult" && currentConfiguration.context().epoch !== effect.epoch) return;
     switch (effect.kind) {
@@ -145,9 +145,9 @@ export class RunningReconfiguration {
             : undefined,
         );
       case "consult":
-        return this.#register(`consult ${effect.epoch}`, () => register.consult(effect.epoch));
+        return this.#runRegisterRound(`consult ${effect.epoch}`, () => runRegisterRound.consult(effect.epoch));
       case "decide":
-        return this.#register(`decide ${effect.to.id}`, () => register.decide(effect.from, effect.to));
+        return this.#runRegisterRound(`decide ${effect.to.id}`, () => runRegisterRound.decide(effect.from, effect.to));
       case "install":
         return this.#sendRequest(effect.member, { kind: "install", link: effect.link }, (body) =>
           body.kind === "installed" ? { kind: "installed", store: effect.member.store } : undefined,
@@ -258,7 +258,7 @@ export class RunningReconfiguration {
     this.#sendRequest(member, { kind: "fill", copies }, event, batch);
   }
 
-  #register(name: string, round: () => Promise<RegisterResult>): void {
+  #runRegisterRound(name: string, round: () => Promise<RegisterResult>): void {
     // Drop a duplicate of a queued or running round, whose result will arrive anyway.
     if (this.#rounds.has(name)) return;
     this.#rounds.add(name);

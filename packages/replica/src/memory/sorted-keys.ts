@@ -17,7 +17,7 @@ export class SortedKeys {
       this.#runs.push([key]);
       return;
     }
-    run.splice(firstAbove(run, key), 0, key);
+    run.splice(firstIndexAbove(run, key), 0, key);
     if (run.length > runMax) this.#runs.splice(index + 1, 0, run.splice(runMax / 2));
   }
 
@@ -26,7 +26,7 @@ export class SortedKeys {
     const index = this.#runIndex(key);
     const run = this.#runs[index];
     if (run === undefined) return;
-    run.splice(firstAbove(run, key) - 1, 1);
+    run.splice(firstIndexAbove(run, key) - 1, 1);
     if (run.length === 0) this.#runs.splice(index, 1);
   }
 
@@ -36,7 +36,7 @@ export class SortedKeys {
    */
   *above(after: string | undefined): Generator<string> {
     let index = after === undefined ? 0 : Math.max(0, this.#runIndex(after));
-    let at = after === undefined ? 0 : firstAbove(this.#runs[index] ?? [], after);
+    let at = after === undefined ? 0 : firstIndexAbove(this.#runs[index] ?? [], after);
     for (let run = this.#runs[index]; run !== undefined; run = this.#runs[++index]) {
       for (; at < run.length; at++) yield run[at] as string;
       at = 0;
@@ -50,6 +50,6 @@ export class SortedKeys {
 }
 
 /** Returns the index of the first key in a run that is above the given key. */
-function firstAbove(run: readonly string[], key: string): number {
+function firstIndexAbove(run: readonly string[], key: string): number {
   return findFirstIndex(run.length, (index) => compareKeys(run[index] as string, key) > 0);
 }

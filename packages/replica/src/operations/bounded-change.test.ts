@@ -74,12 +74,12 @@ describe("a bounded change", () => {
   });
 
   it("passes a copy of the payload, so that the change cannot corrupt the cached value (R15)", () => {
-    const mutating: Change<undefined> = (current) => {
+    const mutatePayload: Change<undefined> = (current) => {
       current?.payload.fill(9);
       return { kind: "keep", output: undefined };
     };
     for (const payload of [Uint8Array.of(0, 0), Shared.of(0, 0)]) {
-      run({ change: boundChange(mutating, bounds), doubt: undefined }, { ...envelopeOfLength(2, 1), payload }, 5);
+      run({ change: boundChange(mutatePayload, bounds), doubt: undefined }, { ...envelopeOfLength(2, 1), payload }, 5);
       expect([...payload]).toEqual([0, 0]);
     }
   });
@@ -87,13 +87,14 @@ describe("a bounded change", () => {
   it("returns the result of the applied attempt, not that of a later one that was too large (R16)", () => {
     // The first attempt fits, and its outcome is unknown.
     const first = run(fresh, envelopeOfLength(2, 1), 5);
-    const doubtOf = ({ steps }: ReturnType<typeof run>) => (steps[0]?.kind === "answer" ? steps[0].doubt : undefined);
+    const inDoubtStateOf = ({ steps }: ReturnType<typeof run>) =>
+      steps[0]?.kind === "answer" ? steps[0].doubt : undefined;
     // The second attempt finds a competing proposer's value, for which the result is too large. It is not chosen
     // either.
-    const second = run({ ...fresh, doubt: doubtOf(first) }, envelopeOfLength(3, 8), 9, first.lastNumber);
+    const second = run({ ...fresh, doubt: inDoubtStateOf(first) }, envelopeOfLength(3, 8), 9, first.lastNumber);
     expect(() => resultOf(second)).toThrow(/at most 4 bytes/);
     // The third attempt finds that the first was chosen after all.
-    const third = run({ ...fresh, doubt: doubtOf(second) }, first.envelope, 12, second.lastNumber);
+    const third = run({ ...fresh, doubt: inDoubtStateOf(second) }, first.envelope, 12, second.lastNumber);
     expect(resultOf(third)).toMatchObject({ output: 4, version: 2 });
   });
 });

@@ -12,16 +12,16 @@ const append =
     const text = new TextDecoder().decode(current?.payload) + letter;
     return { kind: "write", payload: new TextEncoder().encode(text), output: text };
   };
-const fresh = (letter: string): QueuedOperation => ({ change: append(letter), doubt: undefined });
+const newAppend = (letter: string): QueuedOperation => ({ change: append(letter), doubt: undefined });
 const run = (operations: readonly QueuedOperation[], envelope: Envelope | undefined, counter: number, lastNumber = 0) =>
   applyOperations(operations, { envelope, floor: zeroBallot, ballot: ballot(counter), origin, lastNumber });
-const text = ({ payload }: Envelope) => new TextDecoder().decode(payload);
+const textOf = ({ payload }: Envelope) => new TextDecoder().decode(payload);
 const doubtOf = (step: { kind: string; doubt?: InDoubtState } | undefined): InDoubtState => step?.doubt;
 
 describe("applyOperations", () => {
   it("applies each operation to the result of the previous one, with increasing revisions", () => {
-    const { envelope, steps } = run([fresh("a"), fresh("b"), fresh("c")], undefined, 4);
-    expect(text(envelope)).toBe("abc");
+    const { envelope, steps } = run([newAppend("a"), newAppend("b"), newAppend("c")], undefined, 4);
+    expect(textOf(envelope)).toBe("abc");
     expect(envelope.version).toBe(3);
     expect(steps.map((step) => step.kind === "answer" && step.answer)).toEqual([
       { output: "a", revision: "1.4.origin-a.0", version: 1 },
@@ -42,59 +42,59 @@ describe("applyOperations", () => {
 
   it("restarts the version at 1 after a delete", () => {
     const remove: QueuedOperation = { change: () => ({ kind: "delete", output: undefined }), doubt: undefined };
-    const { envelope, steps } = run([fresh("a"), remove, fresh("b")], undefined, 4);
-    expect(text(envelope)).toBe("b");
+    const { envelope, steps } = run([newAppend("a"), remove, newAppend("b")], undefined, 4);
+    expect(textOf(envelope)).toBe("b");
     expect(steps.map((step) => step.kind === "answer" && step.answer.version)).toEqual([1, 0, 1]);
   });
 });
 
 describe("R17: a retry never applies an operation twice", () => {
-  const first = run([fresh("a")], undefined, 4);
-  const retried = (doubt: InDoubtState): QueuedOperation => ({ change: append("a"), doubt });
+  const first = run([newAppend("a")], undefined, 4);
+  const retriedAppend = (doubt: InDoubtState): QueuedOperation => ({ change: append("a"), doubt });
 
   it("returns the result of the attempt that was applied, without applying the operation again", () => {
-    const again = run([retried(doubtOf(first.steps[0])), fresh("b")], first.envelope, 9, first.lastNumber);
-    expect(text(again.envelope)).toBe("ab");
+    const again = run([retriedAppend(doubtOf(first.steps[0])), newAppend("b")], first.envelope, 9, first.lastNumber);
+    expect(textOf(again.envelope)).toBe("ab");
     expect(again.steps[0]).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
   it("keeps the first attempt's lower-bound ballot, because an evicted entry may belong to that attempt", () => {
-    const [second] = run([retried(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber).steps;
+    const [second] = run([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber).steps;
     const evicted: Envelope = { ...emptyEnvelope, payload: first.envelope.payload, forgotten: ballot(4) };
-    const [third] = run([retried(doubtOf(second))], evicted, 20, first.lastNumber).steps;
+    const [third] = run([retriedAppend(doubtOf(second))], evicted, 20, first.lastNumber).steps;
     expect(third).toEqual({ kind: "unknown" });
   });
 
   it("applies the operation under its original number if the value shows that it was not applied", () => {
-    const again = run([retried(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
-    expect(text(again.envelope)).toBe("a");
+    const again = run([retriedAppend(doubtOf(first.steps[0]))], emptyEnvelope, 9, first.lastNumber);
+    expect(textOf(again.envelope)).toBe("a");
     expect(again.envelope.entries).toEqual([{ origin, number: 1, ballot: ballot(9) }]);
   });
 
   it("returns the original results if a retry that was itself in doubt turns out to be chosen", () => {
-    const second = run([retried(doubtOf(first.steps[0])), fresh("b")], first.envelope, 9, first.lastNumber);
+    const second = run([retriedAppend(doubtOf(first.steps[0])), newAppend("b")], first.envelope, 9, first.lastNumber);
     const operations = second.steps.map((step, index) => ({ change: append("ab"[index] ?? ""), doubt: doubtOf(step) }));
     const third = run(operations, second.envelope, 12, second.lastNumber);
-    expect(text(third.envelope)).toBe("ab");
+    expect(textOf(third.envelope)).toBe("ab");
     expect(third.steps.map((step) => step.kind === "answer" && step.answer.output)).toEqual(["a", "ab"]);
   });
 
   it("returns the result of the applied first attempt, even if a later attempt had another result", () => {
     const others: Envelope = { ...emptyEnvelope, payload: new TextEncoder().encode("x"), version: 1 };
-    const [second] = run([retried(doubtOf(first.steps[0]))], others, 9, first.lastNumber).steps;
+    const [second] = run([retriedAppend(doubtOf(first.steps[0]))], others, 9, first.lastNumber).steps;
     expect(second).toMatchObject({ kind: "answer", answer: { output: "xa" } });
-    const [third] = run([retried(doubtOf(second))], first.envelope, 12, first.lastNumber).steps;
+    const [third] = run([retriedAppend(doubtOf(second))], first.envelope, 12, first.lastNumber).steps;
     expect(third).toMatchObject({ kind: "answer", answer: { output: "a", revision: "1.4.origin-a.0" } });
   });
 
   it("reports unknown if the round that applied the operation is not among its attempts", () => {
     const doubt: InDoubtState = { number: 1, lowerBound: ballot(3), attempts: [], wasForwarded: false };
     const appliedAt = first.envelope.ballot;
-    expect(run([retried(doubt)], first.envelope, 9, 1).steps).toEqual([{ kind: "unknown", appliedAt }]);
+    expect(run([retriedAppend(doubt)], first.envelope, 9, 1).steps).toEqual([{ kind: "unknown", appliedAt }]);
   });
 
   it("reports unknown and changes nothing if the register is absent two epochs later", () => {
-    const later = applyOperations([retried(doubtOf(first.steps[0]))], {
+    const later = applyOperations([retriedAppend(doubtOf(first.steps[0]))], {
       envelope: undefined,
       floor: zeroBallot,
       ballot: { epoch: 3, counter: 9, proposer: origin },
@@ -107,41 +107,41 @@ describe("R17: a retry never applies an operation twice", () => {
   it("reports unknown and changes nothing if the register was collected and recreated since", () => {
     // The operation was applied at ballot 4. The key was deleted, collected at 6, and recreated by a proposer that
     // found only floors.
-    const created = applyOperations([fresh("new")], {
+    const created = applyOperations([newAppend("new")], {
       envelope: undefined,
       floor: ballot(6),
       ballot: ballot(8),
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = run([retried(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
+    const again = run([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
     expect(again).toMatchObject({ changed: false, steps: [{ kind: "unknown" }] });
   });
 
   it("applies the operation to a new register if the collection floor is below its lower-bound ballot", () => {
-    const created = applyOperations([fresh("new")], {
+    const created = applyOperations([newAppend("new")], {
       envelope: undefined,
       floor: ballot(2),
       ballot: ballot(8),
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = run([retried(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
-    expect(text(again.envelope)).toBe("newa");
+    const again = run([retriedAppend(doubtOf(first.steps[0]))], created.envelope, 9, first.lastNumber);
+    expect(textOf(again.envelope)).toBe("newa");
   });
 
   it.each([
     ["applies the operation to a register created in the next epoch, whose floors prove it absent", 2, "applied"],
     ["reports unknown for a register created two epochs later, whose floors prove nothing", 3, "unknown"],
   ])("%s", (_, epoch, expected) => {
-    const created = applyOperations([fresh("new")], {
+    const created = applyOperations([newAppend("new")], {
       envelope: undefined,
       floor: zeroBallot,
       ballot: { ...ballot(2), epoch },
       origin: "origin-b" as ProposerId,
       lastNumber: 0,
     });
-    const again = applyOperations([retried(doubtOf(first.steps[0]))], {
+    const again = applyOperations([retriedAppend(doubtOf(first.steps[0]))], {
       envelope: created.envelope,
       floor: zeroBallot,
       ballot: { ...ballot(5), epoch },
@@ -152,15 +152,20 @@ describe("R17: a retry never applies an operation twice", () => {
   });
 
   it("returns a retry's no-op result if a later operation in the same round recorded a higher number", () => {
-    const once: Change<string> = (current) =>
+    const createIfAbsent: Change<string> = (current) =>
       current === undefined
         ? { kind: "write", payload: new Uint8Array([1]), output: "made" }
         : { kind: "keep", output: "there" };
-    const made = run([{ change: once, doubt: undefined }], undefined, 4);
+    const made = run([{ change: createIfAbsent, doubt: undefined }], undefined, 4);
     // The first attempt was lost, another node created the key, and the retry is a no-op.
     const other: Envelope = { ...emptyEnvelope, ballot: ballot(6), payload: new Uint8Array([2]), version: 1 };
-    const kept = run([{ change: once, doubt: doubtOf(made.steps[0]) }, fresh("b")], other, 8, made.lastNumber);
-    const third = run([{ change: once, doubt: doubtOf(kept.steps[0]) }], kept.envelope, 11, kept.lastNumber);
+    const kept = run(
+      [{ change: createIfAbsent, doubt: doubtOf(made.steps[0]) }, newAppend("b")],
+      other,
+      8,
+      made.lastNumber,
+    );
+    const third = run([{ change: createIfAbsent, doubt: doubtOf(kept.steps[0]) }], kept.envelope, 11, kept.lastNumber);
     expect(third.steps[0]).toMatchObject({ kind: "answer", answer: { output: "there" } });
   });
 });

@@ -26,9 +26,9 @@ beforeEach(() => {
   sent = [];
   events = [];
   own = [];
-  outbox = outboxOf(10_000);
+  outbox = createOutbox(10_000);
   const transport = {
-    connect: (address: string) => linkTo(address),
+    connect: (address: string) => connectionTo(address),
     listen: () => {},
     close: () => Promise.resolve(),
   };
@@ -47,14 +47,14 @@ function attemptedReply(ballot: Ballot): ResponseBody {
   return { kind: "attempted", ballot, answers: [] };
 }
 
-function outboxOf(bytesMax: number): Outbox {
+function createOutbox(bytesMax: number): Outbox {
   const from = { node: "self", store: self.store, process: mine };
   const completeHeader = (header: FrameHeader) => ({ ...header, from, durable: 0, seen: [] });
   return new Outbox({ clock, bytesMax, observe: (event) => events.push(event), completeHeader });
 }
 
 const links = new Map<string, { send(frame: Frame): void }>();
-function linkTo(address: string): { send(frame: Frame): void } {
+function connectionTo(address: string): { send(frame: Frame): void } {
   const link = links.get(address) ?? { send: (frame: Frame) => void sent.push({ address, frame }) };
   links.set(address, link);
   return link;
@@ -181,8 +181,8 @@ describe("outgoing frames", () => {
   });
 
   it("are sent immediately at 64 reads, after earlier frames, while writes wait for the end of the tick", async () => {
-    const large = outboxOf(1_000_000);
-    const link = linkTo(b.address);
+    const large = createOutbox(1_000_000);
+    const link = connectionTo(b.address);
     const post = (epoch: number, body: FencedBody) =>
       large.post(link, { ...context, to: b.store, epoch }, { kind: "question", attempt: nextAttempt++, body });
     const ballot = { epoch: 3, counter: 1, proposer: mine };
@@ -220,15 +220,15 @@ describe("outgoing frames", () => {
     );
     for (const { address, store } of [b, c]) {
       const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
-      outbox.post(linkTo(address), { ...context, to: store }, message);
+      outbox.post(connectionTo(address), { ...context, to: store }, message);
     }
-    const firsts = () => sent.map(({ frame }) => frame.messages[0]?.body.kind);
-    expect(firsts()).toEqual([]);
-    let inFirstTurn: ReturnType<typeof firsts> = [];
-    clock.defer(() => (inFirstTurn = firsts()));
+    const firstKinds = () => sent.map(({ frame }) => frame.messages[0]?.body.kind);
+    expect(firstKinds()).toEqual([]);
+    let inFirstTurn: ReturnType<typeof firstKinds> = [];
+    clock.defer(() => (inFirstTurn = firstKinds()));
     await clock.settle();
     expect(inFirstTurn).toEqual(["attempted", "attempted"]);
-    expect(firsts()).toEqual(["attempted", "attempted", "accept", "accept"]);
+    expect(firstKinds()).toEqual(["attempted", "attempted", "accept", "accept"]);
   });
 
   it("are delayed by at most one tick, even if attempt results are sent in every tick", async () => {
@@ -236,7 +236,7 @@ describe("outgoing frames", () => {
     const message = { kind: "answer", attempt: 1, process: mine, body: attemptedReply(ballot) } as const;
     let turns = 0;
     const postAttempted = () => {
-      outbox.post(linkTo(c.address), { ...context, to: c.store }, message);
+      outbox.post(connectionTo(c.address), { ...context, to: c.store }, message);
       if (++turns < 10) clock.defer(postAttempted);
     };
     exchange.request([b], context, read("x"), () => {});

@@ -13,7 +13,7 @@ afterEach(() => node.replica.close());
 
 const absent: ResponseBody = { kind: "promised", accepted: zeroBallot, value: undefined, floor: zeroBallot };
 const accepted: ResponseBody = { kind: "accepted", nextPromised: true };
-const other = (counter: number, epoch = 3): Ballot => ({ epoch, counter, proposer: "zz" as ProposerId });
+const rivalBallot = (counter: number, epoch = 3): Ballot => ({ epoch, counter, proposer: "zz" as ProposerId });
 const write = (key = "k") =>
   node.replica
     .change(key, () => ({ kind: "write", payload: Uint8Array.of(1), output: "done" }), node.clock.now() + 60_000)
@@ -97,11 +97,11 @@ describe("a Paxos phase", () => {
   it("is retried with a higher ballot after a conflict", async () => {
     void write();
     const [toB, toC] = await node.take("prepare");
-    for (const sent of [toB, toC]) node.respond(sent, { kind: "conflict", highest: other(500) });
+    for (const sent of [toB, toC]) node.respond(sent, { kind: "conflict", highest: rivalBallot(500) });
     await node.clock.advance(testLimits.backoffMaxMs);
     const [again] = await node.take("prepare");
-    expect(compareBallots(ballotOfRequest(again), other(500))).toBeGreaterThan(0);
-    expect(node.events).toContainEqual({ kind: "conflict", phase: "prepare", highest: other(500) });
+    expect(compareBallots(ballotOfRequest(again), rivalBallot(500))).toBeGreaterThan(0);
+    expect(node.events).toContainEqual({ kind: "conflict", phase: "prepare", highest: rivalBallot(500) });
   });
 });
 
@@ -141,7 +141,7 @@ describe("a phase that one of the two peers rejects immediately", () => {
   it("is retried well before the round timeout if the other peer is down", async () => {
     void write();
     const [toB] = await node.take("prepare");
-    node.respond(toB, { kind: "conflict", highest: other(500) });
+    node.respond(toB, { kind: "conflict", highest: rivalBallot(500) });
     await node.clock.advance(testLimits.roundMs / 10 + testLimits.backoffMaxMs);
     expect(await node.take("prepare")).not.toEqual([]);
   });
@@ -150,11 +150,11 @@ describe("a phase that one of the two peers rejects immediately", () => {
     void write();
     for (let time = 1; time <= 6; time++) {
       const [toB] = await node.take("prepare");
-      node.respond(toB, { kind: "conflict", highest: other(500 * time) });
+      node.respond(toB, { kind: "conflict", highest: rivalBallot(500 * time) });
       await node.clock.advance(testLimits.roundMs / 10 + testLimits.backoffMaxMs);
     }
     const [toB] = await node.take("prepare");
-    expect(compareBallots(ballotOfRequest(toB), other(3000))).toBeGreaterThan(0);
+    expect(compareBallots(ballotOfRequest(toB), rivalBallot(3000))).toBeGreaterThan(0);
   });
 });
 
@@ -172,7 +172,7 @@ describe("R2: a phase whose configuration is superseded", () => {
 });
 
 describe("R20: an implausibly high ballot counter", () => {
-  const poison = other(absurdJump * 2);
+  const poison = rivalBallot(absurdJump * 2);
 
   it.each<readonly [string, ResponseBody]>([
     ["a conflict", { kind: "conflict", highest: poison }],
@@ -196,7 +196,7 @@ describe("R20: an implausibly high ballot counter", () => {
     const responses = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: poison });
     await node.clock.settle();
     expect(responses).toMatchObject([{ kind: "refused", why: "absurd-counter" }]);
-    const read = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50) });
+    const read = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: rivalBallot(50) });
     await node.clock.settle();
     expect(read).toMatchObject([{ kind: "promised" }]);
   });
@@ -204,21 +204,21 @@ describe("R20: an implausibly high ballot counter", () => {
 
 describe("R1: a ballot must have the epoch of its message", () => {
   it.each([2, 4])("rejects a ballot of epoch %i in a message of epoch 3", async (epoch) => {
-    const prepare = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: other(50, epoch) });
+    const prepare = node.request(node.b, node.last, { kind: "prepare", key: "k", ballot: rivalBallot(50, epoch) });
     const value = Uint8Array.of(1);
     const accept = node.request(node.b, node.last, {
       kind: "accept",
       key: "k",
-      ballot: other(50, epoch),
+      ballot: rivalBallot(50, epoch),
       value,
       next: undefined,
     });
     const next = node.request(node.b, node.last, {
       kind: "accept",
       key: "k",
-      ballot: other(50),
+      ballot: rivalBallot(50),
       value,
-      next: other(51, epoch),
+      next: rivalBallot(51, epoch),
     });
     await node.clock.settle();
     for (const responses of [prepare, accept, next]) expect(responses).toMatchObject([{ why: "wrong-epoch" }]);

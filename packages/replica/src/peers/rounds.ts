@@ -109,7 +109,7 @@ export class Rounds {
     const { deadline, cached, needsAllMembers, onResponse } = readOptions;
     const { gate } = quorumContext;
     if (gate?.isOpen === false)
-      return this.#afterGate(gate, deadline, () => this.read(quorumContext, key, readOptions));
+      return this.#runAfterGate(gate, deadline, () => this.read(quorumContext, key, readOptions));
     const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#clock.now()));
     const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
     const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs };
@@ -144,7 +144,7 @@ export class Rounds {
     if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
     const { gate } = quorumContext;
     if (gate?.isOpen === false) {
-      return this.#afterGate(gate, Number.POSITIVE_INFINITY, () => this.#phase(quorumContext, body, rule, options));
+      return this.#runAfterGate(gate, Number.POSITIVE_INFINITY, () => this.#phase(quorumContext, body, rule, options));
     }
     return new Promise((resolve) => {
       let cancel = noop;
@@ -167,7 +167,7 @@ export class Rounds {
   }
 
   /** Starts a phase once the backup snapshot's gate is open, or times out if that takes too long (R25). */
-  async #afterGate<Verdict extends { readonly kind: string }>(
+  async #runAfterGate<Verdict extends { readonly kind: string }>(
     gate: Gate,
     deadline: number,
     begin: () => Promise<InTime<Verdict>>,
@@ -177,7 +177,7 @@ export class Rounds {
   }
 
   #reportSlowPhase({ quorumContext, responders, responseTimesMs, tookMs }: SlowPhase, body: FencedBody): void {
-    const step = stepOf(body);
+    const step = stepNameOf(body);
     if (step === undefined || !("key" in body)) return;
     const silent = quorumContext.members.map(({ store }) => store).filter((store) => !responders.includes(store));
     const responses = responseTimesMs?.map((afterMs, at) => ({ store: responders[at] as StoreId, afterMs }));
@@ -199,7 +199,7 @@ export class Rounds {
 type SlowPhase = Pick<Phase<never, never>, "quorumContext" | "responders" | "responseTimesMs" | "tookMs">;
 
 /** Returns a request's step name in slow-operation reports, or undefined if no client waits for it. */
-function stepOf({ kind }: FencedBody): SlowStep["step"] | undefined {
+function stepNameOf({ kind }: FencedBody): SlowStep["step"] | undefined {
   if (kind === "prepare" || kind === "accept" || kind === "read") return kind;
   return kind === "confirm" ? "read" : undefined;
 }

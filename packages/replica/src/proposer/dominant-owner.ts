@@ -29,7 +29,7 @@ export class DominantOwner {
 
   /** The member that dominated the previous window, if any. */
   get member(): Member | undefined {
-    this.#advance();
+    this.#advanceWindow();
     return this.#member;
   }
 
@@ -40,14 +40,14 @@ export class DominantOwner {
 
   /** Counts a round in which another member applied this node's writes. */
   recordForwardedRound(member: Member): void {
-    this.#advance();
+    this.#advanceWindow();
     this.#rounds++;
     const counted = this.#forwarded.get(member.store);
     if (counted === undefined) this.#forwarded.set(member.store, { member, rounds: 1 });
     else counted.rounds++;
   }
 
-  #advance(): void {
+  #advanceWindow(): void {
     const nowMs = this.#clock.now();
     if (nowMs < this.#windowEndMs) return;
     const needed = Math.max(roundsMin, shareMin * this.#rounds);

@@ -35,7 +35,7 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
   const outcomes = new Map<string, AppendOutcome>();
   let running = true;
   let last = 0;
-  const work = async () => {
+  const runClient = async () => {
     while (running) {
       const serving = nodes();
       const node = serving[random.uint32() % serving.length];
@@ -46,7 +46,7 @@ function startAppending(nodes: () => readonly TestNode[], random: { uint32(): nu
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
   };
-  const workers = Promise.all(Array.from({ length: 4 }, work));
+  const workers = Promise.all(Array.from({ length: 4 }, runClient));
   return {
     fates: outcomes,
     stop: async () => {
@@ -118,8 +118,8 @@ describe("R10: a membership change whose new members cannot join", () => {
     const [d, e, f] = [await cluster.add("d"), await cluster.add("e"), await cluster.add("f")];
     cut = true;
     const change = reconfigure(late, [late, d, e, f]).catch((error: unknown) => error);
-    const joint = () => b.replica.status().configuration?.kind === "joint";
-    await until("the joint configuration is adopted", joint);
+    const isJoint = () => b.replica.status().configuration?.kind === "joint";
+    await until("the joint configuration is adopted", isJoint);
     await until(
       "writes resume",
       async () => {
@@ -128,7 +128,7 @@ describe("R10: a membership change whose new members cannot join", () => {
       },
       testLimits.change.reachMs + 1000,
     );
-    expect(joint()).toBe(false);
+    expect(isJoint()).toBe(false);
     expect(await get(c, "k")).toContain("after;");
     expect(await change).toMatchObject({ reason: "RECONFIG_ABORTED", outcome: "not-applied" });
   });

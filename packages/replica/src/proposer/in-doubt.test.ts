@@ -76,9 +76,9 @@ describe("R17: an operation in doubt", () => {
   });
 
   it("is applied before an older operation that has only been a no-op so far", async () => {
-    const follow: Change<string> = (current) =>
+    const appendIfPresent: Change<string> = (current) =>
       current === undefined ? { kind: "keep", output: "nothing" } : append("f")(current);
-    const follower = node.replica.change("k", follow, node.clock.now() + 10_000);
+    const follower = node.replica.change("k", appendIfPresent, node.clock.now() + 10_000);
     const change = node.startAppend("a");
     await loseRound(change);
     await node.promise(promised(rivalEnvelope("x", 60)));

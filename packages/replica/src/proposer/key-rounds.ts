@@ -132,8 +132,8 @@ export class KeyRounds {
     if (base.envelope === undefined && !round.changed && !operations.some(hasUnknownOutcome)) {
       // This holds only for operations that arrived before the prepare; the promises prove nothing about a later time
       // (R16).
-      const isEarly = (waiting: Operation | ReceivedBatch): boolean => arrived?.has(waiting) === true;
-      const early = this.#planBatch(base, operations.filter(isEarly), batches.filter(isEarly));
+      const precedesPrepare = (waiting: Operation | ReceivedBatch): boolean => arrived?.has(waiting) === true;
+      const early = this.#planBatch(base, operations.filter(precedesPrepare), batches.filter(precedesPrepare));
       this.#declineAmbiguous(queue, early);
       this.#reportAttempt(base.ballot, early);
       this.#deliverResults(queue, base, early);

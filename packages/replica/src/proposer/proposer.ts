@@ -131,7 +131,7 @@ export class Proposer {
     onProposed?: (output: Output) => void,
   ): Promise<Applied<Output>> {
     const submission = { deadline, transactionStep, onProposed: onProposed as Operation["onProposed"] };
-    return this.#submit("change", key, keep, submission) as Promise<Applied<Output>>;
+    return this.#submit("change", key, identityChange, submission) as Promise<Applied<Output>>;
   }
 
   /** Fails a pending transaction step as if its deadline had passed. A round that is in flight may still apply it. */
@@ -148,12 +148,12 @@ export class Proposer {
    * only one member holds.
    */
   identity(key: string, deadline: number, needsAllMembers = false): Promise<Applied<Current | LockedBy | undefined>> {
-    return this.#submit("read", key, keep, { deadline, needsAllMembers });
+    return this.#submit("read", key, identityChange, { deadline, needsAllMembers });
   }
 
   /** Like `identity`, for a client read, which may be forwarded to another node. */
   read(key: string, deadline: number): Promise<Applied<Current | LockedBy | undefined>> {
-    return this.#submit("read", key, keep, { deadline, codec: readCodec });
+    return this.#submit("read", key, identityChange, { deadline, codec: readCodec });
   }
 
   /**
@@ -179,7 +179,7 @@ export class Proposer {
   join(key: string, batch: ReceivedBatch): boolean {
     if (!this.mayJoin(key, batch.operations.length)) return false;
     const queue = this.#queues.get(key);
-    if (queue === undefined) this.#begin(createKeyQueue(key, [], [batch]));
+    if (queue === undefined) this.#scheduleQueue(createKeyQueue(key, [], [batch]));
     else queue.batches.push(batch);
     this.#settlement.admit(batch);
     queue?.onArrival?.();
@@ -205,7 +205,7 @@ export class Proposer {
       // (R15).
       this.#options.promises.drop(key);
       queue.onArrival = undefined;
-      this.#start(queue);
+      this.#startQueue(queue);
     }
   }
 
@@ -261,10 +261,10 @@ export class Proposer {
       queue.operations.push(operation);
       return queue.onArrival?.();
     }
-    this.#begin(createKeyQueue(key, [operation], []));
+    this.#scheduleQueue(createKeyQueue(key, [operation], []));
   }
 
-  #begin(queue: KeyQueue): void {
+  #scheduleQueue(queue: KeyQueue): void {
     this.#queues.set(queue.key, queue);
     // Defer the start, so that all operations from this tick share the first round.
     if (this.#starting.push(queue) === 1) this.#options.clock.defer(() => this.#startAll());
@@ -273,14 +273,14 @@ export class Proposer {
   #startAll(): void {
     const queues = this.#starting;
     this.#starting = [];
-    for (const queue of queues) this.#start(queue);
+    for (const queue of queues) this.#startQueue(queue);
   }
 
-  #start(queue: KeyQueue): void {
-    this.#run(queue).catch((error: unknown) => this.#failQueue(queue, error));
+  #startQueue(queue: KeyQueue): void {
+    this.#runQueue(queue).catch((error: unknown) => this.#failQueue(queue, error));
   }
 
-  async #run(queue: KeyQueue): Promise<void> {
+  async #runQueue(queue: KeyQueue): Promise<void> {
     while (hasWork(queue) && !this.#stopped) {
       const plan = this.#planForward(queue);
       const isDone = plan !== undefined && (await this.#forward(queue, plan));
@@ -395,6 +395,6 @@ export class Proposer {
 }
 
 /** The identity change, used for reads. */
-function keep(current: Current | undefined): { readonly kind: "keep"; readonly output: Current | undefined } {
+function identityChange(current: Current | undefined): { readonly kind: "keep"; readonly output: Current | undefined } {
   return { kind: "keep", output: current };
 }

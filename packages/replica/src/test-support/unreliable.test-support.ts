@@ -15,10 +15,10 @@ export function unreliableTransport(
   transport: Transport,
   { clock, random, faults }: { readonly clock: Clock; readonly random: Random; readonly faults: FaultRates },
 ): Transport {
-  const isHit = (percent: number) => random.uint32() % 100 < percent;
+  const hasFault = (percent: number) => random.uint32() % 100 < percent;
   return wrapConnections(transport, (connection) => (frame) => {
-    if (isHit(faults.lossPercent)) return;
-    const copies = isHit(faults.repeatPercent) ? 2 : 1;
+    if (hasFault(faults.lossPercent)) return;
+    const copies = hasFault(faults.repeatPercent) ? 2 : 1;
     for (let copy = 0; copy < copies; copy++) {
       clock.after(random.uint32() % (faults.delayMsMax + 1), () => connection.send(frame));
     }

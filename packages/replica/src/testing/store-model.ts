@@ -16,7 +16,7 @@ interface Model {
  * seed determines the steps.
  */
 export async function checkAgainstModel(subject: { reopen(): Promise<AcceptorStore> }, seed: number): Promise<void> {
-  const below = randomBelow(seed);
+  const below = createRandom(seed);
   const model: Model = { registers: new Map(), sequence: 0, counter: 0 };
   let store = await subject.reopen();
   await store.open();
@@ -71,7 +71,7 @@ function randomBatch(model: Model, below: (limit: number) => number): StoreBatch
 }
 
 /** A small linear congruential generator, which is sufficient for test steps and identical on every platform. */
-function randomBelow(seed: number): (limit: number) => number {
+function createRandom(seed: number): (limit: number) => number {
   let state = seed;
   return (limit) => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;

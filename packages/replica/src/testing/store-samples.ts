@@ -17,7 +17,7 @@ export function promiseOnly(counter: number): Register {
 
 /** A minimal assertion. `label` names the value in the failure message. */
 export function expect(actual: unknown, label = "the result"): { toEqual(wanted: unknown): void } {
-  return { toEqual: (wanted) => assertSame(withoutMaps(actual), withoutMaps(wanted), label) };
+  return { toEqual: (wanted) => assertSame(withSortedMeta(actual), withSortedMeta(wanted), label) };
 }
 
 /** The UTF-8 bytes of a text. */
@@ -70,7 +70,7 @@ function ballotOf(counter: number, proposer: string): Ballot {
 }
 
 /** Metadata records are unordered, so their map is compared as entries sorted by name. */
-function withoutMaps(value: unknown): unknown {
+function withSortedMeta(value: unknown): unknown {
   if (typeof value !== "object" || value === null || !("meta" in value) || !(value.meta instanceof Map)) return value;
   return { ...value, meta: [...value.meta].toSorted(([a], [b]) => (a < b ? -1 : 1)) };
 }

@@ -40,8 +40,8 @@ it("a transaction fails at its deadline even if the rounds that release its lock
     frameBytesMax: 1_000_000,
   });
   let end: unknown;
-  const nothing = () => ({ writes: new Map(), output: undefined });
-  transactions.run(["a", "b"], nothing, 1_000).catch((error: unknown) => (end = error));
+  const writeNothing = () => ({ writes: new Map(), output: undefined });
+  transactions.run(["a", "b"], writeNothing, 1_000).catch((error: unknown) => (end = error));
   await clock.advance(1_010);
   expect(end).toMatchObject({ outcome: "not-applied" });
 });

@@ -73,7 +73,7 @@ export class Evaluation {
       const run = transaction.run(this.draft.contentsOf(transaction.keys));
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       if (transaction.isDone()) continue;
-      if (run.verdict === undefined) this.#setAside(transaction, run, startedAtMs);
+      if (run.verdict === undefined) this.#detachSlowRun(transaction, run, startedAtMs);
       else if (!this.#add(transaction, run.verdict)) {
         // The commit record is full. Smaller groups avoid locking keys for transactions that will not fit.
         sizeMax = Math.max(1, 2 * this.results.length);
@@ -83,12 +83,12 @@ export class Evaluation {
       }
       isClosed ||= clock.now() >= this.#endMs || (!isChaining && this.draft.isChanged);
     }
-    if (!isClosed && isChaining && this.results.length > 1) await this.#refresh();
+    if (!isClosed && isChaining && this.results.length > 1) await this.#rerunOutdated();
     this.#cancelTimer?.();
   }
 
   /** Moves the transactions that prefer the latest values, and whose keys have changed since, to the end. */
-  async #refresh(): Promise<void> {
+  async #rerunOutdated(): Promise<void> {
     for (const result of this.results.filter((each) => this.#isOutdated(each))) {
       const { transaction } = result;
       if (transaction.isDone() || this.#isOverdue()) continue;
@@ -158,7 +158,7 @@ export class Evaluation {
    * Lets a slow run continue without locks, and queues its transaction again when it ends. A transform that never ends
    * therefore delays the others only once.
    */
-  #setAside(transaction: PendingTransaction, run: TransformRun, startedAtMs: number): void {
+  #detachSlowRun(transaction: PendingTransaction, run: TransformRun, startedAtMs: number): void {
     const { clock, requeue } = this.#options;
     run.onEnd = () => {
       const tookMs = clock.now() - startedAtMs;

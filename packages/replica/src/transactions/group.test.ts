@@ -24,10 +24,10 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   const transact = <Output>(keys: readonly string[], transform: Transform<Output>, timeoutMs = 5_000) =>
     n3.replica.transact(keys, transform, cluster.now() + timeoutMs);
   const append = (keys: string, letter: string, timeoutMs?: number) =>
-    transact(keys.split(""), appending(letter), timeoutMs);
-  const texts = (keys: string) => Promise.all(keys.split("").map((key) => cluster.get(n1, key)));
-  const commits = () => reached.filter((name) => name === "txn-decided").length;
-  return { cluster, n1, n2, n3, hooks, transact, append, texts, commits };
+    transact(keys.split(""), appendToAll(letter), timeoutMs);
+  const readTexts = (keys: string) => Promise.all(keys.split("").map((key) => cluster.get(n1, key)));
+  const commitCount = () => reached.filter((name) => name === "txn-decided").length;
+  return { cluster, n1, n2, n3, hooks, transact, append, texts: readTexts, commits: commitCount };
 }
 
 function textOf(contents: Contents, key: string): string {
@@ -35,7 +35,7 @@ function textOf(contents: Contents, key: string): string {
 }
 
 /** Appends a letter to all keys, and returns their earlier values. */
-function appending(letter: string): (contents: Contents) => Resolution<string[]> {
+function appendToAll(letter: string): (contents: Contents) => Resolution<string[]> {
   return (contents) => {
     const keys = [...contents.keys()];
     const writes = new Map(keys.map((key) => [key, encodeText(textOf(contents, key) + letter)]));
@@ -43,37 +43,37 @@ function appending(letter: string): (contents: Contents) => Resolution<string[]>
   };
 }
 
-const reading = (contents: Contents): Resolution<Contents> => ({ writes: new Map(), output: contents });
+const readOnly = (contents: Contents): Resolution<Contents> => ({ writes: new Map(), output: contents });
 /** Background repair would copy a lock that only the coordinator's store has accepted. */
 const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || kind === "fetch";
-const never = (): Promise<never> => new Promise(() => {});
+const neverResolve = (): Promise<never> => new Promise(() => {});
 const errorOf = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
 describe("a transaction group", () => {
   it("commits conflicting transactions with one write, in arrival order", async () => {
-    const { append, texts, commits } = await start();
+    const { append, texts: readTexts, commits: commitCount } = await start();
     const outputs = await Promise.all([append("ab", "1"), append("bc", "2"), append("ac", "3")]);
     expect(outputs).toEqual([
       ["", ""],
       ["1", ""],
       ["1", "2"],
     ]);
-    expect(await texts("abc")).toEqual(["13", "12", "23"]);
-    expect(commits()).toBe(1);
+    expect(await readTexts("abc")).toEqual(["13", "12", "23"]);
+    expect(commitCount()).toBe(1);
   });
 
   it("shows each transaction the final revision and version of the earlier writes", async () => {
-    const { cluster, n1, n3, append, transact, commits } = await start();
+    const { cluster, n1, n3, append, transact, commits: commitCount } = await start();
     const before = await cluster.put(n1, "b", "0");
     const reported = new Map<string, unknown>();
     const [, first, , , last] = await Promise.all([
       append("ab", "1"),
-      transact(["a", "b"], reading),
+      transact(["a", "b"], readOnly),
       append("ab", "2"),
-      n3.replica.transact(["a", "b"], appending("3"), cluster.now() + 5_000, undefined, reported.set.bind(reported)),
-      transact(["a", "b"], reading),
+      n3.replica.transact(["a", "b"], appendToAll("3"), cluster.now() + 5_000, undefined, reported.set.bind(reported)),
+      transact(["a", "b"], readOnly),
     ]);
-    expect(commits()).toBe(1);
+    expect(commitCount()).toBe(1);
     for (const key of ["a", "b"]) {
       const stored = await n1.replica.read(key, cluster.now() + 5_000);
       expect(last.get(key)).toEqual(stored);
@@ -86,14 +86,14 @@ describe("a transaction group", () => {
   });
 
   it("lets only the first of several compare-and-sets on the same revision succeed", async () => {
-    const { cluster, n1, transact, commits } = await start();
+    const { cluster, n1, transact, commits: commitCount } = await start();
     const { revision } = await cluster.put(n1, "b", "same");
     const swap: Transform<boolean> = (contents) => {
       const isEqual = contents.get("b")?.revision === revision;
       return { writes: new Map(isEqual ? [["b", encodeText("same")]] : []), output: isEqual };
     };
     expect(await Promise.all([1, 2, 3].map(() => transact(["a", "b"], swap)))).toEqual([true, false, false]);
-    expect(commits()).toBe(1);
+    expect(commitCount()).toBe(1);
   });
 
   it("restarts the version of a key that one transaction deletes and the next creates", async () => {
@@ -105,7 +105,7 @@ describe("a transaction group", () => {
   });
 
   it("isolates one transaction's error, invalid write, modified input or failing callback from the others", async () => {
-    const { cluster, n3, append, transact, texts, commits } = await start();
+    const { cluster, n3, append, transact, texts: readTexts, commits: commitCount } = await start();
     const error = new Error("refused");
     const fail = (): never => {
       throw error;
@@ -116,12 +116,12 @@ describe("a transaction group", () => {
       errorOf(transact(["a", "b"], mutateAndFail)),
       errorOf(transact(["a", "b"], () => Promise.reject(error))),
       errorOf(transact(["a", "b"], () => ({ writes: new Map([["c", encodeText("x")]]), output: 0 }))),
-      errorOf(n3.replica.transact(["a", "b"], reading, cluster.now() + 5_000, fail)),
+      errorOf(n3.replica.transact(["a", "b"], readOnly, cluster.now() + 5_000, fail)),
       append("ac", "2"),
     ]);
     expect(results.slice(1)).toMatchObject([error, error, { reason: "INVALID_ARGUMENT" }, error, ["1", ""]]);
-    expect(await texts("abc")).toEqual(["12", "1", "2"]);
-    expect(commits()).toBe(1);
+    expect(await readTexts("abc")).toEqual(["12", "1", "2"]);
+    expect(commitCount()).toBe(1);
   });
 
   it("returns no result or error that depends on an aborted write", async () => {
@@ -134,18 +134,18 @@ describe("a transaction group", () => {
     };
     const results = await Promise.all([
       append("ab", "1"),
-      transact(["a", "b"], reading).then((contents) => textOf(contents, "b")),
+      transact(["a", "b"], readOnly).then((contents) => textOf(contents, "b")),
       errorOf(transact(["a", "b"], (contents) => Promise.reject(new Error(textOf(contents, "b"))))),
     ]);
     expect(results).toEqual([["", "w"], "w1", new Error("w1")]);
   });
 
   it("does not apply a transaction that timed out between its evaluation and the commit", async () => {
-    const { cluster, append, transact, texts } = await start();
-    const slow: Transform<string[]> = (contents) => cluster.pause(15).then(() => appending("2")(contents));
+    const { cluster, append, transact, texts: readTexts } = await start();
+    const slow: Transform<string[]> = (contents) => cluster.pause(15).then(() => appendToAll("2")(contents));
     const results = await Promise.all([errorOf(append("ab", "1", 10)), transact(["a", "b"], slow)]);
     expect(results).toMatchObject([{ outcome: "not-applied" }, ["", ""]]);
-    expect(await texts("ab")).toEqual(["2", "2"]);
+    expect(await readTexts("ab")).toEqual(["2", "2"]);
   });
 
   it("reports an unknown outcome only to the writers if its commit times out", async () => {
@@ -155,7 +155,7 @@ describe("a transaction group", () => {
     };
     const startedAt = cluster.now();
     const short = errorOf(append("ab", "1", 100)).then((error) => ({ error, tookMs: cluster.now() - startedAt }));
-    const results = await Promise.all([short, errorOf(transact(["a", "b"], reading)), errorOf(append("ab", "2"))]);
+    const results = await Promise.all([short, errorOf(transact(["a", "b"], readOnly)), errorOf(append("ab", "2"))]);
     expect(results).toMatchObject([
       { error: { outcome: "unknown" }, tookMs: 1_100 },
       { outcome: "not-applied" },
@@ -164,74 +164,78 @@ describe("a transaction group", () => {
   });
 
   it("is delayed only once by a transform that never ends", async () => {
-    const { cluster, append, transact, texts } = await start();
+    const { cluster, append, transact, texts: readTexts } = await start();
     const startedAt = cluster.now();
-    const [first, stuck, last] = [append("ab", "1"), errorOf(transact(["a", "b"], never, 500)), append("ab", "2")];
+    const [first, stuck, last] = [
+      append("ab", "1"),
+      errorOf(transact(["a", "b"], neverResolve, 500)),
+      append("ab", "2"),
+    ];
     await Promise.all([first, last]);
     await append("ab", "3");
     expect(cluster.now() - startedAt).toBeLessThan(2 * evaluationMs);
     expect(await stuck).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
-    expect(await texts("ab")).toEqual(["123", "123"]);
+    expect(await readTexts("ab")).toEqual(["123", "123"]);
   });
 
   it("gives a slow transform enough time on its second run, although its keys stay busy", async () => {
-    const { cluster, append, transact, texts } = await start();
+    const { cluster, append, transact, texts: readTexts } = await start();
     let [runs, isOver] = [0, false];
     const slow = transact(["a", "b"], async (contents) => {
       runs++;
       await cluster.pause(300);
-      return appending("s")(contents);
+      return appendToAll("s")(contents);
     }).finally(() => (isOver = true));
     let expected = 1;
     for (; !isOver; expected++) await append("ab", ".").then(() => cluster.pause(20));
     await slow;
     expect(runs).toBe(2);
-    expect((await texts("a"))[0]).toMatch(/^\.{5,}s\.?$/);
-    expect((await texts("b"))[0]).toHaveLength(expected);
+    expect((await readTexts("a"))[0]).toMatch(/^\.{5,}s\.?$/);
+    expect((await readTexts("b"))[0]).toHaveLength(expected);
   });
 
   it("admits a bounded number of transactions", async () => {
-    const { append, texts, commits } = await start();
+    const { append, texts: readTexts, commits: commitCount } = await start();
     await Promise.all(Array.from({ length: groupSizeLimit + 1 }, () => append("ab", ".")));
-    expect((await texts("b"))[0]).toHaveLength(groupSizeLimit + 1);
-    expect(commits()).toBe(2);
+    expect((await readTexts("b"))[0]).toHaveLength(groupSizeLimit + 1);
+    expect(commitCount()).toBe(2);
   });
 
   it("limits the total size of its keys", async () => {
-    const { transact, commits } = await start();
+    const { transact, commits: commitCount } = await start();
     const keys = Array.from({ length: 30 }, (_, index) => `k${index}`.padEnd(1_000, "."));
-    await Promise.all(keys.map((key) => transact(["a", key], appending("."))));
-    expect(commits()).toBe(2);
+    await Promise.all(keys.map((key) => transact(["a", key], appendToAll("."))));
+    expect(commitCount()).toBe(2);
   });
 
   it("leaves the writes that do not fit into its commit record to the next group", async () => {
-    const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
-    const large = (key: string) => () => ({ writes: new Map([[key, encodeText("x".repeat(400))]]), output: key });
+    const { transact, texts: readTexts, commits: commitCount } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const writeLarge = (key: string) => () => ({ writes: new Map([[key, encodeText("x".repeat(400))]]), output: key });
     const keys = ["b", "c", "d", "e", "f"];
-    expect(await Promise.all(keys.map((key) => transact(["a", key], large(key))))).toEqual(keys);
-    expect((await texts("bcdef")).map((text) => text?.length)).toEqual(keys.map(() => 400));
-    expect(commits()).toBe(3);
+    expect(await Promise.all(keys.map((key) => transact(["a", key], writeLarge(key))))).toEqual(keys);
+    expect((await readTexts("bcdef")).map((text) => text?.length)).toEqual(keys.map(() => 400));
+    expect(commitCount()).toBe(3);
   });
 
   it("commits a value of the maximum size to one busy key in a group of its own", async () => {
-    const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
-    const largest = () => ({ writes: new Map([["b", encodeText("x".repeat(1_000))]]), output: undefined });
-    await Promise.all([transact(["a", "b"], appending(".")), transact(["b"], largest)]);
-    expect((await texts("b"))[0]).toHaveLength(1_000);
-    expect(commits()).toBe(2);
+    const { transact, texts: readTexts, commits: commitCount } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const writeLargest = () => ({ writes: new Map([["b", encodeText("x".repeat(1_000))]]), output: undefined });
+    await Promise.all([transact(["a", "b"], appendToAll(".")), transact(["b"], writeLargest)]);
+    expect((await readTexts("b"))[0]).toHaveLength(1_000);
+    expect(commitCount()).toBe(2);
   });
 
   it("counts the keys of a read-only transaction towards the size of its commit record", async () => {
     const limits = { payloadBytesMax: 100_000, frameBytesMax: 500_000 };
-    const { transact, texts, commits } = await start({ limits });
+    const { transact, texts: readTexts, commits: commitCount } = await start({ limits });
     const keys = ["a", "b", ...Array.from({ length: 100 }, (_, index) => `k${index}`.padEnd(1_000, "."))];
-    const large = () => ({ writes: new Map([["b", encodeText("x".repeat(100_000))]]), output: undefined });
-    await Promise.all([transact(keys, reading), transact(["a", "b"], large)]);
-    expect([(await texts("b"))[0]?.length, commits()]).toEqual([100_000, 2]);
+    const writeLarge = () => ({ writes: new Map([["b", encodeText("x".repeat(100_000))]]), output: undefined });
+    await Promise.all([transact(keys, readOnly), transact(["a", "b"], writeLarge)]);
+    expect([(await readTexts("b"))[0]?.length, commitCount()]).toEqual([100_000, 2]);
   });
 
   it("gets a longer lock timeout if it has many keys, so that a reader does not abort it", async () => {
-    const { cluster, n1, hooks, transact, commits } = await start();
+    const { cluster, n1, hooks, transact, commits: commitCount } = await start();
     const keys = Array.from({ length: 256 }, (_, index) => `k${index}`);
     let attempts = 0;
     let read: Promise<unknown> | undefined;
@@ -241,18 +245,18 @@ describe("a transaction group", () => {
       read = cluster.get(n1, "k1");
       await cluster.pause(500);
     };
-    await transact(keys, appending("."));
-    expect([attempts, commits(), await read]).toEqual([1, 1, "."]);
+    await transact(keys, appendToAll("."));
+    expect([attempts, commitCount(), await read]).toEqual([1, 1, "."]);
   });
 
   it("commits a transaction that sets primaryBytesMax in a group of its own", async () => {
-    const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const { transact, texts: readTexts, commits: commitCount } = await start({ limits: { payloadBytesMax: 1_000 } });
     const writes = new Map([["b", encodeText("x".repeat(5_000))]]);
-    const large = () => ({ writes, primaryBytesMax: 5_000, output: undefined });
-    await Promise.all([transact(["a", "b"], reading), transact(["b", "c"], large)]);
-    expect((await texts("b"))[0]).toHaveLength(5_000);
-    expect(commits()).toBe(2);
-    await expect(transact(["a", "b"], large)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+    const writeLarge = () => ({ writes, primaryBytesMax: 5_000, output: undefined });
+    await Promise.all([transact(["a", "b"], readOnly), transact(["b", "c"], writeLarge)]);
+    expect((await readTexts("b"))[0]).toHaveLength(5_000);
+    expect(commitCount()).toBe(2);
+    await expect(transact(["a", "b"], writeLarge)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   });
 
   it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
@@ -299,7 +303,7 @@ describe("a transaction group", () => {
   it.each(["prepare", "accept"])(
     "does not rely on a secondary lock while the primary key's %s is lost",
     async (phase) => {
-      const { cluster, n1, n3, append, texts } = await start();
+      const { cluster, n1, n3, append, texts: readTexts } = await start();
       await cluster.put(phase === "prepare" ? n1 : n3, "a", "0");
       await cluster.put(n3, "b", "0");
       // Drop only the messages about the primary key, in both directions, so that the coordinator cannot vote on it
@@ -317,7 +321,7 @@ describe("a transaction group", () => {
       await cluster.put(n1, "b", "w");
       cluster.network.filter(undefined);
       expect(await appended).toEqual(["0", "w"]);
-      expect(await texts("ab")).toEqual(["01", "w1"]);
+      expect(await readTexts("ab")).toEqual(["01", "w1"]);
     },
   );
 
@@ -336,7 +340,7 @@ describe("a transaction group", () => {
       listen: (receive) => plain.listen(receive),
       close: () => plain.close(),
     });
-    const { cluster, n1, n3, append, texts } = await start({ transport });
+    const { cluster, n1, n3, append, texts: readTexts } = await start({ transport });
     await cluster.put(n3, "b", "0");
     // The lookup misses the coordinator's store and skips its accept phase, so only its promises can reject the lock.
     isDelayed = ({ body }, to) =>
@@ -347,7 +351,7 @@ describe("a transaction group", () => {
     isDelayed = () => false;
     for (const send of delayed) send();
     expect(await appended).toEqual(["", "w"]);
-    expect(await texts("ab")).toEqual(["1", "w1"]);
+    expect(await readTexts("ab")).toEqual(["1", "w1"]);
   });
 
   it("reports the wait for the primary key's prepare phase as a transaction step", async () => {
@@ -364,14 +368,14 @@ describe("a transaction group", () => {
   });
 
   it("has at most one writer below format level 4, and stores the commit record that release 0.2.0 reads", async () => {
-    const { cluster, n1, n3, append, transact, commits } = await start({ firstLevel: 3 });
+    const { cluster, n1, n3, append, transact, commits: commitCount } = await start({ firstLevel: 3 });
     const reported: unknown[] = [];
     const [, , seen] = await Promise.all([
       append("ab", "1"),
-      n3.replica.transact(["a", "b"], appending("2"), cluster.now() + 5_000, (home) => reported.push(home)),
-      transact(["a", "b"], reading),
+      n3.replica.transact(["a", "b"], appendToAll("2"), cluster.now() + 5_000, (home) => reported.push(home)),
+      transact(["a", "b"], readOnly),
     ]);
-    expect(commits()).toBe(3);
+    expect(commitCount()).toBe(3);
     const [a, b] = await Promise.all(["a", "b"].map((key) => n1.replica.read(key, cluster.now() + 5_000)));
     expect([seen.get("a"), seen.get("b")]).toEqual([a, b]);
     expect(reported).toEqual([{ revision: a?.revision, version: 2 }]);
@@ -384,7 +388,7 @@ describe("a transaction group", () => {
     async (point) => {
       const { cluster, n1, n2, n3, hooks, append } = await start();
       const reached = Promise.withResolvers<void>();
-      hooks.at = (name) => (name === point ? (reached.resolve(), never()) : Promise.resolve());
+      hooks.at = (name) => (name === point ? (reached.resolve(), neverResolve()) : Promise.resolve());
       const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(errorOf);
       await reached.promise;
       n3.crash();
@@ -392,8 +396,8 @@ describe("a transaction group", () => {
       const diedAtMs = cluster.now();
       const deadline = diedAtMs + 5_000;
       const [found] = await Promise.all([
-        n1.replica.transact(["a", "b", "c"], reading, deadline),
-        n2.replica.transact(["b", "c"], reading, deadline),
+        n1.replica.transact(["a", "b", "c"], readOnly, deadline),
+        n2.replica.transact(["b", "c"], readOnly, deadline),
       ]);
       const { version } = await cluster.put(n2, "c", "free");
       expect(cluster.now() - diedAtMs).toBeLessThan(1_000);

@@ -16,7 +16,7 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   const [n1, , n3] = cluster.nodes as [TestNode, TestNode, TestNode];
   for (const key of "abc") await cluster.put(n3, key, "0");
   const deadline = () => cluster.now() + 5_000;
-  const write = (keys: string, text: string) => n3.replica.transact(keys.split(""), writing(text), deadline());
+  const write = (keys: string, text: string) => n3.replica.transact(keys.split(""), writeAll(text), deadline());
   const contentsOf = (keys: string, isWanted?: (contents: Contents) => boolean) =>
     n3.replica.readWithoutLocks!(keys.split(""), deadline(), isWanted);
   const read = (...args: Parameters<typeof contentsOf>) =>
@@ -35,7 +35,7 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   return { cluster, n1, n3, deadline, write, contentsOf, read, runAtFailpoint };
 }
 
-function writing(text: string): (contents: Contents) => Resolution<undefined> {
+function writeAll(text: string): (contents: Contents) => Resolution<undefined> {
   return (contents) => ({
     writes: new Map([...contents.keys()].map((key) => [key, encodeText(text)])),
     output: undefined,
@@ -89,11 +89,11 @@ describe("a read without locks", () => {
   it("reads the old values behind the locks of a slow group, without aborting it", async () => {
     const { n3, deadline, read } = await start();
     let runs = 0;
-    const slow = async (contents: Contents) => {
+    const slowTransform = async (contents: Contents) => {
       runs++;
-      return { ...writing("1")(contents), output: await read("abc") };
+      return { ...writeAll("1")(contents), output: await read("abc") };
     };
-    expect(await n3.replica.transact(["a", "b"], slow, deadline())).toBe("000");
+    expect(await n3.replica.transact(["a", "b"], slowTransform, deadline())).toBe("000");
     expect(runs).toBe(1);
   });
 
@@ -108,13 +108,13 @@ describe("a read without locks", () => {
     await write("ab", "1");
     expect(await read("ab")).toBe("11");
     const spy = vi.spyOn(Reader.prototype, "read");
-    const real = (...[key]: Parameters<Reader["read"]>) => n1.replica.read(key, deadline());
+    const realRead = (...[key]: Parameters<Reader["read"]>) => n1.replica.read(key, deadline());
     let first: ReturnType<Reader["read"]> | undefined;
-    spy.mockImplementationOnce((...args) => (first = Promise.resolve().then(() => real(...args))));
+    spy.mockImplementationOnce((...args) => (first = Promise.resolve().then(() => realRead(...args))));
     spy.mockImplementationOnce(async (...args) => {
       await first;
-      await n1.replica.transact(["a", "b"], writing("2"), deadline());
-      return await real(...args);
+      await n1.replica.transact(["a", "b"], writeAll("2"), deadline());
+      return await realRead(...args);
     });
     expect(await read("ab")).toBe("22");
   });

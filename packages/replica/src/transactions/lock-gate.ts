@@ -32,11 +32,11 @@ export class LockGate {
   /** Called for each accept phase that carries the request for the primary lock. */
   readonly onProposed = (result: LockResult): void => {
     this.#proposals++;
-    this.#leavePending(result.kind === "held" ? "open" : "closed");
+    this.#settle(result.kind === "held" ? "open" : "closed");
   };
 
   /** Drops the requests for secondary locks, unless the gate is open already. */
-  readonly close = (): void => this.#leavePending("closed");
+  readonly close = (): void => this.#settle("closed");
 
   /** Delays the request for a secondary lock until the gate opens. Its output is undefined if it was dropped. */
   guard(lock: TransactionStep<LockResult>): WaitingTransactionStep<LockResult | undefined> {
@@ -56,7 +56,7 @@ export class LockGate {
     return new PendingTransactionStep(promise);
   }
 
-  #leavePending(state: "open" | "closed"): void {
+  #settle(state: "open" | "closed"): void {
     if (this.#state !== "pending") return;
     this.#state = state;
     this.#wake?.();

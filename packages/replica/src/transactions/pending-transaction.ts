@@ -40,14 +40,14 @@ export class TransformRun {
     // Each run gets its own copies, because a transform may modify a payload in place.
     const contents = new Map<string, Current | undefined>();
     for (const [key, current] of input) contents.set(key, current && copyCurrent(current));
-    const resolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
-    const threw = (error: unknown) => this.#end({ kind: "threw", error });
+    const onResolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
+    const onError = (error: unknown) => this.#end({ kind: "threw", error });
     try {
       const result = transform(contents);
-      if ("then" in result) void Promise.resolve(result).then(resolved, threw);
-      else resolved(result);
+      if ("then" in result) void Promise.resolve(result).then(onResolved, onError);
+      else onResolved(result);
     } catch (error) {
-      threw(error);
+      onError(error);
     }
   }
 

@@ -45,7 +45,7 @@ export function validateResolution<Output>(
     if (payload !== undefined) {
       checkPayload(payload);
       const lengthMax = (isPrimary ? primaryBytesMax : undefined) ?? valueLimitOf(bounds, key);
-      if (payload.length > lengthMax) throw tooLarge("each value in a transaction", payload.length, lengthMax);
+      if (payload.length > lengthMax) throw tooLargeError("each value in a transaction", payload.length, lengthMax);
     }
     const bytes = writeBytesOf(payload, tags?.get(key));
     if (isPrimary) primaryBytes = Math.max(primaryBytes, bytes);
@@ -53,7 +53,7 @@ export function validateResolution<Output>(
   }
   const recordBytesMax = frameBytesMax - primaryBytes - envelopeBytes;
   if (keys.length > 1 && recordBytes > recordBytesMax) {
-    throw tooLarge("the total size of a transaction's keys and writes", recordBytes, recordBytesMax);
+    throw tooLargeError("the total size of a transaction's keys and writes", recordBytes, recordBytesMax);
   }
   const isGrowing = resolution.freesSpace !== true && [...writes.values()].some((payload) => payload !== undefined);
   if (!isGrowing || bounds.hasSpace()) return resolution;
@@ -68,6 +68,6 @@ export function checkKeys({ writes }: Resolution<unknown>, keys: readonly string
   throw notAppliedError("INVALID_ARGUMENT", detail);
 }
 
-function tooLarge(what: string, bytes: number, bytesMax: number): OperationError {
+function tooLargeError(what: string, bytes: number, bytesMax: number): OperationError {
   return notAppliedError("VALUE_TOO_LARGE", `${what} must be at most ${bytesMax} bytes, got ${bytes}`);
 }

@@ -10,7 +10,7 @@ import { transformToChange } from "./single-key.ts";
 const textOf = (current: Current | undefined): string => (current === undefined ? "" : decodeText(current.payload));
 
 /** Appends a full stop after `delay`. */
-function appending(delay: () => Promise<void>): Transform<undefined> {
+function delayedAppend(delay: () => Promise<void>): Transform<undefined> {
   return async (contents) => {
     const payload = encodeText(`${textOf(contents.get("k"))}.`);
     await delay();
@@ -21,14 +21,14 @@ function appending(delay: () => Promise<void>): Transform<undefined> {
 describe("the cached decision of an asynchronous single-key transaction", () => {
   const seen: Current = { payload: encodeText("A"), revision: "1.5.p.0", version: 1, tag: "t" };
 
-  async function changeDecidedOn(current: Current | undefined, transform = appending(() => Promise.resolve())) {
+  async function precomputeChange(current: Current | undefined, transform = delayedAppend(() => Promise.resolve())) {
     const change = transformToChange("k", transform);
     await (change(current) as PendingDecision).ready;
     return change;
   }
 
   it("is reused for an equal input", async () => {
-    const change = await changeDecidedOn(seen);
+    const change = await precomputeChange(seen);
     expect(change({ ...seen, payload: encodeText("A") })).toMatchObject({ kind: "write", payload: encodeText("A.") });
   });
 
@@ -40,12 +40,12 @@ describe("the cached decision of an asynchronous single-key transaction", () => 
     ["revision", { ...seen, revision: "1.6.p.0" }],
     ["presence", undefined],
   ])("is computed again for an input that differs only in its %s", async (_, other) => {
-    const change = await changeDecidedOn(seen);
+    const change = await precomputeChange(seen);
     expect(change(other)).toBeInstanceOf(PendingDecision);
   });
 
   it("is reused even if the transform modified the payload in place", async () => {
-    const change = await changeDecidedOn({ ...seen, payload: Uint8Array.of(1) }, (contents) =>
+    const change = await precomputeChange({ ...seen, payload: Uint8Array.of(1) }, (contents) =>
       Promise.resolve({ writes: new Map([["k", contents.get("k")?.payload.fill(2)]]), output: undefined }),
     );
     expect(change({ ...seen, payload: Uint8Array.of(1) })).toMatchObject({ kind: "write", payload: Uint8Array.of(2) });
@@ -55,7 +55,7 @@ describe("the cached decision of an asynchronous single-key transaction", () => 
     let runs = 0;
     const change = transformToChange(
       "k",
-      appending(() => new Promise(() => void runs++)),
+      delayedAppend(() => new Promise(() => void runs++)),
     );
     for (const input of [seen, seen, undefined]) expect(change(input)).toBeInstanceOf(PendingDecision);
     expect(runs).toBe(1);
@@ -95,7 +95,7 @@ it("no acknowledged write is lost if an operation times out while its round wait
       cluster.change(a, "k", book("B")),
       a.replica.transact(
         ["k"],
-        appending(() => cluster.pause(25)),
+        delayedAppend(() => cluster.pause(25)),
         deadline,
       ),
       forwarded,

@@ -67,7 +67,7 @@ function decisionOf<Output>(
   transform: Transform<Output>,
   current: Current | undefined,
 ): Decision<Transformed<Output>> | Promise<Decision<Transformed<Output>>> {
-  const threw = (error: unknown) => ({ kind: "keep", output: { kind: "threw", error } }) as const;
+  const errorDecision = (error: unknown) => ({ kind: "keep", output: { kind: "threw", error } }) as const;
   const toDecision = (resolution: Resolution<Output>): Decision<Transformed<Output>> => {
     checkKeys(resolution, [key]);
     const { writes, tags, output } = resolution;
@@ -80,8 +80,8 @@ function decisionOf<Output>(
   };
   try {
     const resolution = transform(new Map([[key, current]]));
-    return resolution instanceof Promise ? resolution.then(toDecision).catch(threw) : toDecision(resolution);
+    return resolution instanceof Promise ? resolution.then(toDecision).catch(errorDecision) : toDecision(resolution);
   } catch (error) {
-    return threw(error);
+    return errorDecision(error);
   }
 }

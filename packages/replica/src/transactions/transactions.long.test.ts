@@ -16,8 +16,8 @@ async function start(seed: number, options: Parameters<typeof startVirtualCluste
 /** Transfers 1 from one account to another. */
 function transfer(from: string, to: string): Transform<number> {
   return (contents): Resolution<number> => {
-    const amount = (key: string) => Number(decodeText(contents.get(key)?.payload ?? encodeText("0")));
-    const [left, right] = [amount(from) - 1, amount(to) + 1];
+    const balanceOf = (key: string) => Number(decodeText(contents.get(key)?.payload ?? encodeText("0")));
+    const [left, right] = [balanceOf(from) - 1, balanceOf(to) + 1];
     const writes = new Map([
       [from, encodeText(String(left))],
       [to, encodeText(String(right))],
@@ -32,7 +32,7 @@ async function readTotal(cluster: VirtualCluster, node: TestNode, keys: readonly
     keys,
     (contents) => {
       const amounts = [...contents.values()].map((current) => Number(current && decodeText(current.payload)));
-      return { writes: new Map(), output: amounts.reduce((sum, amount) => sum + amount, 0) };
+      return { writes: new Map(), output: amounts.reduce((sum, balanceOf) => sum + balanceOf, 0) };
     },
     cluster.now() + 10_000,
   );
@@ -104,13 +104,13 @@ describe("a transaction", () => {
     "stays atomic and releases its keys if its coordinator crashes at %s",
     async (point) => {
       const cluster = await start(4);
-      let reached = (): void => {};
+      let onReached = (): void => {};
       const isReached = new Promise<void>((resolve) => {
-        reached = resolve;
+        onReached = resolve;
       });
       const failpoint = (name: string): Promise<void> => {
         if (name !== point) return Promise.resolve();
-        reached();
+        onReached();
         return new Promise(() => {});
       };
       const dying = await cluster.add("n4", failpoint);
@@ -225,8 +225,11 @@ describe("a transaction", () => {
     async (_, keys) => {
       const cluster = await start(8);
       const [n1] = cluster.nodes as [TestNode];
-      const stray: Transform<void> = () => ({ writes: new Map([["b", encodeText("lost")]]), output: undefined });
-      const refused = n1.replica.transact(keys, stray, cluster.now() + 5_000);
+      const writeUndeclared: Transform<void> = () => ({
+        writes: new Map([["b", encodeText("lost")]]),
+        output: undefined,
+      });
+      const refused = n1.replica.transact(keys, writeUndeclared, cluster.now() + 5_000);
       await expect(refused).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     },
   );
@@ -237,11 +240,11 @@ describe("a transaction", () => {
   ] as const)("reports a lost quorum at commit time as %s", async (_, writes, outcome) => {
     const cluster = await start(11);
     const [n1, ...others] = cluster.nodes as [TestNode, ...TestNode[]];
-    const loseContact: Transform<void> = () => {
+    const crashOthers: Transform<void> = () => {
       for (const node of others) node.crash();
       return { writes, output: undefined };
     };
-    const lost = n1.replica.transact(["a", "b"], loseContact, cluster.now() + 1_000);
+    const lost = n1.replica.transact(["a", "b"], crashOthers, cluster.now() + 1_000);
     await expect(lost).rejects.toMatchObject({ outcome });
   });
 
@@ -251,10 +254,11 @@ describe("a transaction", () => {
     for (const key of ["a", "b"]) await cluster.put(cluster.node("n1"), key, "1");
     const deadline = cluster.now() + 30_000;
     const first = replica.transact(["a", "b"], transfer("a", "b"), deadline);
-    let go = (): void => {};
+    let resume = (): void => {};
     const slow = replica.transact(
       ["a", "b"],
-      () => new Promise<Resolution<string>>((resolve) => (go = () => resolve({ writes: new Map(), output: "slow" }))),
+      () =>
+        new Promise<Resolution<string>>((resolve) => (resume = () => resolve({ writes: new Map(), output: "slow" }))),
       deadline,
     );
     const compared = replica.transact(
@@ -267,7 +271,7 @@ describe("a transaction", () => {
     );
     await first;
     await expect(compared).resolves.toBe(false);
-    go();
+    resume();
     await expect(slow).resolves.toBe("slow");
   });
 

@@ -81,7 +81,7 @@ export class Transactions {
       onCommitted: (draft, keys) => this.lockFreeReader.committed(draft, keys),
       release: (keys) => {
         this.#queue.release(keys);
-        this.#start(keys);
+        this.#startGroups(keys);
       },
     };
   }
@@ -213,11 +213,11 @@ export class Transactions {
     if (transaction.deadline <= this.#options.clock.now()) return transaction.reject(this.#timeoutError(transaction));
     transaction.stage = "queued";
     this.#queue.add(transaction);
-    this.#start([transaction.keys[0]], true);
+    this.#startGroups([transaction.keys[0]], true);
   }
 
   /** Starts a group for each transaction that is first in line for one of these keys and can run. */
-  #start(keys: Iterable<string>, isArrival = false): void {
+  #startGroups(keys: Iterable<string>, isArrival = false): void {
     if (this.#isStopped) return;
     const { currentConfiguration, process } = this.#options;
     for (const key of keys) {
@@ -237,7 +237,7 @@ export class Transactions {
     if (stage !== "queued") return;
     this.#queue.remove(transaction);
     // It may have been the only transaction that blocked those behind it.
-    this.#start(transaction.keys);
+    this.#startGroups(transaction.keys);
   };
 
   #setTimer(transaction: PendingTransaction, atMs: number): void {

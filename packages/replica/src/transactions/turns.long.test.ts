@@ -12,19 +12,22 @@ const keys = ["a", "b", "c", "d"];
 
 /** Delays every frame by 1 ms, so that a round takes 2 ms. */
 function withLatency(transport: Transport, clock: Clock): Transport {
-  const slow = (link: PeerConnection): PeerConnection => ({
+  const withDelay = (link: PeerConnection): PeerConnection => ({
     send: (frame) => void clock.after(1, () => link.send(frame)),
   });
   return {
-    connect: (to) => slow(transport.connect(to)),
-    listen: (receive) => transport.listen((frame, from) => receive(frame, slow(from))),
+    connect: (to) => withDelay(transport.connect(to)),
+    listen: (receive) => transport.listen((frame, from) => receive(frame, withDelay(from))),
     close: () => transport.close(),
   };
 }
 
 const increment: Transform<void> = (contents) => {
-  const next = (payload?: Uint8Array) => encodeText(String(Number(payload ? decodeText(payload) : 0) + 1));
-  return { writes: new Map([...contents].map(([key, current]) => [key, next(current?.payload)])), output: undefined };
+  const nextValue = (payload?: Uint8Array) => encodeText(String(Number(payload ? decodeText(payload) : 0) + 1));
+  return {
+    writes: new Map([...contents].map(([key, current]) => [key, nextValue(current?.payload)])),
+    output: undefined,
+  };
 };
 
 async function start(runMs: number) {

@@ -3,7 +3,7 @@ import { encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-const writing = (keys: readonly string[]) => ({
+const writeAll = (keys: readonly string[]) => ({
   writes: new Map(keys.map((key) => [key, encodeText("new")])),
   output: undefined,
 });
@@ -17,7 +17,7 @@ async function setUpMinorityCommit(seed: number) {
   const startMs = cluster.now();
   const isolateBeforeCommit = () => {
     for (const { address } of [n2, n3]) cluster.network.cut(n1.address, address);
-    return writing(["a", "b"]);
+    return writeAll(["a", "b"]);
   };
   const transaction = n1.replica.transact(["a", "b"], isolateBeforeCommit, cluster.now() + 500);
   await expect(transaction).rejects.toMatchObject({ outcome: "unknown" });
@@ -44,7 +44,7 @@ describe.each([1, 2, 3, 4])("a commit record that only a minority accepted (seed
     n1.crash();
     await cluster.pause(50);
     await n1.restart();
-    const waiting = n1.replica.transact(["a", "c"], () => writing(["c"]), cluster.now() + 5_000);
+    const waiting = n1.replica.transact(["a", "c"], () => writeAll(["c"]), cluster.now() + 5_000);
     await cluster.pause(200);
     expect(await healAndRead()).toEqual(["old", "old"]);
     await waiting;

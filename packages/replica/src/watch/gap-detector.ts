@@ -74,10 +74,15 @@ export class GapDetector {
 
   /** Applies the buffered notifications that are now contiguous. */
   #applyContiguous(): void {
-    for (let next = this.#next(); next !== undefined; next = this.#next()) this.#extend(next);
+    for (
+      let takeContiguous = this.#takeContiguous();
+      takeContiguous !== undefined;
+      takeContiguous = this.#takeContiguous()
+    )
+      this.#extend(takeContiguous);
   }
 
-  #next(): Batches | undefined {
+  #takeContiguous(): Batches | undefined {
     const index = this.#ahead.findIndex(({ after }) => after <= (this.#upTo ?? 0));
     return index < 0 ? undefined : this.#ahead.splice(index, 1)[0];
   }

@@ -52,7 +52,7 @@ function createRangeLearner(runs: Map<StoreId, number>) {
   });
   onTestFinished(() => follower.stop());
   follower.start();
-  const acknowledgeEcho = async () => {
+  const acknowledgeRequest = async () => {
     answered = echo;
     follower.wake();
     await clock.settle();
@@ -60,7 +60,7 @@ function createRangeLearner(runs: Map<StoreId, number>) {
   const setPartitioned = (isNow: boolean): void => {
     isPartitioned = isNow;
   };
-  return { follower, clock, parts, settled, lacksReports, answer: acknowledgeEcho, cut: setPartitioned };
+  return { follower, clock, parts, settled, lacksReports, answer: acknowledgeRequest, cut: setPartitioned };
 }
 
 describe("RangeLearner", () => {
@@ -75,7 +75,7 @@ describe("RangeLearner", () => {
       follower,
       clock,
       lacksReports,
-      answer: acknowledgeEcho,
+      answer: acknowledgeRequest,
     } = createRangeLearner(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     follower.requestProgress(
@@ -83,7 +83,7 @@ describe("RangeLearner", () => {
       () => true,
     );
     await clock.settle();
-    await acknowledgeEcho();
+    await acknowledgeRequest();
     expect(lacksReports).toEqual([true, false]);
   });
 
@@ -106,7 +106,7 @@ describe("RangeLearner", () => {
       follower,
       clock,
       settled,
-      answer: acknowledgeEcho,
+      answer: acknowledgeRequest,
     } = createRangeLearner(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
     settled.length = 0;
@@ -117,7 +117,7 @@ describe("RangeLearner", () => {
     );
     await clock.advance(1_000);
     expect([isGranted, settled]).toEqual([false, []]);
-    await acknowledgeEcho();
+    await acknowledgeRequest();
     expect([isGranted, settled]).toEqual([true, ["settled"]]);
   });
 

@@ -30,7 +30,7 @@ function createStagedRange(payloadBytesMax = 1e6) {
   const learn = (key: string, content?: Content) =>
     staging.learn(key, { accepted: content?.ballot ?? zeroBallot, content }, position);
   /** Runs a barrier, during which `learning` is called, and returns the published revisions. */
-  const barrier = (learning = (): unknown => undefined): string => {
+  const runBarrier = (learning = (): unknown => undefined): string => {
     const number = staging.beginBarrier();
     learning();
     staging.endBarrier(number);
@@ -42,31 +42,31 @@ function createStagedRange(payloadBytesMax = 1e6) {
       .map((key) => `${key}${view.get(key)?.content.ballot.counter}`)
       .join(" ");
   for (const key of ["a", "b", "c"]) learn(key, contentAt(1));
-  return { view, staging, proposals, learn, barrier, shown };
+  return { view, staging, proposals, learn, barrier: runBarrier, shown };
 }
 
 describe("staging of watch events (R32)", () => {
   it("publishes a single-key write immediately, even while a transaction on other keys is staged", () => {
-    const { learn, barrier, shown } = createStagedRange();
+    const { learn, barrier: runBarrier, shown } = createStagedRange();
     learn("a", contentAt(2, "t", 1));
     learn("c", contentAt(2));
     expect(shown()).toBe("a1 b1 c2");
-    barrier();
+    runBarrier();
     learn("a", contentAt(3, "t", 1));
     expect(shown()).toBe("a3 b1 c2");
   });
 
   it("publishes a transaction only after a barrier that began after one of its writes was learned", () => {
-    const { learn, barrier } = createStagedRange();
-    expect(barrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a1 b1 c1");
-    expect(barrier(() => learn("b", contentAt(2, "t", 1)))).toBe("a2 b2 c1");
+    const { learn, barrier: runBarrier } = createStagedRange();
+    expect(runBarrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a1 b1 c1");
+    expect(runBarrier(() => learn("b", contentAt(2, "t", 1)))).toBe("a2 b2 c1");
   });
 
   it("publishes one more transaction at every barrier while transactions overlap", () => {
-    const { learn, barrier } = createStagedRange();
+    const { learn, barrier: runBarrier } = createStagedRange();
     learn("a", contentAt(2, "t2", 1));
     for (let counter = 2; counter < 9; counter++) {
-      const shown = barrier(() => {
+      const shown = runBarrier(() => {
         learn("b", contentAt(counter, `t${counter}`, counter - 1));
         learn("a", contentAt(counter + 1, `t${counter + 1}`, counter));
       });
@@ -75,51 +75,51 @@ describe("staging of watch events (R32)", () => {
   });
 
   it("holds back a complete transaction that follows an incomplete one on a key", () => {
-    const { learn, barrier } = createStagedRange();
+    const { learn, barrier: runBarrier } = createStagedRange();
     learn("c", contentAt(3, "u", 1));
-    expect(barrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
-    expect(barrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c3");
+    expect(runBarrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
+    expect(runBarrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c3");
   });
 
   it("holds back a transaction whose other write may be among missed states", () => {
-    const { learn, barrier } = createStagedRange();
+    const { learn, barrier: runBarrier } = createStagedRange();
     learn("a", contentAt(2, "t", 1));
-    expect(barrier(() => learn("b", contentAt(3, "u", 2)))).toBe("a1 b1 c1");
-    barrier(() => learn("c", contentAt(3, "u", 1)));
-    expect(barrier()).toBe("a2 b3 c3");
+    expect(runBarrier(() => learn("b", contentAt(3, "u", 2)))).toBe("a1 b1 c1");
+    runBarrier(() => learn("c", contentAt(3, "u", 1)));
+    expect(runBarrier()).toBe("a2 b3 c3");
   });
 
   it("holds back missed states that may include a transaction which is held back", () => {
-    const { learn, barrier } = createStagedRange();
+    const { learn, barrier: runBarrier } = createStagedRange();
     learn("c", contentAt(4, "v", 3));
-    expect(barrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
-    expect(barrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c4");
+    expect(runBarrier(() => [learn("b", contentAt(2, "t", 1)), learn("b", contentAt(3, "u", 2))])).toBe("a1 b1 c1");
+    expect(runBarrier(() => learn("a", contentAt(2, "t", 1)))).toBe("a2 b3 c4");
   });
 
   it("recovers missed states from the proposals to the local store", () => {
-    const { learn, barrier, proposals } = createStagedRange();
+    const { learn, barrier: runBarrier, proposals } = createStagedRange();
     proposals.add("b", contentAt(2, "t", 1));
     learn("a", contentAt(2, "t", 1));
-    expect(barrier(() => learn("b", contentAt(3, "u", 2)))).toBe("a2 b2 c1");
+    expect(runBarrier(() => learn("b", contentAt(3, "u", 2)))).toBe("a2 b2 c1");
   });
 
   it.each([
     { after: "absent", content: undefined, shown: "b2 c1" },
     { after: "created again", content: contentAt(5), shown: "a5 b2 c1" },
   ])("holds back a deletion whose stamp was garbage-collected: the key is $after", ({ content, shown }) => {
-    const { staging, learn, barrier } = createStagedRange();
+    const { staging, learn, barrier: runBarrier } = createStagedRange();
     staging.onProposed("a", ballotAt(3), { ...contentAt(2, "t", 1), payload: undefined });
-    expect(barrier(() => learn("a", content))).toBe("a1 b1 c1");
-    barrier(() => learn("b", contentAt(2, "t", 1)));
-    expect(barrier()).toBe(shown);
+    expect(runBarrier(() => learn("a", content))).toBe("a1 b1 c1");
+    runBarrier(() => learn("b", contentAt(2, "t", 1)));
+    expect(runBarrier()).toBe(shown);
   });
 
   it("merges states and evicts payloads while no barrier ends", () => {
-    const { view, learn, barrier } = createStagedRange(1_000);
+    const { view, learn, barrier: runBarrier } = createStagedRange(1_000);
     const contents = Array.from({ length: 200 }, (_, index) => contentAt(index + 2, `t${index}`, index + 1));
     learn("b", contentAt(2, "t0", 1));
     for (const content of contents) learn("a", content);
-    expect(barrier()).toBe("a201 b2 c1");
+    expect(runBarrier()).toBe("a201 b2 c1");
     expect(view.get("b")?.content.payload).toBeUndefined();
   });
 });
@@ -141,11 +141,11 @@ describe("grouping of watch events (R32)", () => {
   }
 
   it("groups events if a later write has moved part of a transaction behind other changes", async () => {
-    const { view, learn, barrier } = createStagedRange();
+    const { view, learn, barrier: runBarrier } = createStagedRange();
     const next = watch(view, 0);
     expect(await next()).toEqual(["a", "b", "c", "synced"]);
     learn("a", contentAt(2, "t", 1));
-    barrier(() => learn("b", contentAt(2, "t", 1)));
+    runBarrier(() => learn("b", contentAt(2, "t", 1)));
     learn("c", contentAt(3));
     learn("a", contentAt(3, "t", 1));
     expect(await next()).toEqual(["b+", "c+", "a"]);
@@ -155,9 +155,9 @@ describe("grouping of watch events (R32)", () => {
   });
 
   it("completes a transaction's group after a watch is resumed in the middle of it", async () => {
-    const { view, learn, barrier } = createStagedRange();
+    const { view, learn, barrier: runBarrier } = createStagedRange();
     learn("a", contentAt(2, "t", 1));
-    barrier(() => learn("b", contentAt(2, "t", 1)));
+    runBarrier(() => learn("b", contentAt(2, "t", 1)));
     learn("c", contentAt(3));
     learn("b", contentAt(3, "t", 1));
     expect(await watch(view, view.get("a")?.at ?? 0)()).toEqual(["c+", "b", "synced"]);

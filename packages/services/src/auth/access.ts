@@ -253,13 +253,13 @@ function unauthenticatedError(caller: Caller): ServiceError {
 
 /** The message names what was requested and reveals nothing about the stored data. */
 function permissionDeniedError(caller: Caller, required: RequiredPermission): ServiceError {
-  const denied = (why: string): ServiceError =>
+  const deniedError = (why: string): ServiceError =>
     new ServiceError("PERMISSION_DENIED", `user ${JSON.stringify(caller.known?.name ?? "")} ${why}`);
-  if (required.kind === "administrator") return denied("is not an administrator");
+  if (required.kind === "administrator") return deniedError("is not an administrator");
   const wanted = required.kind === "each" ? firstMissingPermission(caller, required.wanted) : undefined;
   const [right, on] =
     required.kind === "some" ? [required.right, required.within] : [wanted?.right ?? "", wanted?.on ?? ""];
-  return denied(`does not have ${right} permission on ${JSON.stringify(on)}`);
+  return deniedError(`does not have ${right} permission on ${JSON.stringify(on)}`);
 }
 
 function firstMissingPermission(caller: Caller, wanted: readonly PermissionCheck[]): PermissionCheck | undefined {

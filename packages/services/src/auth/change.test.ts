@@ -6,7 +6,7 @@ import { Rights, denialReasonFor } from "./rights.ts";
 const applyChanges = (...changes: readonly UsersChange[]): Users =>
   changes.reduce((users, change) => changeUsers(users, change, operator), emptyUsers);
 const addUser = (user: string): UsersChange => ({ kind: "addUser", user, id: user });
-const reason = (expected: string) => expect.objectContaining({ reason: expected });
+const errorWithReason = (expected: string) => expect.objectContaining({ reason: expected });
 
 describe("user and role names", () => {
   it.each(["__proto__", "constructor", "Zoë Müller", "a/b", "*", "CN=x, O=y", "\u{1f511}"])(
@@ -18,20 +18,20 @@ describe("user and role names", () => {
         { kind: "giveRole", user: name, role: name },
       );
       expect(users.users).toMatchObject([{ name, roles: [name] }]);
-      expect(() => changeUsers(users, addUser(name), operator)).toThrow(reason("NAME_EXISTS"));
+      expect(() => changeUsers(users, addUser(name), operator)).toThrow(errorWithReason("NAME_EXISTS"));
     },
   );
 
   it("treats names with the same Unicode normalization as equal", () => {
     const users = applyChanges(addUser("Zoe\u0308"));
-    expect(() => changeUsers(users, addUser("Zo\u00eb"), operator)).toThrow(reason("NAME_EXISTS"));
+    expect(() => changeUsers(users, addUser("Zo\u00eb"), operator)).toThrow(errorWithReason("NAME_EXISTS"));
     expect(changeUsers(users, { kind: "deleteUser", user: "Zo\u00eb", id: "" }, operator).users).toEqual([]);
   });
 
   it.each(["", " ada", "ada\n", "a\u0000", "a\u202eb", "\ud800", "x".repeat(257)])(
     "rejects the invalid name %j",
     (name) => {
-      expect(() => applyChanges(addUser(name))).toThrow(reason("INVALID_ARGUMENT"));
+      expect(() => applyChanges(addUser(name))).toThrow(errorWithReason("INVALID_ARGUMENT"));
     },
   );
 });
@@ -43,7 +43,7 @@ describe("users and roles at their size limit", () => {
   const full: Users = { ...applyChanges(addUser("ada")), roles: [{ name: "r", grants }] };
 
   it("reject a change that adds data", () => {
-    expect(() => changeUsers(full, addUser("bob"), operator)).toThrow(reason("VALUE_TOO_LARGE"));
+    expect(() => changeUsers(full, addUser("bob"), operator)).toThrow(errorWithReason("VALUE_TOO_LARGE"));
   });
 
   it("still allow deleting a user and adding a node", () => {
@@ -112,15 +112,25 @@ describe("permissions", () => {
 
   it("a grant covers exactly one key or one prefix, and cannot name internal registers", () => {
     const grant = (on: string, isPrefix: boolean) => ({ right: "read", on, isPrefix }) as const;
-    const may = (rights: Rights, on: string) =>
+    const readDenial = (rights: Rights, on: string) =>
       denialReasonFor(rights, { kind: "each", wanted: [{ right: "read", on }] });
     const one = new Rights([grant("kv/app", false)]);
     const below = new Rights([grant("kv/app/", true)]);
-    expect(["kv/app", "kv/apple", "kv/app/1"].map((on) => may(one, on) === undefined)).toEqual([true, false, false]);
-    expect(["kv/app", "kv/apple", "kv/app/1"].map((on) => may(below, on) === undefined)).toEqual([false, false, true]);
+    expect(["kv/app", "kv/apple", "kv/app/1"].map((on) => readDenial(one, on) === undefined)).toEqual([
+      true,
+      false,
+      false,
+    ]);
+    expect(["kv/app", "kv/apple", "kv/app/1"].map((on) => readDenial(below, on) === undefined)).toEqual([
+      false,
+      false,
+      true,
+    ]);
     for (const on of ["", "access/users", "time/lease/x", "machine/counter"]) {
       const change = { kind: "grant", role: "r", grant: grant(on, on !== "") } as const;
-      expect(() => applyChanges({ kind: "addRole", role: "r" }, change), on).toThrow(reason("INVALID_ARGUMENT"));
+      expect(() => applyChanges({ kind: "addRole", role: "r" }, change), on).toThrow(
+        errorWithReason("INVALID_ARGUMENT"),
+      );
     }
   });
 });

@@ -110,13 +110,13 @@ function applyChange(before: Users, change: UsersChange): Users {
       return { ...before, users: [...before.users, { name, id: change.id, roles: [], tokens: [] }] };
     }
     case "deleteUser": {
-      const { name } = requireNamed("user", before.users, change.user);
+      const { name } = requireByName("user", before.users, change.user);
       const deleted = [...new Set([name, ...(before.deleted ?? [])])].slice(0, deletedMax);
       return { ...before, users: before.users.filter((user) => user.name !== name), deleted };
     }
     case "giveRole":
     case "takeRole": {
-      const role = requireNamed("role", [adminRole, ...before.roles], change.role).name;
+      const role = requireByName("role", [adminRole, ...before.roles], change.role).name;
       return updateUser(before, change.user, (user) => {
         const others = user.roles.filter((each) => each !== role);
         return { ...user, roles: change.kind === "giveRole" ? [...others, role] : others };
@@ -167,11 +167,11 @@ function applyChange(before: Users, change: UsersChange): Users {
 }
 
 function updateUser(before: Users, name: string, change: (user: User) => User): Users {
-  const found = requireNamed("user", before.users, name);
+  const found = requireByName("user", before.users, name);
   return { ...before, users: before.users.map((user) => (user === found ? change(user) : user)) };
 }
 
-function requireNamed<Item extends User | Role>(what: string, items: readonly Item[], given: string): Item {
+function requireByName<Item extends User | Role>(what: string, items: readonly Item[], given: string): Item {
   const name = validateName(what, given);
   const found = items.find((item) => item.name === name);
   if (found === undefined) throw nameNotFoundError(what, name);
@@ -179,7 +179,7 @@ function requireNamed<Item extends User | Role>(what: string, items: readonly It
 }
 
 function requireCustomRole(before: Users, name: string): Role {
-  const role = requireNamed("role", [adminRole, ...before.roles], name);
+  const role = requireByName("role", [adminRole, ...before.roles], name);
   if (role !== adminRole) return role;
   throw invalidArgument("role", "the built-in role admin cannot be changed or deleted");
 }
@@ -194,12 +194,12 @@ function validateName(what: string, given: string): string {
 }
 
 function validateGrant({ right, on, isPrefix }: Grant): Grant {
-  const invalid = (detail: string): ServiceError => invalidArgument("permission", detail);
+  const grantError = (detail: string): ServiceError => invalidArgument("permission", detail);
   if (!rightNames.includes(right))
-    throw invalid(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
+    throw grantError(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
   const isValidTarget = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));
   if (!isValidTarget || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
-    throw invalid(
+    throw grantError(
       `permission must apply to kv/KEY, machine/NAME/ID or a prefix of these (at most 2048 bytes), got ${JSON.stringify(on.slice(0, 80))}`,
     );
   }

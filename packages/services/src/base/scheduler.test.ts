@@ -36,14 +36,14 @@ it("sets one timer for any number of waiting tasks", async () => {
 it("advances a bounded number of due tasks in one turn of the event loop", async () => {
   const clock = new ManualClock();
   const perTimer: number[] = [];
-  const counting = (task: () => void) => () => {
+  const withCounter = (task: () => void) => () => {
     perTimer.push(0);
     task();
   };
   const scheduler = new Scheduler({
     now: clock.now,
     defer: clock.defer,
-    after: (ms, task) => clock.after(ms, counting(task)),
+    after: (ms, task) => clock.after(ms, withCounter(task)),
   });
   const rankOf = (): number => {
     perTimer.push(perTimer.pop()! + 1);

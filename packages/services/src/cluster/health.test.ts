@@ -6,8 +6,8 @@ import type { RequestContext } from "../assembly/services.ts";
 /** Creates a health monitor and captures its log. `runCheck` runs one health check, with or without a quorum. */
 function setUp(...stages: string[]) {
   const logged: { level: string; msg: string }[] = [];
-  const at = (level: string) => (msg: string) => void logged.push({ level, msg });
-  const log = { ...silentLog, info: at("info"), warn: at("warn") };
+  const loggerAt = (level: string) => (msg: string) => void logged.push({ level, msg });
+  const log = { ...silentLog, info: loggerAt("info"), warn: loggerAt("warn") };
   let [hasQuorum, next] = [true, (): void => undefined];
   const replica = { status: () => ({ stage: { kind: stages.length > 1 ? stages.shift() : stages[0] } }) };
   const access = { ask: () => (hasQuorum ? Promise.resolve() : Promise.reject(new Error("no quorum"))) };

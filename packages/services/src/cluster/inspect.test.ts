@@ -8,7 +8,7 @@ import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.t
 import { inspectStored } from "./inspect.ts";
 
 const ballot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
-const stored = (key: string, more: Partial<StoredRegister> = {}): StoredRegister => ({
+const storedRegister = (key: string, more: Partial<StoredRegister> = {}): StoredRegister => ({
   key,
   promised: ballot(8),
   accepted: ballot(7),
@@ -22,7 +22,7 @@ const emptySubject = { key: "", machine: "", id: "" };
 describe("inspectStored", () => {
   it("returns the ballots and lease of a register, and its value only on request", async () => {
     const replica = new MemoryReplica();
-    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", { tag: "l1" })], last: true });
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [storedRegister("kv/a", { tag: "l1" })], last: true });
     const { members, stage, register } = await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, false);
     expect([members, stage]).toEqual([[expect.objectContaining({ name: "n1" })], "member"]);
     expect(register).toMatchObject({ accepted: "3.7.p1", promised: "3.8.p1", revision: "3.7.p1.0", lease: "l1" });
@@ -33,7 +33,7 @@ describe("inspectStored", () => {
 
   it("returns null if only a longer key with the same prefix exists", async () => {
     const replica = new MemoryReplica();
-    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/ab")], last: true });
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [storedRegister("kv/ab")], last: true });
     expect((await inspectStored(memoryNode(replica), { ...emptySubject, key: "a" }, true)).register).toBeNull();
   });
 
@@ -45,7 +45,7 @@ describe("inspectStored", () => {
     const hold = { transaction: "t1", home: "kv/h" };
     const note = { transaction: "t0", keys: ["kv/x"] };
     vi.spyOn(replica, "inspect").mockResolvedValue({
-      registers: [stored("machine/m/1", { tag, hold, note })],
+      registers: [storedRegister("machine/m/1", { tag, hold, note })],
       last: true,
     });
     const subject = { ...emptySubject, machine: "m", id: "1" };
@@ -53,7 +53,10 @@ describe("inspectStored", () => {
     expect(register).toMatchObject({ heldBy: "t1", home: "kv/h", decided: "t0", unfinished: ["kv/x"] });
     expect(register).not.toHaveProperty("lease");
     expect(register?.alarms).toEqual([{ name: "due", atMs: 5, transition: "expire", inputJson: "" }]);
-    const { payload: _, ...promised } = stored("machine/m/1", { accepted: zeroBallot, content: { kind: "promise" } });
+    const { payload: _, ...promised } = storedRegister("machine/m/1", {
+      accepted: zeroBallot,
+      content: { kind: "promise" },
+    });
     vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [promised], last: true });
     expect((await inspectStored(memoryNode(replica), subject, true)).register).toMatchObject({
       kind: "promise",
@@ -74,7 +77,7 @@ describe("inspectStored", () => {
     const credentials = { authorization: undefined, certified: () => "ada", from: () => "there" };
     const own = { ...node, caller: new Caller(() => userIndex, credentials) };
     const inspectWith = async (more: Partial<StoredRegister>) => {
-      vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", more)], last: true });
+      vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [storedRegister("kv/a", more)], last: true });
       return (await inspectStored(own, { ...emptySubject, key: "a" }, false)).register;
     };
     const seen = await inspectWith({

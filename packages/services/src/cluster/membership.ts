@@ -120,12 +120,13 @@ function computeTargetMembers(change: MembershipChange, members: readonly Member
 
 function validateNewMember(requested: RequestedMember, others: readonly Member[]): Target {
   const target = parseMember(requested);
-  const taken = ({ node, address }: Member, message: string): ServiceError =>
+  const existsError = ({ node, address }: Member, message: string): ServiceError =>
     new ServiceError("MEMBER_EXISTS", message, { member: node, peerUrl: address });
   const sameName = others.find(({ node }) => node === target.node);
-  if (sameName !== undefined) throw taken(sameName, `${target.node} is already a member, at ${sameName.address}`);
+  if (sameName !== undefined) throw existsError(sameName, `${target.node} is already a member, at ${sameName.address}`);
   const sameUrl = others.find(({ address }) => address === target.address);
-  if (sameUrl !== undefined) throw taken(sameUrl, `${target.address} is already the address of member ${sameUrl.node}`);
+  if (sameUrl !== undefined)
+    throw existsError(sameUrl, `${target.address} is already the address of member ${sameUrl.node}`);
   return target;
 }
 

@@ -158,14 +158,14 @@ export async function checkFullyHealthy(node: HealthContext, deadline: number): 
   const { standings, store } = status;
   const { members } = currentMembership(node);
   const full = members.filter((member) => status.full?.includes(member.store)).map((member) => member.node);
-  const degraded = (cause: string): ServiceError =>
+  const degradedError = (cause: string): ServiceError =>
     new ServiceError("NOT_READY", `${node.name} is serving, but the cluster is degraded: ${cause}`);
   if (full.length > 0 && failuresToleratedBy(status, []) === 0) {
-    throw degraded(`the disk of ${full.join(", ")} is full; free space there`);
+    throw degradedError(`the disk of ${full.join(", ")} is full; free space there`);
   }
   const suspended = members.find(({ role }) => role === "suspended");
   if (suspended !== undefined) {
-    throw degraded(`${suspended.node} is suspended, so there is one current copy of the data`);
+    throw degradedError(`${suspended.node} is suspended, so there is one current copy of the data`);
   }
   const own = standings.find((standing) => standing.store === store);
   if (own === undefined || !own.answers || !own.isBehind) return;

@@ -107,13 +107,13 @@ function withPrecondition({ success }: Plan, condition: Condition): Plan {
 }
 
 function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<TxnResult> {
-  const once = (run: (recorder: Recorder) => Promise<TxnResult>): Promise<TxnResult> => {
+  const runRecorded = (run: (recorder: Recorder) => Promise<TxnResult>): Promise<TxnResult> => {
     const { level = 1 } = node.replica().status().configuration ?? {};
     return withRecorder(record, { level, checkLimit: () => checkCountdownLimit(node) }, run);
   };
   return planning.then(
-    (plan) => once((recorder) => runPlan(node, plan, recorder, deadline)),
-    (error: unknown) => once((recorder) => rejectOnce(node, recorder, error, deadline)),
+    (plan) => runRecorded((recorder) => runPlan(node, plan, recorder, deadline)),
+    (error: unknown) => runRecorded((recorder) => recordRejection(node, recorder, error, deadline)),
   );
 }
 
@@ -121,7 +121,12 @@ function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, 
  * Validation depends on the node's limits and machines, so another node may accept a request that this one rejects.
  * Such a rejection therefore goes through the recorder too.
  */
-async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, deadline: number): Promise<TxnResult> {
+async function recordRejection(
+  node: TxnContext,
+  recorder: Recorder,
+  error: unknown,
+  deadline: number,
+): Promise<TxnResult> {
   if (!isFinalError(error)) throw error;
   const rejecting = recorder.around(() => Promise.reject(error));
   return unwrapResult(await node.replica().transact(recorder.registers, rejecting, deadline));

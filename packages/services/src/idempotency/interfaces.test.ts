@@ -21,7 +21,7 @@ it("R16: a unary call returns the result that the same request recorded in a ses
     const call = { name: "test", deadline: clock.now() + 5_000, isClosed: () => false };
     return clock.run(Promise.resolve((operation as Operation<unknown, unknown>).run(nodes[0], input, call)));
   };
-  const inSession = (operation: SessionOperation) => run(operationFor(operation), roundTrip(operation));
+  const runInSession = (operation: SessionOperation) => run(operationFor(operation), roundTrip(operation));
 
   const steps = [{ put: { key: "a", value: "" } }, { put: { key: "b", value: "v", ttlMs: 60_000 } }];
   const document = {
@@ -34,13 +34,13 @@ it("R16: a unary call returns the result that the same request recorded in a ses
     else: [{ get: { key: "a" } }],
   };
   const txn = readTxnDocument(document, JSON.stringify);
-  expect(await inSession({ ...txn, idempotencyKey: "txn" })).toMatchObject({ succeeded: true });
+  expect(await runInSession({ ...txn, idempotencyKey: "txn" })).toMatchObject({ succeeded: true });
   const once = TxnOnce.requestSerialize({ idempotencyKey: "txn", txn: txnRequestOf(txn) });
   expect(await run(KV.TxnOnce, TxnOnce.requestDeserialize(once))).toMatchObject({ succeeded: true });
 
   const put = { key: "d", value, idempotencyKey: "put" };
   const options = { condition: { kind: "absent" }, expiry: { kind: "ttlMs", ttlMs: 60_000 } } as const;
-  expect(await inSession({ kind: "put", ...put, ...options })).toMatchObject({ created: true });
+  expect(await runInSession({ kind: "put", ...put, ...options })).toMatchObject({ created: true });
   const write = Write.requestSerialize({ ...put, absent: {}, ttlMs: 60_000 });
   expect(await run(KV.Write, Write.requestDeserialize(write))).toMatchObject({ created: true, version: 1 });
 });

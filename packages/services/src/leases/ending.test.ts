@@ -9,7 +9,7 @@ import { putWithLease } from "./put.ts";
 
 const mebibyte = 1024 * 1024;
 const register = `${leasePrefix}l`;
-const soon = (node: RequestContext): number => node.clock.now() + 5_000;
+const deadlineOf = (node: RequestContext): number => node.clock.now() + 5_000;
 
 interface Shape {
   readonly keys: number;
@@ -22,12 +22,12 @@ async function start({ keys, keyBytes, valueBytes }: Shape, options?: VirtualClu
   const cluster = await VirtualCluster.of(["n1"], options);
   const node = cluster.node("n1");
   const put = (key: string, value = new Uint8Array(valueBytes)) =>
-    putWithLease(node, { key, value, expiry: { lease: "l" } }, soon(node));
-  await grantLease(node, { id: "l", ttlMs: 8_000 }, soon(node));
+    putWithLease(node, { key, value, expiry: { lease: "l" } }, deadlineOf(node));
+  await grantLease(node, { id: "l", ttlMs: 8_000 }, deadlineOf(node));
   await Promise.all(Array.from({ length: keys }, (_, index) => put(`${index}/`.padEnd(keyBytes, "k"))));
   await acquireLock(node, { name: "job", lease: "l", by: "", value: "" }, node.clock.now());
   const query = { ...withPrefix("kv/"), entriesMax: 1, bytesMax: mebibyte, keysOnly: true };
-  const hasKeys = async () => (await node.replica().list(query, soon(node))).entries.length > 0;
+  const hasKeys = async () => (await node.replica().list(query, deadlineOf(node))).entries.length > 0;
   const isLocked = async () => (await readHolder(node, { name: "job", otherThan: undefined }, 0)).fence > 0;
   return { cluster, node, put, hasKeys, isLocked };
 }
@@ -60,7 +60,7 @@ describe("a lease at its size limits (R24)", () => {
       const options = { level, optionsOf: () => ({ valueBytesMax: limit }) };
       const { cluster, node, hasKeys, isLocked } = await start(shape, options);
       const groups = await watchDeletionGroups(node);
-      if (how === "revoked") expect(await revokeLease(node, "l", soon(node))).toBe(true);
+      if (how === "revoked") expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
       else await cluster.sleep(7_000);
       await cluster.until(async () => !(await isLocked()));
       expect(await hasKeys()).toBe(false);
@@ -74,7 +74,7 @@ describe("a lease at its size limits (R24)", () => {
     const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);
     const fourth = "3/".padEnd(1_024, "k");
     await expect(put(fourth)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", metadata: { field: "lease" } });
-    await node.replica().change("kv/0/".padEnd(1_027, "k"), () => ({ kind: "delete", output: 0 }), soon(node));
+    await node.replica().change("kv/0/".padEnd(1_027, "k"), () => ({ kind: "delete", output: 0 }), deadlineOf(node));
     expect(await put(fourth)).toMatchObject({ created: true });
   });
 
@@ -83,7 +83,7 @@ describe("a lease at its size limits (R24)", () => {
     const { node, put } = await start({ keys: 0, keyBytes: 0, valueBytes: 100_000 }, options);
     const registers = Array.from({ length: 980 }, (_, index) => `kv/old${index}`.padEnd(1_027, "k"));
     const payload = encodeContent({ ttlMs: 8_000, registers });
-    await node.replica().change(register, () => ({ kind: "write", payload, output: 0 }), soon(node));
+    await node.replica().change(register, () => ({ kind: "write", payload, output: 0 }), deadlineOf(node));
     const written = await Promise.all(Array.from({ length: 11 }, (_, index) => put(`new${index}`)));
     expect(written.filter(({ created }) => created)).toHaveLength(11);
   });
@@ -98,7 +98,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     const transact = replica.transact.bind(replica);
     let calls = 0;
     replica.transact = (keys, transform, deadline) => transact(keys, transform, ++calls === 3 ? 0 : deadline);
-    await expect(revokeLease(node, "l", soon(node))).rejects.toMatchObject({ outcome: "unknown" });
+    await expect(revokeLease(node, "l", deadlineOf(node))).rejects.toMatchObject({ outcome: "unknown" });
     replica.transact = transact;
     return started;
   }
@@ -107,10 +107,10 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     const { cluster, node, put, hasKeys, isLocked } = await startInterruptedRevocation();
     expect([await hasKeys(), await isLocked()]).toEqual([true, true]);
     const ended = { reason: "LEASE_NOT_FOUND" };
-    await expect(renewLease(node, "l", soon(node))).rejects.toMatchObject(ended);
+    await expect(renewLease(node, "l", deadlineOf(node))).rejects.toMatchObject(ended);
     await expect(put("late")).rejects.toMatchObject(ended);
-    await expect(readLeaseStatus(node, "l", soon(node))).rejects.toMatchObject(ended);
-    const granting = grantLease(node, { id: "l", ttlMs: 8_000 }, soon(node));
+    await expect(readLeaseStatus(node, "l", deadlineOf(node))).rejects.toMatchObject(ended);
+    const granting = grantLease(node, { id: "l", ttlMs: 8_000 }, deadlineOf(node));
     await expect(granting).rejects.toMatchObject({ reason: "OVERLOADED" });
     // The cluster completes the revocation before the TTL is over.
     const startedAt = cluster.now();
@@ -121,7 +121,7 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
   it("is deleted in one transaction below format level 5", async () => {
     const { cluster, node } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte }, { level: 4 });
     const groups = await watchDeletionGroups(node);
-    expect(await revokeLease(node, "l", soon(node))).toBe(true);
+    expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
     await cluster.until(() => groups.length > 0);
     expect(groups).toEqual([17]);
   });
@@ -129,6 +129,6 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
   it("can be revoked while the disks are full", async () => {
     const { cluster, node, hasKeys } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });
     cluster.host("n1").room = "low";
-    expect([await revokeLease(node, "l", soon(node)), await hasKeys()]).toEqual([true, false]);
+    expect([await revokeLease(node, "l", deadlineOf(node)), await hasKeys()]).toEqual([true, false]);
   });
 });

@@ -59,23 +59,23 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
     let sentAt = now();
     let wakesAt = 0;
     let isOver = false;
-    const isSure = () => !isOver && (now() - sentAt) * rate < (7 / 8) * ttlMs;
+    const isLeaseValid = () => !isOver && (now() - sentAt) * rate < (7 / 8) * ttlMs;
     const keepAlive = async () => {
       for (;;) {
         await sleep(ttlMs / 3 / rate);
         if (now() < wakesAt) await sleep(wakesAt - now());
-        if (!isSure()) return;
+        if (!isLeaseValid()) return;
         const at = now();
         const isRenewed = await requestAnyNode((node, until) => renewLease(node, party.lease, until));
-        if (isRenewed !== undefined && isSure()) sentAt = at;
+        if (isRenewed !== undefined && isLeaseValid()) sentAt = at;
       }
     };
     const granted = await requestAnyNode((node, until) => grantLease(node, { id: party.lease, ttlMs }, until));
     if (granted === undefined) continue;
     const renewal = keepAlive().catch(() => {
-      if (isSure()) accuse("no lease ends early", "R24", `${party.lease} has ended, and ${name} counts on it`);
+      if (isLeaseValid()) accuse("no lease ends early", "R24", `${party.lease} has ended, and ${name} counts on it`);
     });
-    while (isSure()) {
+    while (isLeaseValid()) {
       if (stream.chance(0.5)) {
         // An attempt whose connection was reset reaches some node before or after its retry.
         const reset = { ended: AbortSignal.abort(), isClosed: () => true };
@@ -88,7 +88,7 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
       const position = await requestAnyNode((node) =>
         acquireLock(node, { name: "file", ...party, value: "" }, node.clock.now() + 1_000),
       ).catch(() => undefined);
-      if (position?.ahead !== 0 || !isSure()) continue;
+      if (position?.ahead !== 0 || !isLeaseValid()) continue;
       const { fence } = position;
       for (const other of holders) {
         if (other.isSure()) accuse("one holder at a time", "R24", `${other.name} has the lock, and ${name} gets it`);
@@ -96,11 +96,11 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
       if (fence <= scenario.highest) accuse("numbers grow", "R24", `${name} has ${fence} after ${scenario.highest}`);
       scenario.highest = Math.max(scenario.highest, fence);
       scenario.turns++;
-      const holder = { isSure, name };
+      const holder = { isSure: isLeaseValid, name };
       holders.add(holder);
       const [one, other] = [checked.read(fence), unchecked.read(fence)];
       await sleep(stream.between(1, 100));
-      if (isSure()) {
+      if (isLeaseValid()) {
         if (stream.chance(0.2)) {
           wakesAt = now() + stream.between(1, 3 * ttlMs);
           await sleep(wakesAt - now());
@@ -112,7 +112,7 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
       break;
     }
     // Some workers crash while they hold the lock.
-    if (isSure() && stream.chance(0.8)) {
+    if (isLeaseValid() && stream.chance(0.8)) {
       await requestAnyNode((node) => releaseLock(node, { name: "file", ...party })).catch(() => undefined);
     }
     isOver = true;

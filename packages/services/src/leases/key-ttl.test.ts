@@ -15,17 +15,17 @@ const ttlMs = 5_000;
 const expiry = { ttlMs };
 const value = Buffer.from("v");
 
-const soon = ({ clock }: RequestContext): number => clock.now() + 5_000;
+const deadlineOf = ({ clock }: RequestContext): number => clock.now() + 5_000;
 const write = (node: RequestContext, key: string, options: Partial<Put> = {}) =>
-  put(node, { key, value, ...options }, soon(node));
-const read = (node: RequestContext, key: string) => getKey(node, key, soon(node));
+  put(node, { key, value, ...options }, deadlineOf(node));
+const read = (node: RequestContext, key: string) => getKey(node, key, deadlineOf(node));
 const txn = (node: RequestContext, steps: readonly object[], compare: readonly object[] = []) =>
   // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
-  runTxn(node, { txn: readTxnDocument({ compare, then: steps }, JSON.stringify) }, soon(node));
+  runTxn(node, { txn: readTxnDocument({ compare, then: steps }, JSON.stringify) }, deadlineOf(node));
 
 async function registersOf(node: RequestContext, prefix: string): Promise<readonly string[]> {
   const query = { ...withPrefix(prefix), entriesMax: 1_000, bytesMax: 1_000_000, keysOnly: true };
-  return (await node.replica().list(query, soon(node))).entries.map(({ key }) => key);
+  return (await node.replica().list(query, deadlineOf(node))).entries.map(({ key }) => key);
 }
 
 async function ttlsOf(node: RequestContext): Promise<Readonly<Record<string, number | undefined>>> {
@@ -39,7 +39,7 @@ async function ttlsOf(node: RequestContext): Promise<Readonly<Record<string, num
     keys: [],
     keysOnly: false,
   };
-  const { entries } = await listKeysWithTtl(node, query, soon(node));
+  const { entries } = await listKeysWithTtl(node, query, deadlineOf(node));
   return Object.fromEntries(entries.map((entry) => [entry.key, entry.ttlMs]));
 }
 
@@ -108,7 +108,7 @@ describe("R24: a put with a TTL", () => {
   it("has its TTL replaced by the next write, but not by a failed condition, a replay or a transaction that only reads the key", async () => {
     const cluster = await VirtualCluster.of(names);
     const [n1, n2] = [cluster.node("n1"), cluster.node("n2")];
-    const { id: lease } = await grantLease(n1, { id: "", ttlMs: 60_000 }, soon(n1));
+    const { id: lease } = await grantLease(n1, { id: "", ttlMs: 60_000 }, deadlineOf(n1));
     const startMs = cluster.now();
     await Promise.all(["plain", "leased", "renewed", "recreated"].map((key) => write(n1, key, { expiry })));
     await write(n1, "kept", { expiry, idempotencyKey: "once" });
@@ -116,24 +116,24 @@ describe("R24: a put with a TTL", () => {
     await write(n2, "plain");
     await write(n2, "leased", { expiry: { lease } });
     await write(n2, "renewed", { expiry });
-    await remove(n2, { key: "recreated" }, soon(n2));
+    await remove(n2, { key: "recreated" }, deadlineOf(n2));
     await write(n2, "recreated");
     await write(n2, "kept", { expiry, idempotencyKey: "once" });
     await expect(write(n2, "kept", { expiry, condition: { kind: "absent" } })).rejects.toMatchObject({
       reason: "KEY_EXISTS",
     });
     await txn(n2, [{ put: { key: "other", value: "v" } }], [{ key: "kept", version: 1 }]);
-    const about = (ms: number): unknown => expect.closeTo(ms, -3);
+    const roughly = (ms: number): unknown => expect.closeTo(ms, -3);
     const permanent = { plain: 0, recreated: 0, other: 0 };
     expect(await ttlsOf(n1)).toEqual({
       ...permanent,
-      leased: about(57_000),
-      renewed: about(5_000),
-      kept: about(2_000),
+      leased: roughly(57_000),
+      renewed: roughly(5_000),
+      kept: roughly(2_000),
     });
     await expectExpiry(cluster, "n3", "kept", startMs + ttlMs);
     await expectExpiry(cluster, "n3", "renewed", startMs + 3_000 + ttlMs);
-    await revokeLease(n1, lease, soon(n1));
+    await revokeLease(n1, lease, deadlineOf(n1));
     expect(await ttlsOf(n1)).toEqual(permanent);
     for (const name of names) expect(cluster.node(name).leaseExpiry.tracks("kv/plain")).toBe(false);
   });
@@ -190,7 +190,7 @@ describe("R24: the expiry of a key", () => {
   it("is run by exactly one current member, and the keys are spread over all members", async () => {
     const cluster = await VirtualCluster.of(names);
     const keys = Array.from({ length: 60 }, (_, index) => `k${index}`);
-    const expectShared = async (members: readonly string[]): Promise<void> => {
+    const expectSpread = async (members: readonly string[]): Promise<void> => {
       await Promise.all(keys.map((key) => write(cluster.node("n1"), key, { expiry: { ttlMs: 1_000 } })));
       const spies = members.map((name) => vi.spyOn(cluster.node(name).replica(), "change"));
       await cluster.sleep(3_000);
@@ -199,10 +199,10 @@ describe("R24: the expiry of a key", () => {
       expect(Math.min(...deleted.map(({ length }) => length))).toBeGreaterThan(5);
       for (const spy of spies) spy.mockRestore();
     };
-    await expectShared(names);
+    await expectSpread(names);
     await cluster.start("n4");
     await cluster.reconfigure("n1", ["n1", "n2", "n4"]);
-    await expectShared(["n1", "n2", "n4"]);
+    await expectSpread(["n1", "n2", "n4"]);
   });
 
   it("does not delete a newer value that the expiring member has missed", async () => {
@@ -271,7 +271,7 @@ describe("R24: the expiry of a key", () => {
   it("restarts from the full TTL in a cluster that is restored from a backup", async () => {
     const node = (await VirtualCluster.of(names)).node("n1");
     await write(node, "k", { expiry });
-    const snapshot = await node.replica().cut(soon(node));
+    const snapshot = await node.replica().cut(deadlineOf(node));
     const [sanitizer, restore] = [new BackupResolver(), [] as BackupEntry[]];
     for await (const page of snapshot.pages())
       restore.push(...page.flatMap(({ key, content }) => sanitizer.settle(key, content) ?? []));

@@ -55,7 +55,7 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
     const fences = new Map(["a", "b", "c"].map((name) => [name, [] as number[]]));
     const violation = await runWithFaults(seed, {}, async (environment) => {
       const { sleep, stream, isCalm, requestAnyNode } = environment;
-      const use = async (name: string, issued: number[]): Promise<void> => {
+      const cycleLock = async (name: string, issued: number[]): Promise<void> => {
         for (let turn = 0; !isCalm() || issued.length < 3; turn++) {
           const party = { name, lease: `${name}-${turn}`, by: "", value: "" };
           await retryUntilResponse(environment, (node, until) =>
@@ -68,7 +68,7 @@ describe("R24: locks under node crashes, pauses and partitions", () => {
           await sleep(stream.chance(0.7) ? stream.between(4_900, 5_600) : 12_000);
         }
       };
-      await Promise.all([...fences].map(([name, issued]) => use(name, issued)));
+      await Promise.all([...fences].map(([name, issued]) => cycleLock(name, issued)));
       while ((await listLockRegisters(environment)).length > 0) await sleep(1_000);
     });
     expect(violation).toBeUndefined();

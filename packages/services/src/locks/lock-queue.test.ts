@@ -26,23 +26,28 @@ async function setUp(valueBytesMax = 1024 * 1024) {
   replica.attention = { prefix: "time/", stored: (key, current) => notifyLockFollowers(followers, key, current) };
   onTestFinished(() => followers.lockMaintenance.stop());
   for (const id of ["a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, never);
-  const party = (by: string | number, lease = "a") => ({ name: "job", lease, by: String(by), value: `value ${by}` });
+  const lockRequest = (by: string | number, lease = "a") => ({
+    name: "job",
+    lease,
+    by: String(by),
+    value: `value ${by}`,
+  });
   const lock = () => parseLock(replica.registers.get(register));
   const keys = (prefix: string) => [...replica.registers.keys()].filter((key) => key.startsWith(prefix));
   return {
     node,
     replica,
     clock,
-    party,
+    party: lockRequest,
     lock,
     keys,
-    join: (by: string | number, lease?: string) => acquireLock(node, party(by, lease), 0),
-    release: (by: string | number, lease?: string) => releaseLock(node, party(by, lease)),
+    join: (by: string | number, lease?: string) => acquireLock(node, lockRequest(by, lease), 0),
+    release: (by: string | number, lease?: string) => releaseLock(node, lockRequest(by, lease)),
     holder: () => readHolder(node, { name: "job", otherThan: undefined }, 0),
     /** Queues the callers 0 to `count` - 1, which get the tokens 1 to `count`. */
     fill: async (count: number, leaseOf: (index: number) => string = () => "a") => {
-      await acquireLock(node, party(0, leaseOf(0)), 0);
-      const rest = Array.from({ length: count - 1 }, (_, index) => party(index + 1, leaseOf(index + 1)));
+      await acquireLock(node, lockRequest(0, leaseOf(0)), 0);
+      const rest = Array.from({ length: count - 1 }, (_, index) => lockRequest(index + 1, leaseOf(index + 1)));
       const { fence, places } = lock();
       const grantOf = (id: string) =>
         (JSON.parse(Buffer.from(replica.registers.get(leasePrefix + id)!.payload).toString()) as { grant: string })
@@ -177,13 +182,13 @@ describe("a lock with a long wait queue", () => {
 
 describe("waiting for a lock", () => {
   it("a handover wakes only the next waiter, with one read of the lock and no timer", async () => {
-    const { node, replica, party, fill, page, release } = await setUp();
+    const { node, replica, party: lockRequest, fill, page, release } = await setUp();
     await fill(100);
     await page();
     const [woken, stop] = [[] as number[], new AbortController()];
     const waiting = vi.spyOn(node.lockWaiters, "wait");
     const waits = Array.from({ length: 99 }, async (_, index) => {
-      await resumeLock(node, { ...party(index + 1), fence: index + 2 }, 60_000, stop.signal);
+      await resumeLock(node, { ...lockRequest(index + 1), fence: index + 2 }, 60_000, stop.signal);
       woken.push(index + 1);
     });
     await vi.waitFor(() => expect(waiting).toHaveBeenCalledTimes(99));
@@ -201,19 +206,19 @@ describe("waiting for a lock", () => {
   });
 
   it("a resumed wait neither takes the lock of another entry nor queues again", async () => {
-    const { node, party, join, release, holder } = await setUp();
+    const { node, party: lockRequest, join, release, holder } = await setUp();
     await join("holder");
     const { fence } = await join("waiter");
     await release("waiter");
     for (const resumed of [1, fence]) {
-      await expect(resumeLock(node, { ...party("waiter"), fence: resumed }, 0)).rejects.toMatchObject({
+      await expect(resumeLock(node, { ...lockRequest("waiter"), fence: resumed }, 0)).rejects.toMatchObject({
         reason: "LOCKED",
       });
     }
     expect(await holder()).toMatchObject({ fence: 1, waiting: 0 });
   });
 
-  const heldBy = (fence: number) => ({
+  const lockHeldBy = (fence: number) => ({
     fence: 2,
     places: [1, 2].filter((each) => each >= fence).map((each) => ({ lease: "a", by: "", value: "", fence: each })),
   });
@@ -224,15 +229,15 @@ describe("waiting for a lock", () => {
   ])("the lock is granted if %s", async (_, isStored, withinMs) => {
     const clock = new ManualClock();
     const waiters = new LockWaiters(clock, () => true);
-    let [chosen, seen] = [heldBy(1), 0];
+    let [chosen, seen] = [lockHeldBy(1), 0];
     const wait = waiters.wait(register, { fence: 2, until: 60_000, signal: undefined }, async () => chosen);
     void wait.then(({ places }) => (seen = places[0]?.fence ?? 0));
     await new Promise(setImmediate);
-    if (isStored) waiters.lockStored(register, heldBy(2));
+    if (isStored) waiters.lockStored(register, lockHeldBy(2));
     await new Promise(setImmediate);
     await clock.advance(20);
     expect(seen).toBe(0);
-    chosen = heldBy(2);
+    chosen = lockHeldBy(2);
     await clock.advance(withinMs);
     expect(seen).toBe(2);
   });

@@ -90,11 +90,11 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   });
   const { leaseExpiry, log } = services;
   if (replica instanceof MemoryReplica) {
-    const stored = (key: string, current: Current | undefined): void => {
+    const onStored = (key: string, current: Current | undefined): void => {
       leaseExpiry.stored(key, current);
       notifyLockFollowers(services, key, current);
     };
-    replica.attention = { prefix: "", stored };
+    replica.attention = { prefix: "", stored: onStored };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
   const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });

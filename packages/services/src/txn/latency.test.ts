@@ -31,11 +31,11 @@ describe("transaction forwarding", () => {
 
   it("is suspended for longer after each slow window, up to 30 s, until a window is fast", () => {
     const { relay, suspendedMs } = setUp();
-    const afterWindow = (tookMs: number): number => {
+    const measureSuspension = (tookMs: number): number => {
       relay(500 / tookMs, tookMs);
       return suspendedMs();
     };
-    expect([50, 50, 50, 50, 50, 5, 50].map(afterWindow)).toEqual([2_000, 4_000, 8_000, 16_000, 30_000, 0, 2_000]);
+    expect([50, 50, 50, 50, 50, 5, 50].map(measureSuspension)).toEqual([2_000, 4_000, 8_000, 16_000, 30_000, 0, 2_000]);
   });
 
   it("is suspended if it is slow in bursts that are shorter than a window", () => {

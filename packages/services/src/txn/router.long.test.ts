@@ -68,10 +68,10 @@ async function runLoad(
   };
   const untilMs = cluster.clock.now() + forMs;
   let started = 0;
-  const work = async (node: RequestContext): Promise<void> => {
+  const runCaller = async (node: RequestContext): Promise<void> => {
     for (; cluster.clock.now() < untilMs; counts.done++) await act(node, started++);
   };
-  await cluster.clock.run(Promise.all(nodes.map(work)));
+  await cluster.clock.run(Promise.all(nodes.map(runCaller)));
   return { ...counts };
 }
 
@@ -83,38 +83,38 @@ describe("transaction routing", () => {
     const second = await runLoad(cluster, [...nodes, ...nodes], 100);
     expect(second.relayed).toBeGreaterThan(second.done / 2);
     expect(await countWrites(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
-    const slowly = (node: RequestContext) => send(node).then(() => clock.sleep(100));
-    await runLoad(cluster, [nodes[1]], 2_500, slowly);
-    expect((await runLoad(cluster, [nodes[1]], 300, slowly)).relayed).toBe(0);
+    const sendSlowly = (node: RequestContext) => send(node).then(() => clock.sleep(100));
+    await runLoad(cluster, [nodes[1]], 2_500, sendSlowly);
+    expect((await runLoad(cluster, [nodes[1]], 300, sendSlowly)).relayed).toBe(0);
   });
 
   it("keeps transactions on different keys local", async () => {
     const cluster = await startRoutedCluster();
-    const apart = (node: RequestContext) =>
+    const sendDisjoint = (node: RequestContext) =>
       send(node, txnOf(["a", "b"].map((key) => ({ kind: "put", key: node.name + key, value }))));
-    expect((await runLoad(cluster, cluster.nodes, 100, apart)).relayed).toBe(0);
+    expect((await runLoad(cluster, cluster.nodes, 100, sendDisjoint)).relayed).toBe(0);
   });
 
   /** Writes the next two of 400 keys, so that concurrent transactions never conflict. */
-  const spread = (node: RequestContext, count: number) =>
+  const sendSpread = (node: RequestContext, count: number) =>
     send(node, txnOf([0, 1].map((index) => ({ kind: "put", key: `k${(2 * count + index) % 400}`, value }))));
 
   it("sends transactions that do not conflict to one node while several nodes are busy with the same keys", async () => {
     const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
-    await runLoad(cluster, [...nodes, ...nodes], 400, spread);
-    const busy = await runLoad(cluster, [...nodes, ...nodes], 200, spread);
+    await runLoad(cluster, [...nodes, ...nodes], 400, sendSpread);
+    const busy = await runLoad(cluster, [...nodes, ...nodes], 200, sendSpread);
     expect(busy.relayed).toBeGreaterThan(busy.done / 3);
     await clock.run(clock.sleep(2_000));
-    const slowly = (node: RequestContext, count: number) => spread(node, count).then(() => clock.sleep(100));
-    expect((await runLoad(cluster, nodes, 2_000, slowly)).relayed).toBe(0);
+    const sendSlowly = (node: RequestContext, count: number) => sendSpread(node, count).then(() => clock.sleep(100));
+    expect((await runLoad(cluster, nodes, 2_000, sendSlowly)).relayed).toBe(0);
   });
 
   it("stops forwarding the transactions of the only busy node", async () => {
     const cluster = await startRoutedCluster();
     const [, sender, other] = cluster.nodes;
-    await runLoad(cluster, [other, other, other], 400, spread);
-    const alone = await runLoad(cluster, [sender], 600, spread);
+    await runLoad(cluster, [other, other, other], 400, sendSpread);
+    const alone = await runLoad(cluster, [sender], 600, sendSpread);
     expect(alone.relayed).toBe(32);
     expect(alone.done).toBeGreaterThan(100);
   });

@@ -28,7 +28,7 @@ async function startBusyCluster() {
   async function load(forMs: number, timeoutMs = 5_000, more: (count: number) => TxnStep[] = () => []) {
     const untilMs = clock.now() + forMs;
     const latencies: number[] = [];
-    const work = async (node: RequestContext): Promise<void> => {
+    const runCaller = async (node: RequestContext): Promise<void> => {
       while (clock.now() < untilMs) {
         const [count, startedAtMs] = [started++ % 11, clock.now()];
         const puts = ["a", "b"].map((key): TxnStep => ({ kind: "put", key: key + count, value }));
@@ -44,7 +44,7 @@ async function startBusyCluster() {
         await clock.sleep(20);
       }
     };
-    await clock.run(Promise.all([sender, other].map(work)));
+    await clock.run(Promise.all([sender, other].map(runCaller)));
     return latencies.reduce((sum, ms) => sum + ms) / latencies.length;
   }
 

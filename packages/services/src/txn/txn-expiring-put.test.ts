@@ -50,13 +50,13 @@ describe("a put with an expiry in a transaction", () => {
 
   it("is rejected while the lease is full, until some of its keys are deleted", async () => {
     const lease = await newLease();
-    const keys = (from: number, count: number) => Array.from({ length: count }, (_, index) => `e${from + index}`);
+    const keyRange = (from: number, count: number) => Array.from({ length: count }, (_, index) => `e${from + index}`);
     const attach = (some: readonly string[]) => run({ then: some.map((key) => put(key, { lease })) });
-    for (let from = 0; from < 990; from += 110) await attach(keys(from, 110));
-    await expect(attach(keys(990, 11))).rejects.toMatchObject({ metadata: { field: "lease", limit: "1000" } });
+    for (let from = 0; from < 990; from += 110) await attach(keyRange(from, 110));
+    await expect(attach(keyRange(990, 11))).rejects.toMatchObject({ metadata: { field: "lease", limit: "1000" } });
     expect(await exists("e990")).toBe(false);
     await run({ then: [{ delete: { key: "e0" } }] });
-    expect(await attach(keys(990, 11))).toMatchObject({ succeeded: true });
+    expect(await attach(keyRange(990, 11))).toMatchObject({ succeeded: true });
   });
 
   it.each([{ ttlMs: 999 }, { lease: "~own" }])("is rejected with %j in either branch", async (expiry) => {

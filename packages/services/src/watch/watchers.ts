@@ -34,13 +34,13 @@ export class Watchers {
   join(onEnd: () => void): () => void {
     if (this.#isLost)
       throw new ServiceError("NO_QUORUM", "this node cannot reach a quorum, so a watch would miss changes");
-    const leave = (): void => void this.#streams.delete(stream);
-    const stream = (): void => {
+    const leave = (): void => void this.#streams.delete(endStream);
+    const endStream = (): void => {
       leave();
       onEnd();
     };
-    this.#streams.add(stream);
-    if (this.#isDraining) stream();
+    this.#streams.add(endStream);
+    if (this.#isDraining) endStream();
     return leave;
   }
 
@@ -54,7 +54,7 @@ export class Watchers {
 
   /** Ends the open streams, whose clients then resume their watches. */
   restart(): void {
-    for (const stream of this.#streams) stream();
+    for (const endStream of this.#streams) endStream();
   }
 
   /** Counts a new watch. Throws OVERLOADED at the limit. */

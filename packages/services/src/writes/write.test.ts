@@ -15,7 +15,7 @@ afterAll(close);
 const [n1, n2] = [nodes.at(0)!, nodes.at(1)!];
 
 let count = 0;
-const unique = (): string => `u${count++}`;
+const uniqueName = (): string => `u${count++}`;
 const [first, second] = [Buffer.from("first"), Buffer.from("second")];
 const absent = { kind: "absent" } as const;
 const read = (key: string) => getKey(n2, key, soon());
@@ -26,11 +26,11 @@ const combinations = ["none", "ttl", "lease"].flatMap((expiry) => [false, true].
 describe.each(combinations)("a put with expiry $expiry, idempotency key $once", ({ expiry, once }) => {
   async function options(): Promise<Pick<Put, "expiry" | "idempotencyKey">> {
     const given = expiry === "ttl" ? { ttlMs: 600_000 } : expiry === "lease" ? { lease: await newLease() } : undefined;
-    return { expiry: given, idempotencyKey: once ? unique() : undefined };
+    return { expiry: given, idempotencyKey: once ? uniqueName() : undefined };
   }
 
   it("creates an absent key on exactly one of the nodes that race for it", async () => {
-    const key = unique();
+    const key = uniqueName();
     const racing = nodes.map(async (node) => {
       return await put(node, { key, value: Buffer.from(node.name), condition: absent, ...(await options()) }, soon());
     });
@@ -48,7 +48,7 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
   });
 
   it("replaces the value if the revision matches, and changes nothing otherwise", async () => {
-    const key = unique();
+    const key = uniqueName();
     const { revision } = await put(n1, { key, value: first }, soon());
     const stale = { key, value: second, condition: { kind: "revision", revision: "other" } } as const;
     await expect(put(n1, { ...stale, ...(await options()) }, soon())).rejects.toMatchObject({
@@ -74,15 +74,21 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
 
 describe("a conditional put with an expiry", () => {
   it("expires after its TTL, and the key can then be created again", async () => {
-    const request = { key: unique(), value: first, condition: absent, expiry: { ttlMs: 1_000 } };
-    await put(n1, { ...request, idempotencyKey: unique() }, soon());
+    const request = { key: uniqueName(), value: first, condition: absent, expiry: { ttlMs: 1_000 } };
+    await put(n1, { ...request, idempotencyKey: uniqueName() }, soon());
     await expect.poll(() => read(request.key), { interval: 100 }).toBeUndefined();
-    expect(await put(n1, { ...request, idempotencyKey: unique() }, soon())).toMatchObject({ created: true });
+    expect(await put(n1, { ...request, idempotencyKey: uniqueName() }, soon())).toMatchObject({ created: true });
   });
 
   it("returns its first result when it is retried through another node", async () => {
     const lease = await newLease();
-    const request = { key: unique(), value: first, condition: absent, expiry: { lease }, idempotencyKey: unique() };
+    const request = {
+      key: uniqueName(),
+      value: first,
+      condition: absent,
+      expiry: { lease },
+      idempotencyKey: uniqueName(),
+    };
     const written = await put(n1, request, soon());
     await revokeLease(n1, lease, soon());
     expect(await put(n2, request, soon())).toEqual(written);
@@ -94,7 +100,7 @@ describe("a conditional put with an expiry", () => {
   });
 
   it("fails without affecting the other puts of its batch, and does not attach its key", async () => {
-    const [lease, taken, free] = [await newLease(), unique(), [unique(), unique()]];
+    const [lease, taken, free] = [await newLease(), uniqueName(), [uniqueName(), uniqueName()]];
     await put(n1, { key: taken, value: first }, soon());
     const puts = free
       .toSpliced(1, 0, taken)
@@ -110,8 +116,8 @@ describe("a conditional put with an expiry", () => {
   it.each([false, true])(
     "reports a failed condition rather than a missing lease (idempotency key: %s)",
     async (once) => {
-      const request = { key: unique(), value: first, condition: absent, expiry: { lease: "missing" } };
-      const attempt = () => put(n1, { ...request, idempotencyKey: once ? unique() : undefined }, soon());
+      const request = { key: uniqueName(), value: first, condition: absent, expiry: { lease: "missing" } };
+      const attempt = () => put(n1, { ...request, idempotencyKey: once ? uniqueName() : undefined }, soon());
       await expect(attempt()).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND" });
       await put(n1, { key: request.key, value: first }, soon());
       await expect(attempt()).rejects.toMatchObject({ reason: "KEY_EXISTS" });
@@ -120,25 +126,28 @@ describe("a conditional put with an expiry", () => {
 });
 
 describe.each([false, true])("a conditional write (idempotency key: %s)", (once) => {
-  const at = (revision: string) =>
-    ({ condition: { kind: "revision", revision }, idempotencyKey: once ? unique() : undefined }) as const;
+  const ifRevision = (revision: string) =>
+    ({ condition: { kind: "revision", revision }, idempotencyKey: once ? uniqueName() : undefined }) as const;
   const mismatch = { reason: "REVISION_MISMATCH", outcome: "not-applied" };
 
   it("deletes a key only if the revision matches", async () => {
-    const key = unique();
+    const key = uniqueName();
     const { revision } = await put(n1, { key, value: first }, soon());
-    await expect(remove(n2, { key, ...at("other") }, soon())).rejects.toMatchObject(mismatch);
-    expect(await remove(n2, { key, ...at(revision) }, soon())).toBe(1);
+    await expect(remove(n2, { key, ...ifRevision("other") }, soon())).rejects.toMatchObject(mismatch);
+    expect(await remove(n2, { key, ...ifRevision(revision) }, soon())).toBe(1);
   });
 
   it("runs a transition or deletes a state only if the revision matches", async () => {
-    const instance = { machine: "counter", id: unique() };
+    const instance = { machine: "counter", id: uniqueName() };
     const add = { ...instance, transition: "add", input: undefined };
     const { revision } = await executeTransition(n1, add, soon());
-    expect(await executeTransition(n2, { ...add, ...at(revision!) }, soon())).toMatchObject({ output: 2, version: 2 });
-    await expect(executeTransition(n2, { ...add, ...at(revision!) }, soon())).rejects.toMatchObject(mismatch);
-    await expect(removeState(n2, { ...instance, ...at(revision!) }, soon())).rejects.toMatchObject(mismatch);
+    expect(await executeTransition(n2, { ...add, ...ifRevision(revision!) }, soon())).toMatchObject({
+      output: 2,
+      version: 2,
+    });
+    await expect(executeTransition(n2, { ...add, ...ifRevision(revision!) }, soon())).rejects.toMatchObject(mismatch);
+    await expect(removeState(n2, { ...instance, ...ifRevision(revision!) }, soon())).rejects.toMatchObject(mismatch);
     const latest = await executeTransition(n1, add, soon());
-    expect(await removeState(n2, { ...instance, ...at(latest.revision!) }, soon())).toBe(1);
+    expect(await removeState(n2, { ...instance, ...ifRevision(latest.revision!) }, soon())).toBe(1);
   });
 });

@@ -114,12 +114,16 @@ function emitReadSteps(scope: GroupReadScope, state: GroupReadState, reader: Rea
   const unread = keys.filter((key) => !(key in reader.after));
   for (const key of unread) {
     const { transactionState, payload = new Uint8Array() } = groups.registers[key]?.envelope ?? {};
-    const found = (text: string) => ({ after: { ...reader.after, [key]: text }, met: reader.met.replace(key, "") });
+    const withValueRead = (text: string) => ({
+      after: { ...reader.after, [key]: text },
+      met: reader.met.replace(key, ""),
+    });
     if (reader.met.includes(key)) {
       const locked = scope.flaw === "reads behind a sent commit" ? textOf(payload) : lockedValueOf(groups, key);
       const text = isCommitted && scope.flaw !== "reads behind a sent commit" ? draft[key] : locked;
-      if (text !== undefined) emitReader(found(text), `the group supplies ${key}`);
-    } else if (transactionState?.lock === undefined) emitReader(found(textOf(payload)), `the read finds ${key}`);
+      if (text !== undefined) emitReader(withValueRead(text), `the group supplies ${key}`);
+    } else if (transactionState?.lock === undefined)
+      emitReader(withValueRead(textOf(payload)), `the read finds ${key}`);
     else if (transactionState.lock.transaction === localCoordinatorOf(groups).name)
       emitReader({ met: reader.met + key }, `the read meets a lock on ${key}`);
   }

@@ -9,13 +9,13 @@ export function voterStores(members: readonly Member[]): readonly StoreId[] {
 }
 
 /** Returns the member list of a stable configuration, or both lists of a joint one. */
-export function listsOf(configuration: Configuration): readonly (readonly Member[])[] {
+export function memberListsOf(configuration: Configuration): readonly (readonly Member[])[] {
   return configuration.kind === "stable" ? [configuration.members] : [configuration.old, configuration.new];
 }
 
 /** Returns the quorum that chooses a value of a data register (W1). */
 export function expectedDataQuorum(configuration: Configuration): Quorum {
-  return quorumOf(...listsOf(configuration).map(voterStores));
+  return quorumOf(...memberListsOf(configuration).map(voterStores));
 }
 
 /** Returns the quorum that chooses the next configuration (W2, R10). */

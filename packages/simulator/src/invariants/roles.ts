@@ -2,7 +2,7 @@ import type { Configuration, Member } from "@quorate/membership";
 import type { RequestBody } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
-import { listsOf, survivorOf, voterStores } from "./layout.ts";
+import { memberListsOf, survivorOf, voterStores } from "./layout.ts";
 import { isRegisterResponse } from "./register-response.ts";
 import { configurationKey } from "./cluster-observer.ts";
 import { firstProblem } from "../collections.ts";
@@ -107,7 +107,7 @@ function findIllegalRoleChange(parent: Configuration, child: Configuration): str
     }
   }
   const members = child.kind === "stable" ? child.members : child.old;
-  if (listsOf(parent).some((before) => formatRoles(before) === formatRoles(members))) return undefined;
+  if (memberListsOf(parent).some((before) => formatRoles(before) === formatRoles(members))) return undefined;
   const survivor = survivorOf(child);
   if (parent.kind === "stable" && survivor !== undefined) {
     const voters = voterStores(parent.members);
@@ -116,7 +116,7 @@ function findIllegalRoleChange(parent: Configuration, child: Configuration): str
     const isFailover = voters.length === 2 && formatRoles(parent.members.map(suspend)) === formatRoles(members);
     if (isFailover) return undefined;
   }
-  return `has the members ${formatRoles(members)}, after ${listsOf(parent).map(formatRoles).join(" / ")}`;
+  return `has the members ${formatRoles(members)}, after ${memberListsOf(parent).map(formatRoles).join(" / ")}`;
 }
 
 function formatRoles(members: readonly Member[]): string {

@@ -198,9 +198,11 @@ function registerView(
 
 function configurationText(value: Uint8Array): string {
   const { kind, members, old, roles, oldRoles } = configurationView(decodeConfiguration(value));
-  const text = (set: readonly string[], rolesOfSet: ConfigurationView["roles"]): string =>
+  const formatMembers = (set: readonly string[], rolesOfSet: ConfigurationView["roles"]): string =>
     set.map((name) => (rolesOfSet?.[name] === undefined ? name : `${name} (${rolesOfSet[name]})`)).join(" ");
-  return kind === "stable" ? text(members, roles) : `${text(old, oldRoles)} → ${text(members, roles)}`;
+  return kind === "stable"
+    ? formatMembers(members, roles)
+    : `${formatMembers(old, oldRoles)} → ${formatMembers(members, roles)}`;
 }
 
 function ballotView({ epoch, counter, proposer }: Ballot, nodeOf: (process: string) => string): BallotView {

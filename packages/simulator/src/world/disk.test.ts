@@ -34,20 +34,28 @@ function openDisk(faults: Partial<Faults> = {}) {
       owner.alive = false;
     },
   };
-  const pass = (ms: number) => time.run(() => false, time.nowMs + ms);
-  return { disk, owner, store: new DiskStore(options), again: () => new DiskStore(options), written, seen, pass };
+  const advanceTime = (ms: number) => time.run(() => false, time.nowMs + ms);
+  return {
+    disk,
+    owner,
+    store: new DiskStore(options),
+    again: () => new DiskStore(options),
+    written,
+    seen,
+    pass: advanceTime,
+  };
 }
 
 describe("simulated disk", () => {
   it("stores a batch only when its write resolves", async () => {
-    const { disk, store, pass } = openDisk();
+    const { disk, store, pass: advanceTime } = openDisk();
     let sequence = 0;
     store.write(batchOf("k")).then(
       (written) => (sequence = written),
       () => {},
     );
     expect(disk.image.registers.size).toBe(0);
-    await pass(100);
+    await advanceTime(100);
     expect([sequence, disk.image.registers.size]).toEqual([1, 1]);
   });
 
@@ -63,29 +71,29 @@ describe("simulated disk", () => {
   });
 
   it("completes writes and erasures in the order they were issued", async () => {
-    const { disk, store, pass } = openDisk({ slowSync: 1 });
+    const { disk, store, pass: advanceTime } = openDisk({ slowSync: 1 });
     void store.write(batchOf("k"));
     void store.erase();
     expect(disk.pending).toHaveLength(2);
-    await pass(2_000);
+    await advanceTime(2_000);
     expect([disk.pending.length, disk.image.registers.size]).toEqual([0, 0]);
   });
 
   it("ignores writes and erasures from a crashed process", async () => {
-    const { disk, store, owner, pass } = openDisk();
+    const { disk, store, owner, pass: advanceTime } = openDisk();
     owner.alive = false;
     void store.write(batchOf("k"));
     void store.erase();
-    await pass(100);
+    await advanceTime(100);
     expect([disk.pending.length, disk.image.registers.size]).toEqual([0, 0]);
   });
 
   it("reports each written register with its previous and new state", async () => {
-    const { store, written, pass } = openDisk();
+    const { store, written, pass: advanceTime } = openDisk();
     void store.write(batchOf("k"));
-    await pass(100);
+    await advanceTime(100);
     void store.write({ ...batchOf(), registers: [["k", undefined]] });
-    await pass(100);
+    await advanceTime(100);
     expect(written.map((writes) => writes.map(([key, was, is]) => [key, was !== undefined, is !== undefined]))).toEqual(
       [[["k", false, true]], [["k", true, false]]],
     );
@@ -95,10 +103,10 @@ describe("simulated disk", () => {
     ["eio", "input/output error"],
     ["fullDisk", "no space left"],
   ] as const)("rejects all later calls after the write fault %s", async (kind, message) => {
-    const { store, pass } = openDisk({ [kind]: 1 });
+    const { store, pass: advanceTime } = openDisk({ [kind]: 1 });
     const errors: unknown[] = [];
     store.write(batchOf("k")).catch((error: unknown) => errors.push(error));
-    await pass(10);
+    await advanceTime(10);
     expect(errors.map(String)).toEqual([expect.stringContaining(message)]);
     await expect(store.get(["k"])).rejects.toThrow(message);
     await expect(store.write(batchOf("k"))).rejects.toThrow(message);
@@ -112,13 +120,13 @@ describe("simulated disk", () => {
   });
 
   it("with writeDeath, kills the process before the write resolves", async () => {
-    const { store, seen, pass } = openDisk({ writeDeath: 1 });
+    const { store, seen, pass: advanceTime } = openDisk({ writeDeath: 1 });
     let isAnswered = false;
     store.write(batchOf("k")).then(
       () => (isAnswered = true),
       () => {},
     );
-    await pass(100);
+    await advanceTime(100);
     expect(isAnswered).toBe(false);
     expect(seen.some((each) => each.startsWith("death-"))).toBe(true);
   });

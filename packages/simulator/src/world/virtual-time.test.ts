@@ -9,11 +9,12 @@ describe("VirtualTime", () => {
   it("runs timers by due time, and timers with equal due times in the order they were set", async () => {
     const time = new VirtualTime();
     const seen: string[] = [];
-    const at = (delayMs: number, name: string) => time.after(delayMs, () => seen.push(`${name}@${time.nowMs}`));
-    at(5, "a");
-    at(1.5, "b");
-    at(5, "c");
-    for (const delayMs of [9, 7, 8, 6]) at(delayMs, "d");
+    const recordAfter = (delayMs: number, name: string) =>
+      time.after(delayMs, () => seen.push(`${name}@${time.nowMs}`));
+    recordAfter(5, "a");
+    recordAfter(1.5, "b");
+    recordAfter(5, "c");
+    for (const delayMs of [9, 7, 8, 6]) recordAfter(delayMs, "d");
     await runUntil(time);
     expect(seen).toEqual(["b@2", "a@5", "c@5", "d@6", "d@7", "d@8", "d@9"]);
   });
@@ -32,11 +33,11 @@ describe("VirtualTime", () => {
     const time = new VirtualTime();
     const owner = new Owner("n1");
     const seen: string[] = [];
-    const chain = async (name: string) => {
+    const runPromiseChain = async (name: string) => {
       for (let step = 0; step < 8; step++) await Promise.resolve();
       seen.push(name);
     };
-    time.after(1, () => void chain("reaction of the first"), owner);
+    time.after(1, () => void runPromiseChain("reaction of the first"), owner);
     time.after(1, () => seen.push("second"), owner);
     time.after(1, () => time.defer(() => seen.push("deferred"), owner), owner);
     await runUntil(time);

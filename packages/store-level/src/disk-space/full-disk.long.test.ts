@@ -42,7 +42,7 @@ function fillDisk(directory: string, name: string): void {
   expect(fill).toThrow("ENOSPC");
 }
 
-async function until(condition: () => boolean): Promise<void> {
+async function waitUntil(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setTimeout(resolve, 50));
 }
 
@@ -51,15 +51,18 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
   it("reports low space before the disk is full, and ample space again after all keys are deleted", async () => {
     const directory = await mountSmallDisk(64);
     const reported: string[] = [];
-    const store = openLevelStore({ directory: join(directory, "store"), onRoom: (room) => reported.push(room) });
+    const store = openLevelStore({
+      directory: join(directory, "store"),
+      onRoom: (freeSpace) => reported.push(freeSpace),
+    });
     onTestFinished(() => store.close());
     await store.open();
-    const room = (): string | undefined => store.room?.();
+    const freeSpace = (): string | undefined => store.room?.();
     const keys: string[] = [];
     // Space may be low only briefly during a compaction, which is not reported.
     while (reported.at(-1) !== "low") {
-      await until(() => room() === "ample" || reported.at(-1) === "low");
-      if (room() !== "ample") break;
+      await waitUntil(() => freeSpace() === "ample" || reported.at(-1) === "low");
+      if (freeSpace() !== "ample") break;
       const key = `key ${keys.length}`;
       await store.write(batchOf([[key, registerAt(keys.length + 1, 60_000)]], keys.length + 1));
       keys.push(key);
@@ -67,12 +70,12 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     // At least a quarter of the disk is usable for data, even during LevelDB's largest compaction.
     expect(keys.length * 60_000).toBeGreaterThan(15 * mebibyte);
     for (const [index, key] of keys.entries()) {
-      expect(room()).not.toBe("none");
+      expect(freeSpace()).not.toBe("none");
       await store.write(batchOf([[key, undefined]], keys.length - index - 1));
     }
     expect(await store.get(keys)).toEqual(keys.map(() => undefined));
     // The space is reclaimed even though there are no further writes.
-    await until(() => room() === "ample" && reported.at(-1) === "ample");
+    await waitUntil(() => freeSpace() === "ample" && reported.at(-1) === "ample");
   });
 
   it("keeps its ballast file larger than its data as batches are written", async () => {
@@ -95,16 +98,16 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     for (const [index, key] of keys.entries()) {
       await store.write(batchOf([[key, registerAt(index + 1, 60_000)]], index + 1));
     }
-    await until(() => ballastBytes(path) >= 2 * mebibyte);
+    await waitUntil(() => ballastBytes(path) >= 2 * mebibyte);
     fillDisk(directory, "others");
     const reads = [store.get(keys), store.list(undefined, keys.length, 2 ** 30)] as const;
     // This write runs out of space, after which LevelDB would reject all writes unless it were reopened.
     await store.write(batchOf([["key 0", registerAt(1000, 60_000)]], keys.length));
-    const counters = (registers: Awaited<ReturnType<AcceptorStore["get"]>>) =>
+    const acceptedCounters = (registers: Awaited<ReturnType<AcceptorStore["get"]>>) =>
       registers.map((it) => it?.accepted.counter);
-    expect(counters(await reads[0]).slice(1)).toEqual(keys.slice(1).map((_, index) => index + 2));
+    expect(acceptedCounters(await reads[0]).slice(1)).toEqual(keys.slice(1).map((_, index) => index + 2));
     expect((await reads[1]).entries.length).toBe(keys.length);
-    expect(counters(await store.get(keys.slice(0, 2)))).toEqual([1000, 2]);
+    expect(acceptedCounters(await store.get(keys.slice(0, 2)))).toEqual([1000, 2]);
     for (const [index, key] of keys.entries()) {
       await store.write(batchOf([[key, undefined]], keys.length - index - 1));
     }
@@ -123,7 +126,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
       const store = createTestStore(path);
       onTestFinished(() => store.close());
       await store.open();
-      await until(() => ballastBytes(path) > 0);
+      await waitUntil(() => ballastBytes(path) > 0);
       const keys: string[] = [];
       while (store.room?.() === "ample") {
         const key = `key ${keys.length}`;
@@ -131,8 +134,8 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
         keys.push(key);
       }
       fillDisk(directory, "others");
-      await until(() => store.room?.() === "none");
-      await until(() => store.room?.() === "low");
+      await waitUntil(() => store.room?.() === "none");
+      await waitUntil(() => store.room?.() === "low");
       for (const [index, key] of keys.entries()) {
         const promised = batchOf([[key, registerAt(index + 1, 200_000)]], keys.length - index);
         for (const batch of [...Array(promises).fill(promised), batchOf([[key, undefined]], keys.length - index - 1)]) {
@@ -149,7 +152,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const directory = await mountSmallDisk(32);
     const reserve = new DiskReserve(directory);
     reserve.growBallast();
-    await until(() => ballastBytes(directory) >= 2 * mebibyte);
+    await waitUntil(() => ballastBytes(directory) >= 2 * mebibyte);
     // Simulate the output of a compaction in progress.
     writeFileSync(join(directory, "000005.ldb"), Buffer.alloc(freeBytes(directory) - 2 * mebibyte, 1));
     for (let checks = 0; checks < 10; checks++) {
@@ -164,13 +167,13 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const path = join(directory, "store");
     const store = createTestStore(path);
     await store.open();
-    await until(() => ballastBytes(path) >= 3 * mebibyte);
+    await waitUntil(() => ballastBytes(path) >= 3 * mebibyte);
     writeFileSync(join(directory, "some"), Buffer.alloc(2 * mebibyte, 1));
     fillDisk(directory, "others");
-    await until(() => ballastBytes(path) === 0);
+    await waitUntil(() => ballastBytes(path) === 0);
     // Enough for LevelDB and for some of the ballast, too little for both.
     await rm(join(directory, "some"));
-    await until(() => ballastBytes(path) > 0);
+    await waitUntil(() => ballastBytes(path) > 0);
   });
 
   it("serves reads if another program consumes the released ballast, and resumes writes once space is freed", async () => {
@@ -179,9 +182,9 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const store = createTestStore(path);
     await store.open();
     await store.write(batchOf([["key", registerAt(1, 200_000)]], 1));
-    await until(() => ballastBytes(path) >= 2 * mebibyte);
+    await waitUntil(() => ballastBytes(path) >= 2 * mebibyte);
     fillDisk(directory, "others");
-    await until(() => ballastBytes(path) === 0);
+    await waitUntil(() => ballastBytes(path) === 0);
     fillDisk(directory, "more");
     for (let checks = 0; checks < 10; checks++) {
       // An acceptor that submitted a batch now would block, and stop serving reads too.
@@ -190,7 +193,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
     await rm(join(directory, "others"));
-    await until(() => store.room?.() !== "none");
+    await waitUntil(() => store.room?.() !== "none");
     await store.write(batchOf([["key", undefined]], 0));
     expect(await store.get(["key"])).toEqual([undefined]);
   });
@@ -201,7 +204,7 @@ describe.skipIf(!isAllowedToMount())("a store on a small disk", { timeout: 60_00
     const first = createTestStore(path);
     await first.open();
     await first.write(batchOf([["key", registerAt(1, 100)]], 1));
-    await until(() => ballastBytes(path) >= 2 * mebibyte);
+    await waitUntil(() => ballastBytes(path) >= 2 * mebibyte);
     fillDisk(directory, "others");
     // Write without checking for free space first, which real callers must not do.
     expect((await storeErrorOf(writeUntilFull(first))).code).toBe("NOSPACE");

@@ -61,7 +61,7 @@ const systemTimers: Pick<Timers, "after"> = {
   },
 };
 
-function planFor(diskBytes: number): DiskPlan {
+function diskPlanFor(diskBytes: number): DiskPlan {
   const share = Math.max(mebibyte, Math.floor(diskBytes / 64));
   const tableBytesMax = Math.min(16 * mebibyte, share);
   return {
@@ -108,7 +108,7 @@ export class DiskReserve {
     this.#ballast = join(path, ballastName);
     this.#ballastBytes = statSync(this.#ballast, { throwIfNoEntry: false })?.size ?? 0;
     const { blocks, bsize } = statfsSync(path);
-    this.plan = planFor(blocks * bsize);
+    this.plan = diskPlanFor(blocks * bsize);
     this.checkSpace();
   }
 

@@ -11,7 +11,7 @@ import { checkTable } from "./table.ts";
 const batches = 20;
 
 /** A closed store with one log, and the records of that log: the format, then the batches. */
-async function storeWithLog(): Promise<{ directory: string; log: string; records: readonly Buffer[] }> {
+async function createStoreWithLog(): Promise<{ directory: string; log: string; records: readonly Buffer[] }> {
   const directory = await scratchDirectory();
   const store = openLevelStore({ directory });
   await store.open();
@@ -32,7 +32,7 @@ async function splitLog(log: string, older: Buffer, newer: Buffer): Promise<void
 
 describe("LevelDB log verification on open", () => {
   it("accepts two consecutive logs", async () => {
-    const { directory, log, records } = await storeWithLog();
+    const { directory, log, records } = await createStoreWithLog();
     await splitLog(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(12)).bytes);
     const store = createTestStore(directory);
     expect((await store.open()).sequence).toBe(batches);
@@ -40,27 +40,27 @@ describe("LevelDB log verification on open", () => {
   });
 
   it("rejects two logs with a batch missing between them", async () => {
-    const { directory, log, records } = await storeWithLog();
+    const { directory, log, records } = await createStoreWithLog();
     await splitLog(log, writeLog(records.slice(0, 12)).bytes, writeLog(records.slice(13)).bytes);
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("batches are missing");
   });
 
   it("rejects a torn log that is followed by a non-empty one", async () => {
-    const { directory, log, records } = await storeWithLog();
+    const { directory, log, records } = await createStoreWithLog();
     const older = writeLog(records.slice(0, 12)).bytes;
     await splitLog(log, older.subarray(0, older.length - 1), writeLog(records.slice(12)).bytes);
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
   });
 
   it("accepts a torn log that is followed by an empty one, as two crashes can leave", async () => {
-    const { directory, log, records } = await storeWithLog();
+    const { directory, log, records } = await createStoreWithLog();
     const older = writeLog(records).bytes;
     await splitLog(log, older.subarray(0, older.length - 1), Buffer.alloc(0));
     expect((await createTestStore(directory).open()).sequence).toBe(batches - 1);
   });
 
   it("rejects a log that ends before the manifest's last sequence number, unless a failed batch explains the gap", async () => {
-    const { directory } = await storeWithLog();
+    const { directory } = await createStoreWithLog();
     const name = (await readdir(directory)).find((file) => file.startsWith("MANIFEST")) as string;
     const manifest = join(directory, name);
     const lastSequence = Buffer.of(4, 100);
@@ -75,13 +75,13 @@ describe("LevelDB log verification on open", () => {
   });
 
   it("rejects a log whose first batch is missing", async () => {
-    const { directory, log, records } = await storeWithLog();
+    const { directory, log, records } = await createStoreWithLog();
     await writeFile(log, writeLog(records.slice(1)).bytes);
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("batches are missing");
   });
 
   it("ignores obsolete logs that the manifest no longer references", async () => {
-    const { directory } = await storeWithLog();
+    const { directory } = await createStoreWithLog();
     const store = openLevelStore({ directory });
     await store.open();
     await store.close();
@@ -92,7 +92,7 @@ describe("LevelDB log verification on open", () => {
 
 describe("LevelDB table verification", () => {
   it("detects a bit flip in any byte, and a missing table file", async () => {
-    const { directory } = await storeWithLog();
+    const { directory } = await createStoreWithLog();
     const store = openLevelStore({ directory });
     await store.open();
     await store.close();

@@ -6,18 +6,19 @@ export function crc32c(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1;
   let at = start;
   for (; at + 8 <= end; at += 8) {
-    crc ^= byte(bytes, at) | (byte(bytes, at + 1) << 8) | (byte(bytes, at + 2) << 16) | (byte(bytes, at + 3) << 24);
+    crc ^=
+      byteAt(bytes, at) | (byteAt(bytes, at + 1) << 8) | (byteAt(bytes, at + 2) << 16) | (byteAt(bytes, at + 3) << 24);
     crc =
-      entry(7, crc & 255) ^
-      entry(6, (crc >>> 8) & 255) ^
-      entry(5, (crc >>> 16) & 255) ^
-      entry(4, crc >>> 24) ^
-      entry(3, byte(bytes, at + 4)) ^
-      entry(2, byte(bytes, at + 5)) ^
-      entry(1, byte(bytes, at + 6)) ^
-      entry(0, byte(bytes, at + 7));
+      tableEntry(7, crc & 255) ^
+      tableEntry(6, (crc >>> 8) & 255) ^
+      tableEntry(5, (crc >>> 16) & 255) ^
+      tableEntry(4, crc >>> 24) ^
+      tableEntry(3, byteAt(bytes, at + 4)) ^
+      tableEntry(2, byteAt(bytes, at + 5)) ^
+      tableEntry(1, byteAt(bytes, at + 6)) ^
+      tableEntry(0, byteAt(bytes, at + 7));
   }
-  for (; at < end; at++) crc = entry(0, (crc ^ byte(bytes, at)) & 255) ^ (crc >>> 8);
+  for (; at < end; at++) crc = tableEntry(0, (crc ^ byteAt(bytes, at)) & 255) ^ (crc >>> 8);
   return ~crc >>> 0;
 }
 
@@ -27,11 +28,11 @@ export function unmask(masked: number): number {
   return ((rotated >>> 17) | (rotated << 15)) >>> 0;
 }
 
-function byte(bytes: Uint8Array, at: number): number {
+function byteAt(bytes: Uint8Array, at: number): number {
   return bytes[at] as number;
 }
 
-function entry(table: number, index: number): number {
+function tableEntry(table: number, index: number): number {
   return tables[table * 256 + index] as number;
 }
 

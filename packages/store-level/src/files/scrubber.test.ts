@@ -5,7 +5,10 @@ import { batchOf, requireDefined, registerAt, scratchDirectory, createTestStore 
 import { Scrubber } from "./scrubber.ts";
 
 /** A closed store with two tables. */
-async function storeOfTables(): Promise<{ readonly directory: string; readonly tables: readonly [string, string] }> {
+async function createStoreWithTables(): Promise<{
+  readonly directory: string;
+  readonly tables: readonly [string, string];
+}> {
   const directory = await scratchDirectory();
   for (let number = 1; number <= 3; number++) {
     const store = createTestStore(directory);
@@ -25,7 +28,7 @@ async function flipBit(file: string): Promise<void> {
 
 describe("Scrubber", () => {
   it("detects corruption in a table that no client reads", async () => {
-    const { directory, tables } = await storeOfTables();
+    const { directory, tables } = await createStoreWithTables();
     const scrubber = new Scrubber(directory, tables);
     for (let turn = 0; turn < 5; turn++) await scrubber.checkNext();
     await flipBit(join(directory, tables[1]));
@@ -36,7 +39,7 @@ describe("Scrubber", () => {
   });
 
   it("ignores errors in a table until it has passed once, because LevelDB may still be writing it", async () => {
-    const { directory, tables } = await storeOfTables();
+    const { directory, tables } = await createStoreWithTables();
     const original = await readFile(join(directory, tables[1]));
     await writeFile(join(directory, tables[1]), original.subarray(0, 1000));
     const scrubber = new Scrubber(directory, [tables[0]]);

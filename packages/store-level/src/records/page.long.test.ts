@@ -16,7 +16,7 @@ const index = new URL("../index.ts", import.meta.url).href;
 const batches = 12;
 
 /** A closed store whose registers fill several tables. */
-async function storeOfTables(): Promise<string> {
+async function createStoreWithTables(): Promise<string> {
   const directory = await scratchDirectory();
   const store = openLevelStore({ directory });
   await store.open();
@@ -82,11 +82,11 @@ describe("listing while the process is out of file descriptors", { timeout: 30_0
     ["one page", 100_000_000],
     ["several size-limited pages", 500_000],
   ])("returns all keys once descriptors are available again: %s", async (_what, bytesMax) => {
-    expect(await listWithoutDescriptors(await storeOfTables(), bytesMax, 300)).toBe(String(10 * batches));
+    expect(await listWithoutDescriptors(await createStoreWithTables(), bytesMax, 300)).toBe(String(10 * batches));
   });
 
   it("fails rather than omitting keys if no descriptor becomes available", async () => {
-    expect(await listWithoutDescriptors(await storeOfTables(), 500_000, undefined)).toBe("FAILED");
+    expect(await listWithoutDescriptors(await createStoreWithTables(), 500_000, undefined)).toBe("FAILED");
   });
 });
 
@@ -95,7 +95,7 @@ describe("listing after a table file was deleted", () => {
     ["INCOMPLETE", "only that table", (tables: readonly string[]) => tables.slice(1, 2)],
     ["DISPLACED", "every table and the LOCK file", (tables: readonly string[]) => [...tables, "LOCK"]],
   ])("fails with %s after the deletion of %s", async (code, _what, lost) => {
-    const directory = await storeOfTables();
+    const directory = await createStoreWithTables();
     const store = createTestStore(directory);
     await store.open();
     const tables = (await readdir(directory)).filter((name) => name.endsWith(".ldb")).toSorted();

@@ -165,7 +165,7 @@ describe("decoding a frame from a later protocol version", () => {
 
 describe("decoding a malformed frame", () => {
   const link = { configuration: { epoch: 1, id: "i", stable: { members: [member] } }, ballot };
-  const configuration = (own: object) =>
+  const installFrameWith = (own: object) =>
     frameBytesWith({ install: { ...link, configuration: { epoch: 1, id: "i", ...own } } });
   const digest = { keys: ["k"], ...observed };
   const copies = { ...digest, values: [Buffer.of(1)] };
@@ -229,14 +229,14 @@ describe("decoding a malformed frame", () => {
     ["an unknown stage", frameBytesWith({ probed: { stage: 99 as 1 } }), "unknown membership state"],
     ["a history entry without a configuration", frameBytesWith({ install: { ballot } }), 'field "configuration"'],
     ["a history entry without a ballot", frameBytesWith({ install: { ...link, ballot: null } }), 'field "ballot"'],
-    ["a configuration that is neither stable nor joint", configuration({}), 'field "member set"'],
-    ["a configuration without members", configuration({ stable: {} }), "at least one member"],
+    ["a configuration that is neither stable nor joint", installFrameWith({}), 'field "member set"'],
+    ["a configuration without members", installFrameWith({ stable: {} }), "at least one member"],
     [
       "a configuration with a duplicate store",
-      configuration({ stable: { members: [member, { ...member, name: "n2" }] } }),
+      installFrameWith({ stable: { members: [member, { ...member, name: "n2" }] } }),
       "two members have the same store: s1",
     ],
-    ["a configuration without a parent", configuration({ epoch: 2, stable: { members: [member] } }), "no parent"],
+    ["a configuration without a parent", installFrameWith({ epoch: 2, stable: { members: [member] } }), "no parent"],
     ["bytes that are not a protobuf message", Buffer.of(0xff, 0x01), "wire type 7"],
     ["a truncated frame", encodeFrame(frameWith(sampleMessages)).subarray(0, -1), "beyond its message"],
     ["a key that is not UTF-8", withInvalidUtf8(frameBytesWith({ read: { keys: ["key"] } }), "key"), "not valid UTF-8"],

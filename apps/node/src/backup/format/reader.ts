@@ -90,24 +90,25 @@ class FrameDecoder {
 
   /** Returns the next body, which must be of this kind; undefined at the end of a complete backup. */
   async next(kind: number): Promise<Buffer | undefined> {
-    let frame = await this.#frame();
-    if (frame.kind === frameKinds.cipher && this.#count === 0) {
-      const [parameters, first] = [frame.body.toString(), await this.#frame()];
+    let readFrame = await this.#readFrame();
+    if (readFrame.kind === frameKinds.cipher && this.#count === 0) {
+      const [parameters, first] = [readFrame.body.toString(), await this.#readFrame()];
       const canDecrypt = (cipher: BackupCipher): boolean => cipher.decrypt(0, first.kind, first.body) !== undefined;
       this.#cipher = await BackupCipher.fromParameters(this.#passphrase, parameters, canDecrypt);
-      frame = first;
+      readFrame = first;
     }
-    const body = this.#cipher === undefined ? frame.body : this.#cipher.decrypt(this.#count, frame.kind, frame.body);
+    const body =
+      this.#cipher === undefined ? readFrame.body : this.#cipher.decrypt(this.#count, readFrame.kind, readFrame.body);
     if (body === undefined) throw corruptBackupError("an encrypted frame was modified");
     this.#count++;
-    if (frame.kind === kind) return body;
-    if (frame.kind !== frameKinds.end || kind !== frameKinds.contents)
-      throw corruptBackupError(`a frame has the unexpected kind ${frame.kind}`);
+    if (readFrame.kind === kind) return body;
+    if (readFrame.kind !== frameKinds.end || kind !== frameKinds.contents)
+      throw corruptBackupError(`a frame has the unexpected kind ${readFrame.kind}`);
     await this.#verifyTrailer(body);
     return undefined;
   }
 
-  async #frame(): Promise<Frame> {
+  async #readFrame(): Promise<Frame> {
     const { done, value } = await this.#frames.next();
     if (done === true) throw truncatedBackupError("before its last frame");
     if (value.kind !== frameKinds.end) this.#hash.update(value.bytes);

@@ -205,13 +205,13 @@ describe("member and reconfig commands", () => {
   ])(
     "%j prints progress to stderr and the result to stdout, with a 60 s timeout",
     async (argv, method, args, result) => {
-      const report = (...given: unknown[]) => {
+      const fakeChange = (...given: unknown[]) => {
         const { onProgress } = given.at(-1) as { onProgress: (progress: typeof DONE) => void };
         onProgress({ ...DONE, phase: "CATCH_UP", keysDone: 4 });
         return DONE;
       };
       const { code, stdout, stderr, calls, connected } = await runCli([...argv, "--dry-run", "--expected-epoch", "2"], {
-        answers: { [method]: report },
+        answers: { [method]: fakeChange },
       });
       expect([code, calls[0]?.args.slice(0, -1), connected[0]?.timeoutMs]).toEqual([0, args, 5_000]);
       expect(calls[0]?.args.at(-1)).toMatchObject({ dryRun: true, expectedEpoch: 2, timeoutMs: 60_000 });

@@ -37,7 +37,7 @@ export function doctorCommand(shell: Shell): Command {
     const { endpoints } = session;
     if (!isLocal) printFindings(session, await examineCluster(session, endpoints));
     else if (given["endpoints"] === undefined) printFindings(session, local);
-    else printFindings(session, [...local, ...(await examineOrReport(session, endpoints, "must"))]);
+    else printFindings(session, [...local, ...(await tryExamineCluster(session, endpoints, "must"))]);
   });
 }
 
@@ -100,7 +100,7 @@ async function collectClusterReport(
  * Examines the cluster after local checks. A rejected request becomes a finding, so that it does not hide the local
  * ones.
  */
-async function examineOrReport(
+async function tryExamineCluster(
   session: Session,
   endpoints: readonly string[],
   urgency: Finding["urgency"],
@@ -128,7 +128,7 @@ async function checkBeforeStart(
     const found = await runPreflightChecks(options, session.timeoutMs);
     const neighbours = initialPeerUrlsOf(options);
     const tls = session.tls ?? tlsOfNode(options);
-    const others = neighbours.length === 0 ? [] : await examineNeighbours(session, neighbours, tls, options);
+    const others = neighbours.length === 0 ? [] : await examinePeers(session, neighbours, tls, options);
     return [...found, ...(options.bootstrapMode.kind === "initial-cluster" ? others.map(allowNotStarted) : others)];
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -137,7 +137,7 @@ async function checkBeforeStart(
 }
 
 /** Examines the nodes that the new node must contact, using the certificates that it would use. */
-async function examineNeighbours(
+async function examinePeers(
   session: Session,
   endpoints: readonly string[],
   tls: TlsOptions | undefined,
@@ -149,7 +149,7 @@ async function examineNeighbours(
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
     // Only a node that has yet to join needs credentials.
     const urgency = bootstrapMode.kind === "join" && isEmptyDirectory(dataDirectory) ? "must" : "note";
-    return await examineOrReport({ ...session, client }, endpoints, urgency, name);
+    return await tryExamineCluster({ ...session, client }, endpoints, urgency, name);
   } catch (error) {
     // Unusable TLS files have already been reported as findings.
     if (client !== undefined || !(error instanceof TypeError)) throw error;

@@ -43,12 +43,14 @@ describe("endpoint health", () => {
   });
 
   it("fails while a full disk leaves no fault tolerance", async () => {
-    const codeOf = async (failuresTolerated: number, members: object) => {
+    const healthExitCode = async (failuresTolerated: number, members: object) => {
       const answers = { health: "serving", status: { ...status, standings: [], failuresTolerated }, members };
       return (await runCli(["endpoint", "health"], { answers })).code;
     };
     const full = { diskFull: ["s3"] };
-    expect([await codeOf(0, full), await codeOf(1, full), await codeOf(0, {})]).toEqual([5, 0, 0]);
+    expect([await healthExitCode(0, full), await healthExitCode(1, full), await healthExitCode(0, {})]).toEqual([
+      5, 0, 0,
+    ]);
   });
 
   it("reports NO_QUORUM, not NOT_READY, for a standby that reaches no voter", async () => {

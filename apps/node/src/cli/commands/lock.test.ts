@@ -40,11 +40,11 @@ describe("lock", () => {
   });
 
   it("waits without a limit, or not at all with --try", async () => {
-    const optionsOf = async (...flags: string[]) =>
+    const lockOptionsFor = async (...flags: string[]) =>
       (await runCli(["lock", "job", ...flags, "--", "report"], { answers: { lock: createFakeLock() } })).calls[0]
         ?.args[1];
-    expect(await optionsOf()).toMatchObject({ timeoutMs: Number.POSITIVE_INFINITY });
-    expect(await optionsOf("--try")).toMatchObject({ timeoutMs: 0 });
+    expect(await lockOptionsFor()).toMatchObject({ timeoutMs: Number.POSITIVE_INFINITY });
+    expect(await lockOptionsFor("--try")).toMatchObject({ timeoutMs: 0 });
     expect((await runCli(["lock", "job", "--try", "--timeout", "1s"])).code).toBe(64);
     expect((await runCli(["lock", "job", "--foreground"])).code).toBe(64);
   });

@@ -77,7 +77,7 @@ async function promptForTxn(shell: Shell): Promise<ParsedTxn> {
     prompt();
     if (text.part === undefined) break;
   }
-  return { request: nonEmptyRequestOf(text), isJson: false };
+  return { request: requireNonEmpty(text), isJson: false };
 }
 
 async function readTxn(shell: Shell, file: string): Promise<ParsedTxn> {
@@ -88,7 +88,7 @@ async function readTxn(shell: Shell, file: string): Promise<ParsedTxn> {
   }
   const text = new TxnTextParser();
   for (const line of written.trimEnd().split("\n")) text.add(line);
-  return { request: nonEmptyRequestOf(text), isJson: false };
+  return { request: requireNonEmpty(text), isJson: false };
 }
 
 async function readText(stream: AsyncIterable<string | Uint8Array>, file: string): Promise<string> {
@@ -107,7 +107,7 @@ async function readText(stream: AsyncIterable<string | Uint8Array>, file: string
 }
 
 /** An empty transaction is almost certainly a mistake. */
-function nonEmptyRequestOf({ request }: TxnTextParser): TxnRequest {
+function requireNonEmpty({ request }: TxnTextParser): TxnRequest {
   if (Object.values(request).some((part) => part.length > 0)) return request;
   throw new InvalidInput("the transaction is empty", "see `quorate txn --help` for the syntax");
 }

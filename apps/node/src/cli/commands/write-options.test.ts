@@ -9,12 +9,12 @@ it("combines conditions, expiry and idempotency keys in put, cas, del and txn", 
   onTestFinished(() => client.close());
   const run = (line: string, input = ""): Promise<CliRunResult> =>
     runCli([...line.split(" "), "--endpoints", url], { connect, stdin: [Buffer.from(input)] });
-  const codes = async (...lines: readonly string[]): Promise<readonly number[]> => {
+  const exitCodesOf = async (...lines: readonly string[]): Promise<readonly number[]> => {
     const results: number[] = [];
     for (const line of lines) results.push((await run(line)).code);
     return results;
   };
-  const hours = async (): Promise<Record<string, number>> => {
+  const readTtlHours = async (): Promise<Record<string, number>> => {
     const found: Record<string, number> = {};
     for await (const { key, ttlMs = 0 } of client.list({ withTtl: true })) found[key] = Math.round(ttlMs / 3_600_000);
     return found;
@@ -23,22 +23,26 @@ it("combines conditions, expiry and idempotency keys in put, cas, del and txn", 
   const { id } = await client.leases.grant(5 * 3_600_000);
 
   const create = "put a 1 --if-absent --ttl 1h";
-  expect(await codes(`${create} --idempotency-key 1`, `${create} --idempotency-key 1`, create)).toEqual([0, 0, 4]);
-  expect(await hours()).toEqual({ a: 1 });
+  expect(await exitCodesOf(`${create} --idempotency-key 1`, `${create} --idempotency-key 1`, create)).toEqual([
+    0, 0, 4,
+  ]);
+  expect(await readTtlHours()).toEqual({ a: 1 });
 
   const swap = `cas a ${await revision("a")} 2 --lease ${id}`;
-  expect(await codes(`${swap} --idempotency-key 2`, `${swap} --idempotency-key 2`, swap)).toEqual([0, 0, 4]);
-  expect(await hours()).toEqual({ a: 5 });
-  expect(await codes(`cas a ${await revision("a")} 3 --ttl 2h`, `${swap} --ttl 2h`)).toEqual([0, 64]);
-  expect(await hours()).toEqual({ a: 2 });
+  expect(await exitCodesOf(`${swap} --idempotency-key 2`, `${swap} --idempotency-key 2`, swap)).toEqual([0, 0, 4]);
+  expect(await readTtlHours()).toEqual({ a: 5 });
+  expect(await exitCodesOf(`cas a ${await revision("a")} 3 --ttl 2h`, `${swap} --ttl 2h`)).toEqual([0, 64]);
+  expect(await readTtlHours()).toEqual({ a: 2 });
 
   const remove = `del a --if-revision ${await revision("a")}`;
-  expect(await codes(`${remove} --idempotency-key 3`, `${remove} --idempotency-key 3`, remove)).toEqual([0, 0, 4]);
+  expect(await exitCodesOf(`${remove} --idempotency-key 3`, `${remove} --idempotency-key 3`, remove)).toEqual([
+    0, 0, 4,
+  ]);
 
   const txn = `create("b") = "0"\n\nput b 1 --ttl 3h\nput c 1 --lease=${id}\nput d --ttl\n`;
   for (const _ of ["first", "retry"]) expect((await run("txn - --idempotency-key 4", txn)).stdout).toMatch(/^SUCCESS/);
   for (const bad of ["--ttl 3", "--ttl", `--ttl 1h --lease ${id}`, "extra"]) {
     expect((await run("txn -", `\nput e 1 ${bad}\n`)).code).toBe(3);
   }
-  expect(await hours()).toEqual({ b: 3, c: 5, d: 0 });
+  expect(await readTtlHours()).toEqual({ b: 3, c: 5, d: 0 });
 });

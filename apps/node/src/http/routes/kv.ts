@@ -49,7 +49,7 @@ export const kvRoutes: readonly Route[] = [
     input: ({ params }) => params,
     output({ value, revision }, reply, { headers }) {
       // A precondition applies only to a response that would be successful without it (RFC 9110, 13.2.1).
-      if (value === undefined) throw keyNotFound();
+      if (value === undefined) throw keyNotFoundError();
       reply.header("etag", entityTag(revision));
       if (isNotModified(headers, revision)) return void reply.code(304);
       reply.header("x-content-type-options", "nosniff");
@@ -94,11 +94,11 @@ export const kvRoutes: readonly Route[] = [
     operation: kvOperations.remove,
     input: ({ params: { key }, headers }) => ({ key, condition: parseDeletePrecondition(headers) }),
     output({ deleted }) {
-      if (deleted === 0) throw keyNotFound();
+      if (deleted === 0) throw keyNotFoundError();
     },
   }),
 ];
 
-function keyNotFound(): ServiceError {
+function keyNotFoundError(): ServiceError {
   return new ServiceError("KEY_NOT_FOUND", "the key does not exist");
 }

@@ -96,7 +96,7 @@ const register = v.object({
 
 /** The routes for health probes and metrics. */
 export function monitoringRoutes({ metrics, draining }: OperatorOptions): readonly Route[] {
-  const probe = (id: string, summary: string, check: typeof checkReady, state: string): Route =>
+  const probeRoute = (id: string, summary: string, check: typeof checkReady, state: string): Route =>
     route({
       id,
       summary,
@@ -126,8 +126,8 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       access: { permission: publicAccess },
       handle: async (_, __, reply) => reply.type("application/json").send('{"status":"alive"}'),
     }),
-    probe("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
-    probe(
+    probeRoute("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
+    probeRoute(
       "healthz",
       "Check that the node is ready and has caught up, and that no suspended voter or full disk degrades the cluster, as a rolling restart requires",
       checkFullyHealthy,

@@ -76,10 +76,10 @@ describe("the web UI", () => {
   });
 
   it("is served while the node starts, has no quorum, or belongs to no cluster", async () => {
-    const starting = () => {
+    const throwNotReady = () => {
       throw new ServiceError("NOT_READY", "n1 is starting");
     };
-    expect((await setUp({ replica: starting }).request("GET", "/ui/")).status).toBe(200);
+    expect((await setUp({ replica: throwNotReady }).request("GET", "/ui/")).status).toBe(200);
     const { request, replica } = setUp();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
     replica.overrides.configuration = undefined;

@@ -108,14 +108,14 @@ describe("GET /v1/watch", () => {
     leaves.leave();
     await vi.waitFor(() => expect([node.watchers.streams, node.watchers.watches]).toEqual([1, 1]));
     const watch = replica.watch.bind(replica);
-    let lose = (): void => {};
+    let failWatch = (): void => {};
     const next = () =>
       new Promise<never>((_, reject) => {
-        lose = () => reject(new OperationError("NOT_A_MEMBER", "not-applied", "gone"));
+        failWatch = () => reject(new OperationError("NOT_A_MEMBER", "not-applied", "gone"));
       });
     replica.watch = (query) => ({ ...watch(query), next });
     const lost = await read("/v1/watch?prefix=");
-    lose();
+    failWatch();
     await vi.waitFor(() => expect(lost.isOver).toBe(true));
     node.watchers.drain();
     await vi.waitFor(() => expect(stays.isOver).toBe(true));

@@ -90,7 +90,7 @@ export class Certificates {
     if (serializeIdentities(found) === serializeIdentities(this.#now)) return;
     this.#now = found;
     this.#inUse = certificatesInUse(found);
-    for (const { certificate, origin } of this.#own()) {
+    for (const { certificate, origin } of this.#ownKeyPairs()) {
       this.#log.info({ until: moment(new Date(certificate.validTo)) }, `reloaded ${named(certificate, origin)}`);
     }
     for (const callback of this.#renewalCallbacks) callback();
@@ -115,13 +115,13 @@ export class Certificates {
   #readIdentities(): Identities {
     const { minVersion } = this.settings;
     const identityOf = (side: TlsRoleSettings, verifies: boolean): Identity => {
-      const own = this.#readPair(side);
+      const ownKeyPairs = this.#readPair(side);
       const authorities =
         side.trustedCaFile === undefined
           ? undefined
           : readAuthorities(side.trustedCaFile, this.#flagOf("trustedCaFile", side));
       return {
-        credentials: credentialsOf(own, authorities, verifies, minVersion),
+        credentials: credentialsOf(ownKeyPairs, authorities, verifies, minVersion),
         authorities,
         server: {
           minVersion,
@@ -130,7 +130,7 @@ export class Certificates {
           // Without a configured CA, trust none, not even the system's.
           ca: authorities?.text ?? [],
           allowPartialTrustChain: authorities !== undefined,
-          ...(own === undefined ? {} : { cert: own.chain, key: own.key }),
+          ...(ownKeyPairs === undefined ? {} : { cert: ownKeyPairs.chain, key: ownKeyPairs.key }),
         },
       };
     };
@@ -155,7 +155,7 @@ export class Certificates {
     return `${this.settings.clients[file] === side[file] ? "--" : "--peer-"}${fileFlags[file]}`;
   }
 
-  #own(): readonly Pair[] {
+  #ownKeyPairs(): readonly Pair[] {
     const { clients, peers } = this.#now;
     const pairs = [clients, peers].flatMap(({ credentials }) => credentials.own ?? []);
     return pairs.filter((pair, index) => pairs.findIndex(({ origin }) => origin === pair.origin) === index);

@@ -50,7 +50,7 @@ export function authoritiesInUse({ clients, peers }: Identities): readonly Certi
  * Returns why a chain that leads to `authorities` cannot identify a node, which is both a server and a client. Returns
  * undefined if it can.
  */
-export function missingUsage(chain: string, authorities: string): string | undefined {
+export function findMissingUsage(chain: string, authorities: string): string | undefined {
   const certificates = parseCertificates(chain);
   const issuers = issuersOf(certificates, parseCertificates(authorities));
   if (issuers === undefined) return undefined;
@@ -65,10 +65,10 @@ export function missingUsage(chain: string, authorities: string): string | undef
 export function sharesAuthority({ clients, peers }: Identities): boolean {
   const ofPeers = parseCertificates(peers.authorities?.text ?? "");
   const ofClients = parseCertificates(clients.authorities?.text ?? "");
-  const leadsTo = (ones: readonly X509Certificate[], others: readonly X509Certificate[]): boolean =>
+  const chainsTo = (ones: readonly X509Certificate[], others: readonly X509Certificate[]): boolean =>
     ones.some((one) => issuersOf([one], others) !== undefined);
   // A client CA that is the root above the peer CA accepts whatever the peer CA issues, too.
-  return leadsTo(ofClients, ofPeers) || leadsTo(ofPeers, ofClients);
+  return chainsTo(ofClients, ofPeers) || chainsTo(ofPeers, ofClients);
 }
 
 /** Comparing names is not enough: a new CA often has the name of the old one. */

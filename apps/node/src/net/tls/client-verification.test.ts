@@ -14,7 +14,7 @@ import { terminateTls } from "./http2-listener.ts";
 import { writeCertificates } from "./issuing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-door-"));
-const file = (name: string): string => join(folder, name);
+const pathOf = (name: string): string => join(folder, name);
 const nodes = [{ name: "n1", hosts: [] }];
 let lines: string[] = [];
 let certificates: Certificates;
@@ -23,9 +23,9 @@ let port: number;
 
 function certificatesOf(name: string): Certificates {
   const side = {
-    certFile: file(`${name}.pem`),
-    keyFile: file(`${name}.key`),
-    trustedCaFile: file("ca.pem"),
+    certFile: pathOf(`${name}.pem`),
+    keyFile: pathOf(`${name}.key`),
+    trustedCaFile: pathOf("ca.pem"),
     certAuth: true,
     auto: false,
   };
@@ -64,8 +64,8 @@ afterAll(() => {
 
 /** Connects as a client with this certificate, and returns the server's greeting or the error message. */
 async function connectAsClient(name: string | undefined, host = "127.0.0.1"): Promise<string> {
-  const own = name === undefined ? {} : { cert: file(`${name}.pem`), key: file(`${name}.key`) };
-  return await readGreeting(secure({ host, port }, readCredentials({ ca: file("ca.pem"), ...own })).ready);
+  const own = name === undefined ? {} : { cert: pathOf(`${name}.pem`), key: pathOf(`${name}.key`) };
+  return await readGreeting(secure({ host, port }, readCredentials({ ca: pathOf("ca.pem"), ...own })).ready);
 }
 
 async function readGreeting(ready: Promise<TLSSocket>): Promise<string> {
@@ -106,20 +106,20 @@ it("a plaintext request to a TLS port receives an HTTP 400 that suggests https:/
 });
 
 it("the TLS listener reloads a renewed certificate, but keeps the old one while the file is truncated", async () => {
-  const serial = async (): Promise<string | undefined> => {
-    const own = { ca: file("ca.pem"), cert: file("alice.pem"), key: file("alice.key") };
+  const readServerSerial = async (): Promise<string | undefined> => {
+    const own = { ca: pathOf("ca.pem"), cert: pathOf("alice.pem"), key: pathOf("alice.key") };
     const socket = await secure({ host: "localhost", port }, readCredentials(own)).ready;
     const serialNumber = socket.getPeerX509Certificate()?.serialNumber;
     socket.destroy();
     return serialNumber;
   };
   const stop = certificates.watch(systemClock);
-  const before = await serial();
-  const pem = readFileSync(file("n1.pem"), "utf8");
-  writeFileSync(file("n1.pem"), pem.slice(0, 300));
+  const before = await readServerSerial();
+  const pem = readFileSync(pathOf("n1.pem"), "utf8");
+  writeFileSync(pathOf("n1.pem"), pem.slice(0, 300));
   await expect.poll(() => lines.join(""), { timeout: 9_000 }).toMatch(/cannot reload.*truncated certificate/);
-  expect(await serial()).toBe(before);
+  expect(await readServerSerial()).toBe(before);
   await writeCertificates({ folder, nodes, clients: [], days: 9 });
-  await expect.poll(serial, { timeout: 9_000 }).not.toBe(before);
+  await expect.poll(readServerSerial, { timeout: 9_000 }).not.toBe(before);
   stop();
 });

@@ -75,7 +75,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
     options,
     guard(server) {
       trustIntermediates(server, first.server);
-      const plain = (socket: Socket): void => {
+      const rejectPlaintext = (socket: Socket): void => {
         rejections.report(
           socket.remoteAddress,
           "the client sent plaintext to a TLS port; use https:// instead of http://",
@@ -83,7 +83,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
         rejectWithHttp400(socket);
       };
       interceptEvent<Socket>(server, "connection", log, (socket, proceed) =>
-        dispatchByFirstByte(socket, log, { secure: proceed, plain }),
+        dispatchByFirstByte(socket, log, { secure: proceed, plain: rejectPlaintext }),
       );
       interceptEvent<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
         const rejection = verifyCaller(socket, certificates);

@@ -40,7 +40,7 @@ export function logTlsAttempts(server: Server, log: Logger): void {
 }
 
 /** Passes plaintext connections on, and rejects and logs TLS connections. */
-export function plaintextOnly(log: Logger, onPlaintext: (socket: Socket) => void): (socket: Socket) => void {
+export function acceptPlaintextOnly(log: Logger, onPlaintext: (socket: Socket) => void): (socket: Socket) => void {
   const rejections = new RejectionLog(log);
   const secure = (socket: Socket): void => {
     rejections.report(socket.remoteAddress, noTls);

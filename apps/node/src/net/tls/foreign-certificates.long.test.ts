@@ -11,11 +11,15 @@ import { Certificates } from "./certificates.ts";
 import { terminateTls } from "./http2-listener.ts";
 import { type TestCertificate, testPki } from "./pki.test-support.ts";
 
-function tlsWith({ certFile, keyFile }: TestCertificate, ca: TestCertificate): OpenTls {
+function tlsOptionsFor({ certFile, keyFile }: TestCertificate, ca: TestCertificate): OpenTls {
   return { certFile, keyFile, trustedCaFile: ca.certFile, clientCertAuth: true };
 }
 
-async function putWith(url: string, { certFile, keyFile }: TestCertificate, ca: TestCertificate): Promise<void> {
+async function putWithCertificate(
+  url: string,
+  { certFile, keyFile }: TestCertificate,
+  ca: TestCertificate,
+): Promise<void> {
   const tls = { ca: ca.certFile, cert: certFile, key: keyFile };
   const client = connect({ endpoints: [url], tls, timeoutMs: 1_000 });
   await client.put("key", "value").finally(() => client.close());
@@ -26,13 +30,13 @@ it("a node accepts peers and clients whose certificates have an empty subject", 
   const { start, logOf } = testNodes();
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const nameless = await issue("nameless", { subject: "", issuer: ca });
-  const n1 = await start("n1", { tls: tlsWith(nameless, ca) });
-  await start("n2", { tls: tlsWith(nameless, ca), join: [n1.url] });
-  await putWith(n1.url, nameless, ca);
+  const n1 = await start("n1", { tls: tlsOptionsFor(nameless, ca) });
+  await start("n2", { tls: tlsOptionsFor(nameless, ca), join: [n1.url] });
+  await putWithCertificate(n1.url, nameless, ca);
   expect((await n1.members()).members).toHaveLength(2);
 
-  const strict = await start("strict", { tls: { ...tlsWith(nameless, ca), peerCertAllowedCn: ["n1"] } });
-  start("n3", { tls: tlsWith(nameless, ca), join: [strict.url] }).catch(() => undefined);
+  const strict = await start("strict", { tls: { ...tlsOptionsFor(nameless, ca), peerCertAllowedCn: ["n1"] } });
+  start("n3", { tls: tlsOptionsFor(nameless, ca), join: [strict.url] }).catch(() => undefined);
   await expect.poll(() => logOf("strict"), { timeout: 10_000 }).toContain("--peer-cert-allowed-cn");
 }, 30_000);
 
@@ -67,8 +71,8 @@ it("the error for an RSA key that is too small names the certificate file", asyn
   const ca = await issue("ca", { subject: "CN=ca", isCa: true });
   const weak = await issue("weak", { subject: "CN=weak", issuer: ca, rsaBits: 1024 });
   const message = /weak\.pem.*1024-bit RSA key.*at least 2048/;
-  await expect(testNodes().start("n1", { tls: tlsWith(weak, ca) })).rejects.toThrow(message);
-  await expect(putWith("https://127.0.0.1:1", weak, ca)).rejects.toThrow(message);
+  await expect(testNodes().start("n1", { tls: tlsOptionsFor(weak, ca) })).rejects.toThrow(message);
+  await expect(putWithCertificate("https://127.0.0.1:1", weak, ca)).rejects.toThrow(message);
 });
 
 it("a node trusts an intermediate CA without its root, but not other CAs under that root", async () => {
@@ -79,12 +83,12 @@ it("a node trusts an intermediate CA without its root, but not other CAs under t
   const sibling = await issue("sibling", { subject: "CN=sibling", isCa: true, issuer: root });
   const bare = await issue("bare", { subject: "CN=bare", issuer: ca });
   const full = await issue("full", { subject: "CN=full", issuer: ca, chain: [ca, root] });
-  const n1 = await start("n1", { tls: tlsWith(bare, ca) });
-  const n2 = await start("n2", { tls: tlsWith(full, ca), join: [n1.url] });
-  await putWith(n1.url, full, ca);
-  await putWith(n2.url, bare, ca);
+  const n1 = await start("n1", { tls: tlsOptionsFor(bare, ca) });
+  const n2 = await start("n2", { tls: tlsOptionsFor(full, ca), join: [n1.url] });
+  await putWithCertificate(n1.url, full, ca);
+  await putWithCertificate(n2.url, bare, ca);
   const cousin = await issue("cousin", { subject: "CN=cousin", issuer: sibling, chain: [sibling, root] });
-  await expect(putWith(n1.url, cousin, ca)).rejects.toThrow("rejected the certificate CN=cousin");
+  await expect(putWithCertificate(n1.url, cousin, ca)).rejects.toThrow("rejected the certificate CN=cousin");
 }, 30_000);
 
 it("a node enforces the key usages and the expiry of an intermediate CA", async () => {
@@ -96,7 +100,7 @@ it("a node enforces the key usages and the expiry of an intermediate CA", async 
   for (const [name, limit] of Object.entries(limits)) {
     const ca = await issue("ca", { subject: "CN=ca", isCa: true, issuer: root, ...limit });
     const alice = await issue("alice", { subject: "CN=alice", issuer: ca });
-    const { url } = await start(name, { tls: tlsWith(server, ca) });
-    await expect(putWith(url, alice, root), name).rejects.toThrow("rejected the certificate CN=alice");
+    const { url } = await start(name, { tls: tlsOptionsFor(server, ca) });
+    await expect(putWithCertificate(url, alice, root), name).rejects.toThrow("rejected the certificate CN=alice");
   }
 }, 30_000);

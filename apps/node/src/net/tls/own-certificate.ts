@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { hostsOf, named } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
-import { issuersOf, missingUsage, parseCertificates } from "./chain.ts";
+import { issuersOf, findMissingUsage, parseCertificates } from "./chain.ts";
 
 /** The reasons why peers would reject this node's certificate at its advertised URL. */
 export function findOwnCertificateProblems({ credentials, authorities }: Identity, address: string): readonly string[] {
@@ -22,7 +22,7 @@ export function findOwnCertificateProblems({ credentials, authorities }: Identit
   ) {
     problems.push(`${named(certificate, origin)} is not signed by ${authorities.origin}, so peers will reject it`);
   }
-  const missing = authorities && missingUsage(own.chain, authorities.text);
+  const missing = authorities && findMissingUsage(own.chain, authorities.text);
   if (missing !== undefined) problems.push(`peers will reject ${origin}, because ${missing}`);
   return problems;
 }

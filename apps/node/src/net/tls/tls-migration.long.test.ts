@@ -7,7 +7,7 @@ import { type NodeProcess, startWithFlags } from "../../start/process.test-suppo
 import { writeCertificates } from "./issuing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-changeover-"));
-const file = (name: string): string => join(folder, name);
+const pathOf = (name: string): string => join(folder, name);
 const nodes: NodeProcess[] = [];
 
 beforeAll(() => writeCertificates({ folder, nodes: [{ name: "node", hosts: [] }], clients: ["alice"], days: 2 }));
@@ -23,7 +23,7 @@ async function start(name: string, url: string, ...flags: readonly string[]): Pr
     "--name",
     name,
     "--data-dir",
-    file(name),
+    pathOf(name),
     "--listen-url",
     url,
     "--listen-http-url",
@@ -42,9 +42,16 @@ it("a plaintext cluster migrates to mutual TLS with a rolling restart and stays 
   const { grpcUrl: one } = await first.ready();
   const second = await start("n2", "http://127.0.0.1:0", "--join", one);
   const { grpcUrl: two } = await second.ready();
-  const tls = { ca: file("ca.pem"), cert: file("alice.pem"), key: file("alice.key") };
+  const tls = { ca: pathOf("ca.pem"), cert: pathOf("alice.pem"), key: pathOf("alice.key") };
   const client = connect({ endpoints: [one, two], tls, timeoutMs: 30_000 });
-  const files = ["--cert-file", file("node.pem"), "--key-file", file("node.key"), "--trusted-ca-file", file("ca.pem")];
+  const files = [
+    "--cert-file",
+    pathOf("node.pem"),
+    "--key-file",
+    pathOf("node.key"),
+    "--trusted-ca-file",
+    pathOf("ca.pem"),
+  ];
   const secure = [one, two].map((url) => url.replace("http:", "https:"));
   try {
     await client.put("key", "plain");
@@ -54,8 +61,9 @@ it("a plaintext cluster migrates to mutual TLS with a rolling restart and stays 
       await start(`n${index + 1}`, secure[index] ?? "", ...files, "--client-cert-auth");
       await client.put("key", `with ${index + 1}`);
     }
-    const urls = async (): Promise<readonly string[]> => (await client.members()).members.map(({ peerUrl }) => peerUrl);
-    await expect.poll(urls, { timeout: 30_000 }).toEqual(secure);
+    const listPeerUrls = async (): Promise<readonly string[]> =>
+      (await client.members()).members.map(({ peerUrl }) => peerUrl);
+    await expect.poll(listPeerUrls, { timeout: 30_000 }).toEqual(secure);
     expect(String(Buffer.from((await client.get("key"))?.value ?? []))).toBe("with 2");
     const anonymous = connect({ endpoints: secure, tls: { ca: tls.ca }, timeoutMs: 1_000 });
     await expect(anonymous.get("key")).rejects.toMatchObject({ reason: "UNREACHABLE" });

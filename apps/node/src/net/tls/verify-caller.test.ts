@@ -116,26 +116,28 @@ describe("the explanation of a rejected certificate", () => {
 
 describe("verifying a TLS caller", () => {
   const known = { authorities: pem("", "/ca.pem") };
-  const presented = (issued: IssuedCertificate | undefined, problem?: string) => ({
+  const callerWith = (issued: IssuedCertificate | undefined, problem?: string) => ({
     certificate: issued && parseCertificate(issued),
     isAuthorized: issued !== undefined && problem === undefined,
     problem: String(problem),
   });
-  const rejected = (why: RegExp) => expect.stringMatching(why) as string;
+  const reasonMatching = (why: RegExp) => expect.stringMatching(why) as string;
 
   it("requires a client certificate only if configured, and always rejects an invalid one", () => {
-    expect(verifyClient(presented(undefined), known, true)).toEqual(rejected(/--client-cert-auth/));
-    expect(verifyClient(presented(undefined), known, false)).toBeUndefined();
-    expect(verifyClient(presented(client), known, true)).toBeUndefined();
-    expect(verifyClient(presented(old, "CERT_HAS_EXPIRED"), known, false)).toEqual(rejected(/CN=n0 expired/));
+    expect(verifyClient(callerWith(undefined), known, true)).toEqual(reasonMatching(/--client-cert-auth/));
+    expect(verifyClient(callerWith(undefined), known, false)).toBeUndefined();
+    expect(verifyClient(callerWith(client), known, true)).toBeUndefined();
+    expect(verifyClient(callerWith(old, "CERT_HAS_EXPIRED"), known, false)).toEqual(reasonMatching(/CN=n0 expired/));
   });
 
   it("accepts a peer only with a server certificate whose common name is allowed", () => {
-    expect(verifyPeer(presented(node), known, undefined)).toBeUndefined();
-    expect(verifyPeer(presented(client), known, undefined)).toEqual(rejected(/CN=alice is a client certificate/));
-    expect(verifyPeer(presented(undefined), known, undefined)).toEqual(rejected(/no certificate/));
-    expect(verifyPeer(presented(node), known, ["n2", "n3"])).toEqual(rejected(/CN=n1 .*--peer-cert-allowed-cn/));
-    expect(verifyPeer(presented(node), known, ["n1"])).toBeUndefined();
+    expect(verifyPeer(callerWith(node), known, undefined)).toBeUndefined();
+    expect(verifyPeer(callerWith(client), known, undefined)).toEqual(
+      reasonMatching(/CN=alice is a client certificate/),
+    );
+    expect(verifyPeer(callerWith(undefined), known, undefined)).toEqual(reasonMatching(/no certificate/));
+    expect(verifyPeer(callerWith(node), known, ["n2", "n3"])).toEqual(reasonMatching(/CN=n1 .*--peer-cert-allowed-cn/));
+    expect(verifyPeer(callerWith(node), known, ["n1"])).toBeUndefined();
   });
 
   it("reports the verification error of a failed handshake even if the certificate is unavailable", () => {

@@ -4,7 +4,7 @@ import { listingStatusOf, storeMismatchError } from "./identity.ts";
 import { PeerRequestError, type PeerClient, connectToPeer, progressLogger } from "./peer-client.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { retryWithBackoff } from "./backoff.ts";
-import { type Bootstrap, selfOf } from "./context.ts";
+import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 const retryMaxMs = 2_000;
 
@@ -40,7 +40,7 @@ async function rejectSelfJoin(
   urls: readonly string[],
   bootstrap: Bootstrap,
 ): Promise<void> {
-  const { name, store } = selfOf(bootstrap);
+  const { name, store } = nodeIdentityOf(bootstrap);
   const found = await Promise.allSettled(peers.map((peer) => peer.identify()));
   if (!found.every((each) => each.status === "fulfilled" && each.value.storeId === store)) return;
   const message = [
@@ -53,7 +53,7 @@ async function rejectSelfJoin(
 /** Returns "admitted", or the reason why the node has not joined yet. */
 async function tryJoin(peer: PeerClient, bootstrap: Bootstrap): Promise<string> {
   const { options, log } = bootstrap;
-  const self = selfOf(bootstrap);
+  const self = nodeIdentityOf(bootstrap);
   try {
     const list = await peer.members();
     const listing = listingStatusOf(list, self);

@@ -14,7 +14,7 @@ import { replaceDamagedStore } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
 import { UsageError } from "../settings/sources.ts";
-import { type Bootstrap, selfOf } from "./context.ts";
+import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 /** How often a node that waits to become a member checks its own stage. */
 const stagePollMs = 50;
@@ -186,7 +186,7 @@ async function warnIfListedUrlIsWrong(own: PeerClient, { replica, options, addre
 
 async function rejectIfListedWithOtherStore(bootstrap: Bootstrap, peers: readonly PeerClient[]): Promise<void> {
   const lists = await Promise.allSettled(peers.map((peer) => peer.members()));
-  const self = selfOf(bootstrap);
+  const self = nodeIdentityOf(bootstrap);
   for (const list of lists) {
     if (list.status === "rejected") continue;
     const listing = listingStatusOf(list.value, self);

@@ -18,6 +18,6 @@ export interface Bootstrap {
 }
 
 /** The current identity of this node. Call it for each attempt: an aborted change gives the node a new store. */
-export function selfOf({ replica, options, address }: Bootstrap): NodeIdentity {
+export function nodeIdentityOf({ replica, options, address }: Bootstrap): NodeIdentity {
   return { name: options.name, store: replica.status().store, address };
 }

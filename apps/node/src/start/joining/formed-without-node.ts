@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Target } from "@quorate/membership";
-import { type Bootstrap, selfOf } from "./context.ts";
+import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 import { listingStatusOf } from "./identity.ts";
 import { type PeerClient, PeerRequestError } from "./peer-client.ts";
 
@@ -43,7 +43,7 @@ export async function warnIfFormedWithout(
 async function checkListingAt(peer: PeerClient, bootstrap: Bootstrap): Promise<"absent" | "hidden" | undefined> {
   try {
     if ((await peer.identify()).stage !== "member") return undefined;
-    return listingStatusOf(await peer.members(), selfOf(bootstrap)).kind === "unknown" ? "absent" : undefined;
+    return listingStatusOf(await peer.members(), nodeIdentityOf(bootstrap)).kind === "unknown" ? "absent" : undefined;
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;
     // Authentication can only be enabled after the bootstrap.

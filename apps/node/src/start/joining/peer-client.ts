@@ -123,7 +123,7 @@ function createPeerClient(
   encrypt: Encrypt | undefined,
   token: string | undefined,
 ): PeerClient {
-  const metadata = (): Metadata => {
+  const createMetadata = (): Metadata => {
     const headers = new Metadata();
     if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
     return headers;
@@ -135,7 +135,7 @@ function createPeerClient(
       call.on("error", (error: ServiceError) => reject(toPeerRequestError(url, error)));
       call.on("end", resolve);
     });
-  const unary = <Response>(send: (options: CallOptions, done: UnaryCallback<Response>) => ClientUnaryCall) =>
+  const callUnary = <Response>(send: (options: CallOptions, done: UnaryCallback<Response>) => ClientUnaryCall) =>
     new Promise<Response>((resolve, reject) => {
       const call = send({ deadline: Date.now() + requestTimeoutMs }, (error, response) => {
         if (error === null && response !== undefined) resolve(response);
@@ -145,35 +145,35 @@ function createPeerClient(
     });
   const target = targetOf(url);
   // Each client gets its own credentials, because clients that share a connection do not learn why it failed.
-  const credentials = (): PeerCredentials => new PeerCredentials(placeOf(url), encrypt);
+  const createCredentials = (): PeerCredentials => new PeerCredentials(placeOf(url), encrypt);
   const options = {
     // A join has no deadline, because copying can take long; keepalives detect a dead peer.
     "grpc.keepalive_time_ms": 10_000,
     "grpc.keepalive_timeout_ms": 3_000,
     "grpc.enable_http_proxy": 0,
   };
-  const client = new clients.Cluster(target, credentials(), options);
-  const maintenance = new clients.Maintenance(target, credentials(), options);
+  const client = new clients.Cluster(target, createCredentials(), options);
+  const maintenance = new clients.Maintenance(target, createCredentials(), options);
   return {
-    members: () => unary((options, done) => client.memberList({}, metadata(), options, done)),
+    members: () => callUnary((options, done) => client.memberList({}, createMetadata(), options, done)),
     identify: async () => {
-      const { storeId, header, level, stage } = await unary<StatusResponseReceived>((options, done) =>
-        maintenance.status({}, metadata(), options, done),
+      const { storeId, header, level, stage } = await callUnary<StatusResponseReceived>((options, done) =>
+        maintenance.status({}, createMetadata(), options, done),
       );
       return { storeId, member: header?.member ?? "", level: Number(level), stage };
     },
     addMember: (name, peerUrl, onProgress, role) =>
       followChange(
         role === undefined
-          ? client.memberAdd({ name, peerUrl }, metadata())
-          : client.memberChange({ add: { name, peerUrl, role } }, metadata()),
+          ? client.memberAdd({ name, peerUrl }, createMetadata())
+          : client.memberChange({ add: { name, peerUrl, role } }, createMetadata()),
         onProgress,
       ),
     replace: (name, peerUrl, onProgress) =>
-      followChange(client.memberReplace({ oldName: name, newName: name, peerUrl }, metadata()), onProgress),
+      followChange(client.memberReplace({ oldName: name, newName: name, peerUrl }, createMetadata()), onProgress),
     reconfigure: (members, expectedEpoch) =>
       followChange(
-        client.reconfigure({ members: [...members], options: { expectedEpoch } }, metadata()),
+        client.reconfigure({ members: [...members], options: { expectedEpoch } }, createMetadata()),
         () => undefined,
       ),
     close: () => {

@@ -5,7 +5,7 @@ import { listingStatusOf } from "./identity.ts";
 import { PeerRequestError, type PeerClient, fetchMembers, connectToPeer } from "./peer-client.ts";
 import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
 import { retryWithBackoff } from "./backoff.ts";
-import { type Bootstrap, selfOf } from "./context.ts";
+import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 const retryMaxMs = 5_000;
 /** The timeout of the change in a single-member cluster, which waits for no peer. */
@@ -84,7 +84,7 @@ async function tryUpdateViaPeer(peer: PeerClient, bootstrap: Bootstrap): Promise
     const { header } = list;
     if (header === null || header.clusterId !== cluster)
       return `the peer belongs to another cluster, ${header?.clusterId}`;
-    if (listingStatusOf(list, selfOf(bootstrap)).kind !== "listed")
+    if (listingStatusOf(list, nodeIdentityOf(bootstrap)).kind !== "listed")
       return "the peer's member list does not contain this node's store";
     const members = list.members.map(({ name, peerUrl, storeId }) => ({
       name,

@@ -7,7 +7,7 @@ import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../metadata-files.ts";
 import { recordSuccessor } from "../recovery/recovery.ts";
 import { retryWithBackoff } from "./backoff.ts";
-import { type Bootstrap, selfOf } from "./context.ts";
+import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 const retryMaxMs = 5_000;
 
@@ -46,7 +46,7 @@ export async function replaceDamagedStore(bootstrap: Bootstrap, lost: Membership
 
 async function tryReplace(peer: PeerClient, lost: Membership, bootstrap: Bootstrap): Promise<ReplaceResult> {
   const { options, log } = bootstrap;
-  const self = selfOf(bootstrap);
+  const self = nodeIdentityOf(bootstrap);
   try {
     const list = await peer.members();
     if (list.header?.clusterId !== lost.cluster) {

@@ -14,11 +14,11 @@ import { readOptions } from "../settings/options.ts";
 import { restoreIfRequested } from "./restore.ts";
 
 const log = pino({ level: "silent" });
-const text = (value: string) => Buffer.from(value);
+const toBytes = (value: string) => Buffer.from(value);
 const lockEntry = (lease: string, fence: number) => ({ lease, by: "", fence, value: "" });
 const fullEntries: readonly Entry[] = [
-  { key: "kv/a", payload: text("1"), version: 3 },
-  { key: "kv/b", payload: text("2"), version: 1, tag: "lease" },
+  { key: "kv/a", payload: toBytes("1"), version: 3 },
+  { key: "kv/b", payload: toBytes("2"), version: 1, tag: "lease" },
   {
     key: "time/lock/l",
     payload: encodeContent({ fence: 8, places: [lockEntry("x", 7), lockEntry("y", 8)] }),
@@ -27,7 +27,7 @@ const fullEntries: readonly Entry[] = [
 ];
 const differentialEntries: readonly Entry[] = [
   { key: "kv/a", payload: undefined },
-  { key: "kv/c", payload: text("3"), version: 1 },
+  { key: "kv/c", payload: toBytes("3"), version: 1 },
 ];
 
 async function setUp() {
@@ -62,7 +62,7 @@ async function setUp() {
     const given = new Map(Object.entries(flags).map(([flag, value]) => [flag, { value, origin: flag }]));
     return restoreIfRequested({ options: readOptions(given as Parameters<typeof readOptions>[0]), failpoint, log });
   };
-  const contents = async () => {
+  const readContents = async () => {
     const copy = await openStoreCopy(directory, join(folder, "scratch"));
     const settling = new BackupResolver();
     const found = new Map<string, string>();
@@ -75,32 +75,32 @@ async function setUp() {
     await copy.close();
     return found;
   };
-  return { write, restore, contents, directory };
+  return { write, restore, contents: readContents, directory };
 }
 
 it("a restore keeps the backup's keys, and gives locks fencing tokens above all earlier ones", async () => {
-  const { write, restore, contents } = await setUp();
+  const { write, restore, contents: readContents } = await setUp();
   const nowUs = Date.now() * 1_000;
   await restore([await write("whole", fullEntries)]);
-  const found = await contents();
+  const found = await readContents();
   expect([...found.keys()]).toEqual(["kv/a", "kv/b", "time/fence", "time/lock/l"]);
   expect([found.get("kv/a"), found.get("kv/b")]).toEqual(["1", "2"]);
   const { least } = JSON.parse(found.get("time/fence") ?? "") as { readonly least: number };
   expect(least).toBeGreaterThanOrEqual(nowUs);
-  const { fence, places } = parseLock({ payload: text(found.get("time/lock/l") ?? "") });
+  const { fence, places } = parseLock({ payload: toBytes(found.get("time/lock/l") ?? "") });
   expect(places).toEqual([lockEntry("x", least + 1), lockEntry("y", least + 2)]);
   expect(fence).toBe(least + 2);
 });
 
 it("fencing tokens still increase if the clock is behind that of an earlier restore", async () => {
-  const { write, restore, contents, directory } = await setUp();
+  const { write, restore, contents: readContents, directory } = await setUp();
   await restore([await write("whole", fullEntries)]);
-  const first = await contents();
+  const first = await readContents();
   const { least } = JSON.parse(first.get("time/fence") ?? "") as { readonly least: number };
   // The second backup is of the restored cluster, which issued a million more tokens before it was lost.
   const given = least + 1_000_000;
   const entries = ["time/fence", "time/lock/l"].map((key) => {
-    return { key, payload: text(first.get(key) ?? ""), version: 1 };
+    return { key, payload: toBytes(first.get(key) ?? ""), version: 1 };
   });
   const clock = vi.spyOn(Date, "now");
   onTestFinished(() => clock.mockRestore());
@@ -114,10 +114,10 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
     clock.mockReturnValue(clockMs);
     await rm(directory, { recursive: true });
     await restore([await write("second", entries)]);
-    const second = await contents();
+    const second = await readContents();
     const next = JSON.parse(second.get("time/fence") ?? "") as { readonly least: number };
     expect(next.least, `at ${clockMs}`).toBeGreaterThan(given);
-    expect(parseLock({ payload: text(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
+    expect(parseLock({ payload: toBytes(second.get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(given);
     // With a correct clock, the minimum token is derived from the time, so a later restore of an older backup still
     // gets higher tokens.
     if (isClockCorrect) expect(next.least).toBe(clockMs * 1_000);
@@ -126,14 +126,14 @@ it("fencing tokens still increase if the clock is behind that of an earlier rest
   await rm(directory, { recursive: true });
   await restore([await write("third", fullEntries)]);
   // The cluster of this backup was never restored, so its tokens started at 1.
-  expect(JSON.parse((await contents()).get("time/fence") ?? "")).toEqual({ least: expect.any(Number) });
-  expect(parseLock({ payload: text((await contents()).get("time/lock/l") ?? "") }).places[0]?.fence).toBeGreaterThan(
-    1e9,
-  );
+  expect(JSON.parse((await readContents()).get("time/fence") ?? "")).toEqual({ least: expect.any(Number) });
+  expect(
+    parseLock({ payload: toBytes((await readContents()).get("time/lock/l") ?? "") }).places[0]?.fence,
+  ).toBeGreaterThan(1e9);
 });
 
 it("a restore accepts a full and a differential backup in any order, and rejects mismatched or corrupt files before writing", async () => {
-  const { write, restore, contents, directory } = await setUp();
+  const { write, restore, contents: readContents, directory } = await setUp();
   const files = [await write("later", differentialEntries, "whole"), await write("whole", fullEntries)];
   const other = await write("other", fullEntries);
   for (const wrong of [[files[0] ?? ""], [files[0] ?? "", other], [other, files[1] ?? ""]]) {
@@ -146,11 +146,11 @@ it("a restore accepts a full and a differential backup in any order, and rejects
   await expect(restore([`${other}.none`])).rejects.toThrow("no such file");
   expect(await stat(directory).catch(() => "nothing")).toBe("nothing");
   await restore(files);
-  expect([...(await contents()).keys()]).toEqual(["kv/b", "kv/c", "time/fence", "time/lock/l"]);
+  expect([...(await readContents()).keys()]).toEqual(["kv/b", "kv/c", "time/fence", "time/lock/l"]);
 });
 
 it("a failed restore leaves the existing files of a non-empty directory unchanged", async () => {
-  const { write, restore, contents, directory } = await setUp();
+  const { write, restore, contents: readContents, directory } = await setUp();
   const [file, full] = [await write("whole", fullEntries), new Error("no room")];
   const bytes = await readFile(file);
   await writeFile(`${file}.cut`, bytes.subarray(0, -3));
@@ -164,12 +164,12 @@ it("a failed restore leaves the existing files of a non-empty directory unchange
   await expect(restore([file], () => Promise.reject(full))).rejects.toThrow(full);
   expect((await readdir(directory, { recursive: true })).toSorted()).toEqual(before);
   await restore([file]);
-  expect((await contents()).get("kv/a")).toBe("1");
+  expect((await readContents()).get("kv/a")).toBe("1");
   expect(await readdir(join(directory, "lost+found"))).toEqual(["#1"]);
 });
 
 it("a backup is verified completely before an interrupted restore is repeated", async () => {
-  const { write, restore, contents, directory } = await setUp();
+  const { write, restore, contents: readContents, directory } = await setUp();
   const file = await write("whole", [
     { key: "kv/a", payload: Buffer.alloc(3_000_000, "x"), version: 1 },
     ...fullEntries.slice(1),
@@ -184,11 +184,11 @@ it("a backup is verified completely before an interrupted restore is repeated", 
   expect(written).not.toHaveBeenCalled();
   written.mockRestore();
   await restore([file]);
-  expect((await contents()).get("kv/b")).toBe("2");
+  expect((await readContents()).get("kv/b")).toBe("2");
 });
 
 it("the second of two concurrent restores into one directory fails with LOCKED and leaves the first intact", async () => {
-  const { write, restore, contents, directory } = await setUp();
+  const { write, restore, contents: readContents, directory } = await setUp();
   const file = await write("whole", fullEntries);
   // Reading the FIFO blocks until the test writes to it.
   execFileSync("mkfifo", [`${file}.late`]);
@@ -198,14 +198,14 @@ it("the second of two concurrent restores into one directory fails with LOCKED a
     await writeFile(`${file}.late`, await readFile(file));
     expect(await late).toMatchObject({ code: "LOCKED" });
   });
-  expect((await contents()).get("kv/a")).toBe("1");
+  expect((await readContents()).get("kv/a")).toBe("1");
 });
 
 it("a restore can be repeated after a failure, and is ignored in a member's directory", async () => {
-  const { write, restore, contents } = await setUp();
+  const { write, restore, contents: readContents } = await setUp();
   const file = await write("whole", fullEntries);
   await expect(restore([file], () => Promise.reject(new Error("stopped")))).rejects.toThrow("stopped");
   await restore([file]);
-  await restore([await write("later", [{ key: "kv/z", payload: text("9"), version: 1 }])]);
-  expect((await contents()).has("kv/z")).toBe(false);
+  await restore([await write("later", [{ key: "kv/z", payload: toBytes("9"), version: 1 }])]);
+  expect((await readContents()).has("kv/z")).toBe(false);
 });

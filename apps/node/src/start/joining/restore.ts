@@ -40,8 +40,8 @@ export interface RestoreOptions {
 export async function restoreIfRequested({ options, failpoint, log }: RestoreOptions): Promise<void> {
   const { restore, bootstrapMode, dataDirectory } = options;
   if (restore === undefined || bootstrapMode.kind !== "form") return;
-  const ignore = (): void => log.warn(`ignoring --restore, because ${dataDirectory} already belongs to a cluster`);
-  if ((await memberFile.read(dataDirectory)) !== undefined) return ignore();
+  const warnIgnored = (): void => log.warn(`ignoring --restore, because ${dataDirectory} already belongs to a cluster`);
+  if ((await memberFile.read(dataDirectory)) !== undefined) return warnIgnored();
   const before = await listDirectory(dataDirectory);
   const hasNoStore = before?.includes("CURRENT") === false;
   // Loaded lazily, because few starts need it.
@@ -61,7 +61,7 @@ export async function restoreIfRequested({ options, failpoint, log }: RestoreOpt
     const { cluster, registers } = await runRestore(restore, begin, { options, failpoint, log });
     log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
   } catch (error) {
-    if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return ignore();
+    if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return warnIgnored();
     // Free the space of the partial restore, unless the store may be that of another process.
     if (hasNoStore && ownsStore) await removeAllExcept(before, dataDirectory).catch(() => undefined);
     throw toStartError(error, dataDirectory);

@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, it } from "vitest";
 
-const url = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
+const quotedUrlOf = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
 /** A script whose execve call takes ten seconds. */
 const slow = `
-  import { listenForSignals } from ${url("../signals.ts")};
-  import { replaceProcess } from ${url("replace-process.ts")};
+  import { listenForSignals } from ${quotedUrlOf("../signals.ts")};
+  import { replaceProcess } from ${quotedUrlOf("replace-process.ts")};
   listenForSignals();
   process.execve = () => {
     process.send("now");

@@ -32,8 +32,8 @@ function createAuthenticator(stage: string, cluster: string | undefined, saved?:
   });
   const callerWith = (credential?: string) => ({ address: "there", credential, commonNames: [] });
   const accepts = (credential?: string): boolean => authenticator.refusalOf(callerWith(credential)) === undefined;
-  const offer = (credential: string, from: string): void => authenticator.accepted(callerWith(credential), from);
-  return { access, status, authenticator, accepts, offer };
+  const offerKeys = (credential: string, from: string): void => authenticator.accepted(callerWith(credential), from);
+  return { access, status, authenticator, accepts, offer: offerKeys };
 }
 
 it("withPeerKeys creates a key only from format level 4, and never reuses one", () => {
@@ -81,13 +81,13 @@ it("PeerAuthenticator requires a key only once a quorum has confirmed it", () =>
 });
 
 it("a joining node adopts an offered peer key only for that cluster, and a member adopts none", () => {
-  const { status, authenticator, accepts, offer } = createAuthenticator("blank", undefined);
-  offer("a", "ours");
+  const { status, authenticator, accepts, offer: offerKeys } = createAuthenticator("blank", undefined);
+  offerKeys("a", "ours");
   expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "other";
   expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "ours";
-  offer("b,a", "ours");
+  offerKeys("b,a", "ours");
   expect([accepts(), authenticator.credential()]).toEqual([false, "a"]);
 
   const member = createAuthenticator("member", "ours");

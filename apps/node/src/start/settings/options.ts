@@ -72,7 +72,7 @@ const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 const nameHelp = "must be 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit";
 
 const text = v.string(({ input }) => `must be a string, got ${formatValue(input)}`);
-const name = matching(namePattern, nameHelp);
+const name = stringMatching(namePattern, nameHelp);
 const booleanFlag = v.union(
   [
     v.boolean(),
@@ -90,8 +90,8 @@ const path = v.pipe(
   v.regex(/^[^\ufffd]*$/, "must be valid UTF-8"),
   v.regex(/^\P{Cc}*$/u, "must not contain control characters such as a newline"),
 );
-const duration = acceptingNumbers(parsedWith(parseDurationMs));
-const size = acceptingNumbers(parsedWith(parseSizeBytes));
+const duration = allowNumbers(parsedWith(parseDurationMs));
+const size = allowNumbers(parsedWith(parseSizeBytes));
 
 const schema = v.partial(
   v.object({
@@ -139,9 +139,9 @@ const schema = v.partial(
     "peer-cert-allowed-cn": listOf(text),
     "peer-auto-tls": booleanFlag,
     "tls-min-version": oneOf(["tls1.2", "tls1.3"]),
-    "allowed-hosts": listOf(matching(/^(\*|[a-z0-9._-]{1,253})$/i, "must be a host name without scheme or port")),
+    "allowed-hosts": listOf(stringMatching(/^(\*|[a-z0-9._-]{1,253})$/i, "must be a host name without scheme or port")),
     cors: listOf(
-      matching(/^(\*|[a-z][a-z0-9+.-]*:\/\/[^/\s]+)\/?$/i, "must be an origin such as https://app.example.com"),
+      stringMatching(/^(\*|[a-z][a-z0-9+.-]*:\/\/[^/\s]+)\/?$/i, "must be an origin such as https://app.example.com"),
     ),
     "log-level": oneOf(logLevels),
     "log-format": oneOf(logFormats),
@@ -247,7 +247,7 @@ function nodeNameFromHost(host: string): string {
   return cleaned === "" ? "node" : cleaned;
 }
 
-function matching(pattern: RegExp, requirement: string): v.GenericSchema<unknown, string> {
+function stringMatching(pattern: RegExp, requirement: string): v.GenericSchema<unknown, string> {
   return v.pipe(
     text,
     v.regex(pattern, ({ input }) => `${requirement}, got "${input}"`),
@@ -270,7 +270,7 @@ function parsedWith<Value>(parse: (text: string) => Value): v.GenericSchema<unkn
 }
 
 /** Also accepts a JSON number, as the configuration file may contain. */
-function acceptingNumbers<Value>(schema: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, Value> {
+function allowNumbers<Value>(schema: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, Value> {
   return preprocess((input) => (typeof input === "number" ? String(input) : input), schema);
 }
 

@@ -87,12 +87,12 @@ function readConfigFile(file: string): Source {
 
 /** Resolves paths against the directory of the configuration file, not the working directory. */
 function resolveConfigPaths(file: string, name: FlagName, value: unknown): unknown {
-  const absolute = (path: unknown): unknown =>
+  const toAbsolute = (path: unknown): unknown =>
     typeof path === "string" && !["", stdioFileName].includes(path.trim()) ? resolve(dirname(file), path.trim()) : path;
-  if (name === "data-dir" || name.endsWith("-file")) return absolute(value);
+  if (name === "data-dir" || name.endsWith("-file")) return toAbsolute(value);
   if (name !== "machines" && name !== "restore") return value;
   const paths: unknown = typeof value === "string" ? value.split(",") : value;
-  return Array.isArray(paths) ? paths.map(absolute) : paths;
+  return Array.isArray(paths) ? paths.map(toAbsolute) : paths;
 }
 
 function parseConfigFile(file: string): object {

@@ -14,17 +14,17 @@ type ParsedTlsFlags = {
 
 /** Combines the TLS flags into settings. Throws a {@link UsageError} if they conflict. */
 export function tlsSettingsFromFlags(flags: ParsedTlsFlags): TlsSettings {
-  const absolute = (file: string | undefined): string | undefined => (file === undefined ? undefined : resolve(file));
-  const side = (prefix: "" | "peer-"): TlsRoleSettings => ({
-    certFile: absolute(flags[`${prefix}cert-file`]),
-    keyFile: absolute(flags[`${prefix}key-file`]),
-    trustedCaFile: absolute(flags[`${prefix}trusted-ca-file`]),
+  const toAbsolute = (file: string | undefined): string | undefined => (file === undefined ? undefined : resolve(file));
+  const settingsFor = (prefix: "" | "peer-"): TlsRoleSettings => ({
+    certFile: toAbsolute(flags[`${prefix}cert-file`]),
+    keyFile: toAbsolute(flags[`${prefix}key-file`]),
+    trustedCaFile: toAbsolute(flags[`${prefix}trusted-ca-file`]),
     certAuth: flags[`${prefix}client-cert-auth`] ?? false,
     auto: flags[`${prefix}auto-tls`] ?? false,
   });
   const settings = {
-    clients: side(""),
-    peers: { ...side("peer-"), allowedNames: flags["peer-cert-allowed-cn"] },
+    clients: settingsFor(""),
+    peers: { ...settingsFor("peer-"), allowedNames: flags["peer-cert-allowed-cn"] },
     minVersion: flags["tls-min-version"] === "tls1.3" ? "TLSv1.3" : "TLSv1.2",
   } as const;
   const problem = findTlsFlagConflict(settings);

@@ -43,7 +43,7 @@ interface FrameRowProps {
 function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): JSX.Element {
   const { id, from, to, messages } = frame;
   const isSelected = viewState.frame.value === id;
-  const act = (kind: "deliver" | "lose" | "duplicate") => void controller.execute({ kind, frame: id });
+  const applyToFrame = (kind: "deliver" | "lose" | "duplicate") => void controller.execute({ kind, frame: id });
   const name = (label: string) => `${label} ${from} to ${to}: ${frameText(frame)}`;
   return (
     <li class={`frame-row ${isSelected ? "is-selected" : ""}`}>
@@ -67,9 +67,9 @@ function FrameRow({ frame, state: { controller, viewState } }: FrameRowProps): J
         </ul>
       )}
       <span class="buttons">
-        <Button label={labels.deliver} name={name(labels.deliver)} onPress={() => act("deliver")} />
-        <Button label={labels.lose} name={name(labels.lose)} onPress={() => act("lose")} />
-        <Button label={labels.duplicate} name={name(labels.duplicate)} onPress={() => act("duplicate")} />
+        <Button label={labels.deliver} name={name(labels.deliver)} onPress={() => applyToFrame("deliver")} />
+        <Button label={labels.lose} name={name(labels.lose)} onPress={() => applyToFrame("lose")} />
+        <Button label={labels.duplicate} name={name(labels.duplicate)} onPress={() => applyToFrame("duplicate")} />
       </span>
     </li>
   );

@@ -96,11 +96,15 @@ export function Stage({ state, isScripted = false }: StageProps): JSX.Element | 
       {view.nodes.map((node) => drawNode(node, view, positions, state))}
       {view.walls.flatMap((wall) =>
         partitionLines(wall, positions).map((line, index) => (
-          <line key={`${wall.id} ${index}`} class={`wall ${wall.isOneWay ? "is-one-way" : ""}`} {...endsOf(line)} />
+          <line
+            key={`${wall.id} ${index}`}
+            class={`wall ${wall.isOneWay ? "is-one-way" : ""}`}
+            {...lineAttributes(line)}
+          />
         )),
       )}
       {frames.map((placed) => drawFrame(placed, state))}
-      {drawn !== undefined && <line class="wall is-drawn" {...endsOf(drawn)} />}
+      {drawn !== undefined && <line class="wall is-drawn" {...lineAttributes(drawn)} />}
     </svg>
   );
 }
@@ -224,7 +228,7 @@ function drawTrack({ frame, line }: PositionedFrame, isSelected: boolean): JSX.E
     <line
       key={frame.id}
       class={`track look-${frameStyleOf(frame)} ${isSelected ? "is-selected" : ""}`}
-      {...endsOf(line)}
+      {...lineAttributes(line)}
     />
   );
 }
@@ -257,7 +261,7 @@ function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: P
   );
 }
 
-function endsOf({ from, to }: Line): Readonly<Record<"x1" | "y1" | "x2" | "y2", number>> {
+function lineAttributes({ from, to }: Line): Readonly<Record<"x1" | "y1" | "x2" | "y2", number>> {
   return { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
 }
 

@@ -68,8 +68,8 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
   });
   return (
     <div class="card-buttons">
-      <Button {...propsOf("start", reasons.start)} kind={kindOf(reasons.start)} />
-      <Button {...propsOf("step", reasons.step)} kind={kindOf(reasons.step)} />
+      <Button {...propsOf("start", reasons.start)} kind={buttonKindOf(reasons.start)} />
+      <Button {...propsOf("step", reasons.step)} kind={buttonKindOf(reasons.step)} />
       <Button {...propsOf("stepOver", reasons.step)} />
       <Button {...propsOf("run", reasons.run)} label={isRunning ? labels.stop : labels.run} />
       <Button {...propsOf("toNextMessage", reasons.step)} />
@@ -85,6 +85,6 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
 }
 
 /** Highlights the buttons that are enabled. */
-function kindOf(reason: string | undefined): "primary" | "plain" {
+function buttonKindOf(reason: string | undefined): "primary" | "plain" {
   return reason === undefined ? "primary" : "plain";
 }

@@ -88,13 +88,13 @@ class LetterMarker extends GutterMarker {
   override toDOM(): Node {
     const root = document.createElement("span");
     root.className = "gutter-letters";
-    if (this.hasProblem) root.append(badge("!", "gutter-problem"));
-    for (const { letter, general } of this.stands) root.append(badge(letter, `badge badge-${general}`));
+    if (this.hasProblem) root.append(createBadge("!", "gutter-problem"));
+    for (const { letter, general } of this.stands) root.append(createBadge(letter, `badge badge-${general}`));
     return root;
   }
 }
 
-function badge(text: string, name: string): HTMLElement {
+function createBadge(text: string, name: string): HTMLElement {
   const element = document.createElement("span");
   element.className = name;
   element.textContent = text;

@@ -17,14 +17,14 @@ export function compileWhile(
 ): void {
   const loop = beginLoop(builder, "loop");
   const top = builder.nextAddress;
-  const test = (): number => {
+  const compileTest = (): number => {
     builder.beginStatement(node.type === "WhileStatement" ? node : node.test);
     builder.unit.compilers.expression(builder, node.test);
     return builder.emit(node.test, "jumpIfFalse");
   };
-  const first = node.type === "WhileStatement" ? test() : undefined;
+  const first = node.type === "WhileStatement" ? compileTest() : undefined;
   compileIteration(builder, loop, node.body, containsFunction(node.body), () => statement(builder, node.body));
-  const last = node.type === "DoWhileStatement" ? test() : undefined;
+  const last = node.type === "DoWhileStatement" ? compileTest() : undefined;
   builder.patchJumps([builder.emit(node, "jump")], top);
   builder.patchJumps([first ?? last ?? 0]);
   endLoop(builder, loop, node);

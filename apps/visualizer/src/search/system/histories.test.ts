@@ -36,14 +36,14 @@ function moveOf(event: Move["events"][number]): Move {
   return { number: moves++, to: 0, isDecided: false, sent: [], events: [event], failure: undefined };
 }
 
-function signed(...by: string[]): Value {
+function stateSignedBy(...by: string[]): Value {
   return { signed: by, launched: by.length >= 2 };
 }
 
 describe("interned operation histories", () => {
   const histories = new Histories(compiled, initialWorld(compiled));
-  const lee = signed("Ross", "Lee");
-  const ross = signed("Ross");
+  const lee = stateSignedBy("Ross", "Lee");
+  const ross = stateSignedBy("Ross");
 
   it("are equal regardless of the call and return order of two concurrent operations", () => {
     const number = historyIdOf(histories, [[0], [1], [0, lee], [1, ross]]);
@@ -68,7 +68,7 @@ describe("interned operation histories", () => {
         [0, undefined, first],
         [0, "unknown"],
         [0, undefined, last],
-        [0, signed(last)],
+        [0, stateSignedBy(last)],
       ]);
     });
     expect(told.map((number) => histories.violation(number))).toEqual([undefined, undefined]);

@@ -13,7 +13,7 @@ const registerAt = (counter: number, value = new Uint8Array(1)): Register => {
 };
 
 /** Creates a store that calls `meanwhile` between reading a page and returning it. */
-function storeOf(registers: Map<string, Register>, meanwhile: () => void) {
+function createStore(registers: Map<string, Register>, meanwhile: () => void) {
   const reads: string[] = [];
   const list = async (after: string | undefined, entriesMax: number, _bytesMax: number, end?: string) => {
     const all = [...registers]
@@ -50,7 +50,7 @@ describe("RangeCache", () => {
         else registers.set(key, register);
         ranges.written(key, registers.get(key));
       };
-      const disk = storeOf(registers, () => {
+      const disk = createStore(registers, () => {
         for (let left = randomBelow(4); left > 0; left--) write();
       });
       const context = contextOf(disk.store, ranges);
@@ -83,7 +83,7 @@ describe("RangeCache", () => {
 
   it("returns only the checksum to a requester that has the same registers", async () => {
     const registers = new Map(Array.from({ length: 30 }, (_, index) => [keyOf(index), registerAt(index + 1)]));
-    const { store, reads } = storeOf(registers, () => undefined);
+    const { store, reads } = createStore(registers, () => undefined);
     const context = contextOf(store, new RangeCache(1e9, () => undefined));
     const request = { kind: "scan", after: keyOf(4), values: true, entriesMax: 10 } as const;
     const { keys, end, sum } = await scanRange(request, context);
@@ -96,7 +96,7 @@ describe("RangeCache", () => {
   });
 
   it("limits the number of cached ranges, even if they are empty", async () => {
-    const { store, reads } = storeOf(new Map(), () => undefined);
+    const { store, reads } = createStore(new Map(), () => undefined);
     const context = contextOf(store, new RangeCache(1e9, () => undefined));
     const list = (index: number) => {
       const [after, end] = [`${keyOf(index)}a`, `${keyOf(index)}b`];
@@ -110,7 +110,7 @@ describe("RangeCache", () => {
   });
 
   it("is cleared after many writes without a listing", async () => {
-    const { store, reads } = storeOf(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
+    const { store, reads } = createStore(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
     const taken: number[] = [];
     const context = contextOf(store, new RangeCache(1e9, (bytes) => taken.push(bytes)));
     const list = () => scanRange({ kind: "scan", after: "", values: false, entriesMax: 9 }, context);

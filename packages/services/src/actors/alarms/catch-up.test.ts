@@ -29,12 +29,13 @@ const order = defineMachine({
   },
 });
 const expired = { reason: "REJECTED_BY_TRANSITION", metadata: { code: "EXPIRED" } };
-const soon = () => performance.now() + 5_000;
-const payment = (id: string) => ({ kind: "execute", machine: "order", id, transition: "pay", inputJson: "" }) as const;
+const newDeadline = () => performance.now() + 5_000;
+const paymentStep = (id: string) =>
+  ({ kind: "execute", machine: "order", id, transition: "pay", inputJson: "" }) as const;
 const txnOf = (success: readonly TxnStep[], preview = false) =>
   ({ kind: "txn", compare: [], success, failure: [], preview }) as const;
 const run = (node: RequestContext, transition: string, id = "a") =>
-  execute(node, { machine: "order", id, transition, input: undefined }, soon());
+  execute(node, { machine: "order", id, transition, input: undefined }, newDeadline());
 
 /** A node whose timers never fire, with two orders that were placed at time 0. */
 async function setUp(nowMs: number) {
@@ -43,7 +44,7 @@ async function setUp(nowMs: number) {
   const node = memoryNode(replica, { machines: new Map([[order.name, order]]) });
   for (const id of ["a", "b"]) await run(node, "place", id);
   time = nowMs;
-  return { node, replica, state: async (id = "a") => (await readState(node, "order", id, soon())).state };
+  return { node, replica, state: async (id = "a") => (await readState(node, "order", id, newDeadline())).state };
 }
 
 /** Applies every command as the node to which it is forwarded would. */
@@ -68,11 +69,11 @@ function withForwarding(node: RequestContext, replica: MemoryReplica): RequestCo
 describe.each<[string, (node: RequestContext, replica: MemoryReplica) => Promise<unknown>]>([
   ["a transition", (node) => run(node, "pay")],
   ["a forwarded transition", (node, replica) => run(withForwarding(node, replica), "pay")],
-  ["a transaction", (node) => transact(node, txnOf([payment("a"), payment("b")]), soon())],
-  ["a preview", (node) => transact(node, txnOf([payment("a")], true), soon())],
+  ["a transaction", (node) => transact(node, txnOf([paymentStep("a"), paymentStep("b")]), newDeadline())],
+  ["a preview", (node) => transact(node, txnOf([paymentStep("a")], true), newDeadline())],
   [
     "a transition with an idempotency key",
-    (node) => runAsTransaction(node, payment("a"), { idempotencyKey: "key" }, soon()),
+    (node) => runAsTransaction(node, paymentStep("a"), { idempotencyKey: "key" }, newDeadline()),
   ],
 ])("R24: %s", (_, pay) => {
   it("runs after all due alarms, including those that they set", async () => {
@@ -96,11 +97,11 @@ it("concurrent transitions fire each due alarm only once", async () => {
 
 it("a transaction evaluates its comparisons after the due alarms have fired", async () => {
   const { node } = await setUp(8_000);
-  const { revision = "" } = await readState(node, "order", "a", soon());
+  const { revision = "" } = await readState(node, "order", "a", newDeadline());
   const target = { kind: "revision", revision } as const;
   const compare = [{ key: "", machine: "order", id: "a", result: "EQUAL", target }] as const;
   const txn = { ...txnOf([{ kind: "put", key: "shipped", value: new Uint8Array() }]), compare };
-  expect(await transact(node, txn, soon())).toMatchObject({ succeeded: false });
+  expect(await transact(node, txn, newDeadline())).toMatchObject({ succeeded: false });
 });
 
 it("an alarm that is always due does not block its instance", async () => {

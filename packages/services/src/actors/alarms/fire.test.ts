@@ -19,56 +19,56 @@ const bell = defineMachine({
   },
 });
 const register = "machine/bell/a/b";
-const soon = () => performance.now() + 5_000;
+const newDeadline = () => performance.now() + 5_000;
 
 function setUp(machine: AnyMachine = bell) {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[machine.name, machine]]) });
   const run = (transition: string) =>
-    execute(node, { machine: "bell", id: "a/b", transition, input: undefined }, soon());
-  const state = () => Number(Buffer.from(replica.registers.get(register)?.payload ?? []).toString());
-  const alarm = (): NamedAlarm => {
+    execute(node, { machine: "bell", id: "a/b", transition, input: undefined }, newDeadline());
+  const readState = () => Number(Buffer.from(replica.registers.get(register)?.payload ?? []).toString());
+  const readAlarm = (): NamedAlarm => {
     const [[name, one] = []] = Object.entries(parseAlarms(replica.registers.get(register)?.tag));
     if (name === undefined || one === undefined) throw new Error("no alarm is set");
     return { name, ...one };
   };
-  return { replica, node, run, state, alarm };
+  return { replica, node, run, state: readState, alarm: readAlarm };
 }
 
 it("R24: an alarm fires once even if several nodes fire it concurrently", async () => {
-  const { node, run, state, alarm } = setUp();
+  const { node, run, state: readState, alarm: readAlarm } = setUp();
   await run("set");
-  const first = alarm();
-  expect((await readPendingWork(node, "bell", "a/b", soon())).alarms).toMatchObject([
+  const first = readAlarm();
+  expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms).toMatchObject([
     { name: "wake", transition: "ring" },
   ]);
   await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, first)));
-  expect(state()).toBe(1);
+  expect(readState()).toBe(1);
   // An alarm that is set again under the same name is a different alarm.
   await run("set");
   await fireAlarm(node, register, first);
-  expect(state()).toBe(1);
-  await fireAlarm(node, register, alarm());
-  expect(state()).toBe(2);
-  expect((await readPendingWork(node, "bell", "a/b", soon())).alarms).toEqual([]);
+  expect(readState()).toBe(1);
+  await fireAlarm(node, register, readAlarm());
+  expect(readState()).toBe(2);
+  expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms).toEqual([]);
 });
 
 it("R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm", async () => {
-  const { node, run, state, alarm } = setUp();
+  const { node, run, state: readState, alarm: readAlarm } = setUp();
   await run("set");
-  const chosen = alarm();
+  const chosen = readAlarm();
   for (const other of [{ at: 1 }, { transition: "seven" }]) await fireAlarm(node, register, { ...chosen, ...other });
-  expect([state(), alarm()]).toEqual([0, chosen]);
+  expect([readState(), readAlarm()]).toEqual([0, chosen]);
 });
 
 it("an alarm survives other transitions, and is cleared when its own transition rejects it", async () => {
-  const { node, run, state, alarm } = setUp();
+  const { node, run, state: readState, alarm: readAlarm } = setUp();
   await run("ring");
   await run("set");
   await run("ring");
-  await fireAlarm(node, register, alarm());
-  expect(state()).toBe(2);
-  await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
+  await fireAlarm(node, register, readAlarm());
+  expect(readState()).toBe(2);
+  await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
 });
 
 it("one call fires all due alarms of an instance in order, but not the alarms that they set", async () => {
@@ -77,8 +77,8 @@ it("one call fires all due alarms of an instance in order, but not the alarms th
     initial: [] as string[],
     transitions: {
       set: {
-        apply: (state) => ({
-          state,
+        apply: (readState) => ({
+          state: readState,
           alarms: {
             second: { at: 2, transition: "second" },
             first: { at: 1, transition: "first" },
@@ -86,21 +86,21 @@ it("one call fires all due alarms of an instance in order, but not the alarms th
           },
         }),
       },
-      first: { apply: (state) => ({ state: [...state, "first"] }) },
+      first: { apply: (readState) => ({ state: [...readState, "first"] }) },
       second: {
-        apply: (state) => ({ state: [...state, "second"], alarms: { again: { at: 0, transition: "second" } } }),
+        apply: (readState) => ({ state: [...readState, "second"], alarms: { again: { at: 0, transition: "second" } } }),
       },
     },
   });
-  const { replica, node, run, alarm } = setUp(chime);
+  const { replica, node, run, alarm: readAlarm } = setUp(chime);
   await run("set");
-  const [first] = (await readPendingWork(node, "bell", "a/b", soon())).alarms;
-  await fireAlarm(node, register, first ?? alarm());
+  const [first] = (await readPendingWork(node, "bell", "a/b", newDeadline())).alarms;
+  await fireAlarm(node, register, first ?? readAlarm());
   expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual([
     "first",
     "second",
   ]);
-  expect((await readPendingWork(node, "bell", "a/b", soon())).alarms.map(({ name }) => name)).toEqual([
+  expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms.map(({ name }) => name)).toEqual([
     "again",
     "later",
   ]);
@@ -116,68 +116,69 @@ describe("an alarm that this node cannot run", () => {
     const machine = node.machines.get("bell") as HostedMachine;
     return { ...node, machines: new Map(change && [["bell", { ...machine, ...change(machine) }]]) };
   };
-  const unknown = async () => ({ kind: "unknown-transition", known: [] }) as const;
-  const stopped = (isUntried: boolean) =>
+  const reportUnknown = async () => ({ kind: "unknown-transition", known: [] }) as const;
+  const killedResult = (isUntried: boolean) =>
     ({ kind: "rejected", message: "stopped", isMistake: true, isFinal: true, isLate: false, isUntried }) as const;
 
   it("is kept for nodes that have the code that set it, and dropped after a grace period", async () => {
-    const { replica, node, run, state, alarm } = setUp();
+    const { replica, node, run, state: readState, alarm: readAlarm } = setUp();
     await run("set");
-    const other = withCode(node, () => ({ fingerprint: "older", check: unknown }));
-    expect([await fireAlarm(withCode(node), register, alarm()), await fireAlarm(other, register, alarm())]).toEqual([
-      10_000, 10_000,
-    ]);
-    expect(await fireAlarm(node, register, alarm())).toBeUndefined();
-    expect(state()).toBe(1);
+    const other = withCode(node, () => ({ fingerprint: "older", check: reportUnknown }));
+    expect([
+      await fireAlarm(withCode(node), register, readAlarm()),
+      await fireAlarm(other, register, readAlarm()),
+    ]).toEqual([10_000, 10_000]);
+    expect(await fireAlarm(node, register, readAlarm())).toBeUndefined();
+    expect(readState()).toBe(1);
     await run("set");
     Object.assign(replica, { time: () => Date.now() + 2 * hour });
-    expect(await fireAlarm(other, register, alarm())).toBeUndefined();
-    expect(state()).toBe(1);
-    await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
+    expect(await fireAlarm(other, register, readAlarm())).toBeUndefined();
+    expect(readState()).toBe(1);
+    await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
   });
 
   it("does not block the other alarms of its instance", async () => {
-    const { node, run, state, alarm } = setUp();
+    const { node, run, state: readState, alarm: readAlarm } = setUp();
     await run("set");
     await run("again");
     const other = withCode(node, (machine) => ({
       fingerprint: "older",
       check: async (id, transition, input) =>
-        transition === "ring" ? await unknown() : await machine.check(id, transition, input),
+        transition === "ring" ? await reportUnknown() : await machine.check(id, transition, input),
     }));
-    expect(await fireAlarm(other, register, alarm())).toBe(10_000);
-    expect(state()).toBe(7);
-    expect((await readPendingWork(node, "bell", "a/b", soon())).alarms).toMatchObject([{ name: "wake" }]);
+    expect(await fireAlarm(other, register, readAlarm())).toBe(10_000);
+    expect(readState()).toBe(7);
+    expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms).toMatchObject([{ name: "wake" }]);
   });
 
   it("is dropped immediately if this node has the code that set it", async () => {
-    const { node, run, alarm } = setUp();
+    const { node, run, alarm: readAlarm } = setUp();
     await run("set");
     expect(
       await fireAlarm(
-        withCode(node, () => ({ check: unknown })),
+        withCode(node, () => ({ check: reportUnknown })),
         register,
-        alarm(),
+        readAlarm(),
       ),
     ).toBeUndefined();
-    await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
+    await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
   });
 
   it.each(["check", "change"] as const)(
     "is retried if its %s never started, and dropped if the runner had to kill it",
     async (what) => {
-      const { node, run, alarm } = setUp();
-      const stopping = (isUntried: boolean) =>
+      const { node, run, alarm: readAlarm } = setUp();
+      const withKilledRun = (isUntried: boolean) =>
         withCode(node, () =>
           what === "check"
-            ? { check: async () => stopped(isUntried) }
-            : { change: () => () => ({ kind: "keep", output: stopped(isUntried) }) },
+            ? { check: async () => killedResult(isUntried) }
+            : { change: () => () => ({ kind: "keep", output: killedResult(isUntried) }) },
         );
       await run("set");
-      expect(await fireAlarm(stopping(true), register, alarm())).toBe(3_000);
-      expect(alarm()).toMatchObject({ name: "wake" });
-      expect(await fireAlarm(stopping(false), register, alarm())).toBeUndefined();
-      await vi.waitFor(() => expect(alarm).toThrow("no alarm"));
+      expect(await fireAlarm(withKilledRun(true), register, readAlarm())).toBe(3_000);
+      expect(readAlarm()).toMatchObject({ name: "wake" });
+      expect(await fireAlarm(withKilledRun(false), register, readAlarm())).toBeUndefined();
+      await vi.waitFor(() => expect(readAlarm).toThrow("no alarm"));
     },
   );
 });

@@ -27,8 +27,10 @@ export function parseOutput(parse: () => unknown): Output {
   const [first] = Array.isArray(value) && value.length === 1 ? (value as unknown[]) : [];
   const report = isObject(first) ? first[failureKey] : undefined;
   if (!isObject(report)) return { output: value === undefined ? undefined : JSON.stringify(value) };
-  const text = (field: unknown): string => (typeof field === "string" ? field : "");
-  return { cause: { reason: "EFFECT_FAILED", code: text(report["code"]), message: text(report["message"]) } };
+  const stringOrEmpty = (field: unknown): string => (typeof field === "string" ? field : "");
+  return {
+    cause: { reason: "EFFECT_FAILED", code: stringOrEmpty(report["code"]), message: stringOrEmpty(report["message"]) },
+  };
 }
 
 /** Returns the reserved output that replaces one that cannot be stored. */

@@ -32,13 +32,13 @@ describe("polling for effects", () => {
   it("runs the effects of a queue one at a time and in order, also across retries", async () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: { queue: "q" }, y: { queue: "q", type: "sms" }, z: { queue: "q" }, free: {} });
-    const next = async () => (await jobs.poll("a", { types: ["mail", "sms"], waitMs: 3_000 })).effects;
-    const first = await next();
+    const pollNext = async () => (await jobs.poll("a", { types: ["mail", "sms"], waitMs: 3_000 })).effects;
+    const first = await pollNext();
     expect(first.map(({ name }) => name)).toEqual(["x", "free"]);
-    expect(await next()).toEqual([]);
+    expect(await pollNext()).toEqual([]);
     for (const effect of first.slice(0, 1)) await jobs.fail("a", effect);
     for (const name of ["x", "y", "z"]) {
-      const effects = await next();
+      const effects = await pollNext();
       expect(effects).toMatchObject([{ name }]);
       for (const effect of effects) await jobs.complete("a", effect, name);
     }
@@ -201,10 +201,10 @@ describe("the lease of a worker", () => {
     expect(running.map(({ name }) => name)).toEqual(["fresh", "x"]);
     expect((await jobs.poll("b", { worker: "w", running })).effects).toEqual([]);
     expect((await jobs.poll("c", { worker: "other" })).effects).toMatchObject([{ name: "y" }]);
-    const next = jobs.poll("a", { worker: "w", running });
+    const pollNext = jobs.poll("a", { worker: "w", running });
     await jobs.sleep(100);
     for (const suspect of running.slice(1)) await jobs.complete("a", suspect);
-    expect((await next).effects).toMatchObject([{ name: "z" }]);
+    expect((await pollNext).effects).toMatchObject([{ name: "z" }]);
   });
 
   it("releases a claim whose response was lost without counting an attempt, and keeps other workers' claims", async () => {

@@ -9,12 +9,12 @@ const optionsOf = () => ({ machines: inlineMachines([job]) });
 
 it("R35: a failed alarm is applied exactly once when all nodes retry it concurrently after restarts", async () => {
   const cluster = await VirtualCluster.of(names, { optionsOf });
-  const callsAt = (name: string) => createTestClient(cluster.node(name));
+  const clientOf = (name: string) => createTestClient(cluster.node(name));
   const waitForFailureCount = (count: number) =>
     cluster.until(() => names.every((name) => cluster.node(name).failureIndex.counts.alarm === count));
   const ids = Array.from({ length: 20 }, (_, index) => `order-${index}`);
   const alarms = { wake: { afterMs: 200, transition: "gated", input: "woke" } };
-  await Promise.all(ids.map((id) => callsAt("n1").run("do", { alarms }, id)));
+  await Promise.all(ids.map((id) => clientOf("n1").run("do", { alarms }, id)));
   await cluster.sleep(210);
   await cluster.stop("n1");
   await cluster.start("n1");
@@ -23,16 +23,16 @@ it("R35: a failed alarm is applied exactly once when all nodes retry it concurre
   await cluster.stop("n2");
   await cluster.start("n2");
   await waitForFailureCount(ids.length);
-  const failures = await callsAt("n3").list();
+  const failures = await clientOf("n3").list();
   expect(failures.map(({ count }) => count)).toEqual(ids.map(() => 1));
-  await Promise.all(ids.map((id) => callsAt("n2").run("note", "open", id)));
+  await Promise.all(ids.map((id) => clientOf("n2").run("note", "open", id)));
   const retries = await Promise.all(
-    failures.flatMap(({ failureId }) => names.map((name) => callsAt(name).retry(failureId))),
+    failures.flatMap(({ failureId }) => names.map((name) => clientOf(name).retry(failureId))),
   );
   expect(retries.filter(Boolean)).toHaveLength(ids.length);
   await waitForFailureCount(0);
   await cluster.until(() => names.every((name) => cluster.node(name).alarms.size === 0));
-  expect(await Promise.all(ids.map((id) => callsAt("n1").state(id)))).toEqual(ids.map(() => ["open", "woke"]));
+  expect(await Promise.all(ids.map((id) => clientOf("n1").state(id)))).toEqual(ids.map(() => ["open", "woke"]));
 });
 
 it("an instance whose alarms keep failing under new names has a bounded number of failures", async () => {
@@ -67,33 +67,34 @@ describe("R35: a failure is stored in one transaction", () => {
     const node = cluster.node("n1");
     const calls = createTestClient(node);
     const transact = vi.spyOn(node.replica(), "transact");
-    const isMoved = (): boolean => transact.mock.settledResults.at(-1)?.type === "fulfilled";
-    const failed = (count: number) => cluster.until(async () => (await calls.list()).length === count && isMoved());
-    return { ...calls, failed };
+    const hasCommitted = (): boolean => transact.mock.settledResults.at(-1)?.type === "fulfilled";
+    const waitForFailures = (count: number) =>
+      cluster.until(async () => (await calls.list()).length === count && hasCommitted());
+    return { ...calls, failed: waitForFailures };
   }
 
   it("stores, retries and discards a failure that is larger than the value limit", async () => {
-    const { run, failed, list, pending, retry, discard, firstId } = await start(1_024);
+    const { run, failed: waitForFailures, list, pending, retry, discard, firstId } = await start(1_024);
     const input = "€".repeat(60_000);
     const send = [1, 2].map(() => ({ machine: "job", id: "b", transition: "crash" }));
     await run("do", { send }, "sender");
     await run("do", { alarms: { wake: dueAlarm("gated", input) } });
-    await failed(3);
+    await waitForFailures(3);
     expect(await list({ kind: "alarm" })).toMatchObject([{ work: { alarm: { input: JSON.stringify(input) } } }]);
     expect([await pending(), await pending("sender")]).toMatchObject([{ alarms: [] }, { messages: [] }]);
     expect(await retry(await firstId())).toBe(true);
-    await failed(3);
+    await waitForFailures(3);
     expect(await discard(await firstId())).toBe(true);
   });
 
   it("stores and retries a failure of an instance whose state has the maximum size", async () => {
     const valueBytesMax = 2 * 1024 * 1024;
-    const { run, failed, pending, retry, firstId } = await start(valueBytesMax);
+    const { run, failed: waitForFailures, pending, retry, firstId } = await start(valueBytesMax);
     await run("do", {
       state: ["x".repeat(valueBytesMax - 4)],
       alarms: { wake: dueAlarm("gated", "€".repeat(60_000)) },
     });
-    await failed(1);
+    await waitForFailures(1);
     expect((await pending()).alarms).toEqual([]);
     expect(await retry(await firstId())).toBe(true);
   });

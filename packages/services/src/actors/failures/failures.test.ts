@@ -338,14 +338,14 @@ describe("R35: failures with authentication", () => {
       await change({ kind: "giveRole", user, role: user });
     }
     await change({ kind: "enable" });
-    const as = (user: string) =>
+    const clientAs = (user: string) =>
       createTestClient(withCaller(node, node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` })));
-    return { ...context, change, as };
+    return { ...context, change, as: clientAs };
   }
 
   it("retried work has the permissions of the user who retries it", async () => {
-    const { as, failEffect, failMessage, fire, pending } = await withUsers({ ann: [grant("execute", "a")] });
-    await as("root").run("do", {
+    const { as: clientAs, failEffect, failMessage, fire, pending } = await withUsers({ ann: [grant("execute", "a")] });
+    await clientAs("root").run("do", {
       effects: mail,
       send: [messageTo("a"), messageTo("secret")],
       alarms: { wake: dueAlarm("gated", 1) },
@@ -353,32 +353,32 @@ describe("R35: failures with authentication", () => {
     await fire();
     await failEffect();
     for (const _ of [1, 2]) await failMessage();
-    const ids = (await as("root").list()).map(({ failureId }) => failureId);
-    await expect(as("ann").retry(ids.pop() ?? "")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
-    for (const failureId of ids) await as("ann").retry(failureId);
+    const ids = (await clientAs("root").list()).map(({ failureId }) => failureId);
+    await expect(clientAs("ann").retry(ids.pop() ?? "")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+    for (const failureId of ids) await clientAs("ann").retry(failureId);
     const ann = [{ by: "id of ann" }];
     expect(await pending()).toMatchObject({ alarms: ann, messages: ann, effects: ann });
   });
 
   it("the alarm of a deleted user fails, and another user can retry it", async () => {
-    const { as, change, fire, state } = await withUsers({ ann: [grant("execute", "a")] });
-    await as("ann").run("do", { alarms: { wake: dueAlarm("note", "woke") } });
+    const { as: clientAs, change, fire, state } = await withUsers({ ann: [grant("execute", "a")] });
+    await clientAs("ann").run("do", { alarms: { wake: dueAlarm("note", "woke") } });
     await change({ kind: "deleteUser", user: "ann", id: "id of ann" });
     await fire();
-    expect(await as("root").list()).toMatchObject([{ cause: { reason: "PERMISSION_DENIED" } }]);
-    await as("root").retry(await as("root").firstId());
+    expect(await clientAs("root").list()).toMatchObject([{ cause: { reason: "PERMISSION_DENIED" } }]);
+    await clientAs("root").retry(await clientAs("root").firstId());
     await fire();
     expect(await state()).toEqual(["woke"]);
   });
 
   it("neither a page nor its cursor reveals an instance that the user may not read", async () => {
-    const { as, failAlarm } = await withUsers({
+    const { as: clientAs, failAlarm } = await withUsers({
       ann: [grant("read", "a"), grant("read", "a-"), grant("read", "c/", true)],
     });
     for (const id of ["a", "a-", "a/hidden", "a/b", "b", "c", "c/1", "c/2", "d"]) await failAlarm(id);
     const seen: string[] = [];
     for (let after: string | undefined = ""; after !== undefined; ) {
-      const { entries, next } = await as("ann").page({ limit: 1, after });
+      const { entries, next } = await clientAs("ann").page({ limit: 1, after });
       seen.push(...entries.map(({ id }) => id));
       expect(entries[0]?.failureId.startsWith(next ?? "")).toBe(true);
       after = next;

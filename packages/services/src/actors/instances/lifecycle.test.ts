@@ -111,11 +111,11 @@ describe("a deleted instance with undelivered messages", () => {
     const { node, run, txn, tag, replica } = createActorNode();
     await run({ delete: true, send: [messageTo("b")] });
     const { revision } = (await replica.read(register, farDeadline()))!;
-    const holds = async (target: TxnComparison["target"]) =>
+    const comparisonHolds = async (target: TxnComparison["target"]) =>
       (await txn([], { compare: [{ key: "", ...instance, result: "EQUAL", target }] })).succeeded;
-    expect(await holds({ kind: "absent" })).toBe(true);
-    expect(await holds({ kind: "version", version: 0 })).toBe(true);
-    expect(await holds({ kind: "revision", revision })).toBe(false);
+    expect(await comparisonHolds({ kind: "absent" })).toBe(true);
+    expect(await comparisonHolds({ kind: "version", version: 0 })).toBe(true);
+    expect(await comparisonHolds({ kind: "revision", revision })).toBe(false);
     const stale = { ...instance, condition: { kind: "revision", revision } } as const;
     const call = { transition: "run", input: { state: 3, send: [messageTo("c")] } };
     const mismatch = { reason: "REVISION_MISMATCH", message: expect.stringContaining("does not exist") };

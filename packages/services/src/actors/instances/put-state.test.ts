@@ -12,8 +12,8 @@ async function setUpBackup(last: object = {}) {
   const { payload, tag } = (await actors.replica.read("machine/actor/a", farDeadline()))!;
   const entry = { machine: "actor", id: "a", state: Buffer.from(payload), tag: tag!, pendingWork: "" };
   const restore = (fields: object) => putState(actors.node, { ...entry, ...fields }, farDeadline());
-  const receivers = async () => (await actors.tag()).outbox?.map(({ id }) => id);
-  return { ...actors, restore, receivers, saved: await actors.tag() };
+  const readReceivers = async () => (await actors.tag()).outbox?.map(({ id }) => id);
+  return { ...actors, restore, receivers: readReceivers, saved: await actors.tag() };
 }
 
 describe("restoring one instance", () => {
@@ -25,21 +25,21 @@ describe("restoring one instance", () => {
   });
 
   it("keeps the undelivered messages of the instance, and does not duplicate them", async () => {
-    const { restore, run, deliver, receivers, tag, saved } = await setUpBackup();
+    const { restore, run, deliver, receivers: readReceivers, tag, saved } = await setUpBackup();
     await deliver();
     await run({ send: [messageTo("d")] });
     await restore({ pendingWork: "discard" });
-    expect([await receivers(), (await tag()).effects]).toEqual([["c", "d"], undefined]);
+    expect([await readReceivers(), (await tag()).effects]).toEqual([["c", "d"], undefined]);
     await restore({ pendingWork: "restore" });
     await restore({ pendingWork: "restore" });
-    expect([await receivers(), (await tag()).effects]).toEqual([["b", "c", "d"], saved.effects]);
+    expect([await readReceivers(), (await tag()).effects]).toEqual([["b", "c", "d"], saved.effects]);
   });
 
   it("restores the messages of a deleted instance, which counts as absent", async () => {
-    const { restore, deliver, receivers } = await setUpBackup({ delete: true });
+    const { restore, deliver, receivers: readReceivers } = await setUpBackup({ delete: true });
     await deliver();
     expect(await restore({ pendingWork: "restore", absent: {} })).toEqual({ revision: "", version: 0 });
-    expect(await receivers()).toEqual(["b", "c"]);
+    expect(await readReceivers()).toEqual(["b", "c"]);
     await expect(restore({ tag: undefined })).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
   });
 

@@ -12,7 +12,7 @@ function messageOf(key: string, fields: Partial<PendingMessage> = {}): PendingMe
 
 /** Applies the messages with the `prepared` keys, each of which appends its key to the receiver's state. `no` rejects. */
 async function deliver(outbox: readonly PendingMessage[], prepared: readonly string[]) {
-  const appending =
+  const appendChange =
     (key: string): Change<TransitionResult> =>
     (current) =>
       key === "no"
@@ -22,7 +22,7 @@ async function deliver(outbox: readonly PendingMessage[], prepared: readonly str
             payload: Buffer.from(Buffer.from(current?.payload ?? []).toString() + key),
             output: { kind: "applied", output: "null" },
           };
-  const changes = new Map(prepared.map((key) => [key, appending(key)]));
+  const changes = new Map(prepared.map((key) => [key, appendChange(key)]));
   const stored: Current = { payload: Buffer.from("0"), revision: "r", version: 1, tag: encodeTag({ outbox }) };
   const { writes, tags, output } = await applyMessages(
     [{ sender, receiver, changes, mayOverfill: false }],

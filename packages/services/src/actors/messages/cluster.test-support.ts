@@ -28,7 +28,7 @@ export interface Script {
   readonly forward?: readonly [hops: number, ...ids: string[]];
 }
 
-const call = (id: string, input: Script) => ({ machine: "actor", id, transition: "run", input });
+const messageTo = (id: string, input: Script) => ({ machine: "actor", id, transition: "run", input });
 
 /** A machine that does what its input says. Its state is the list of notes. */
 export const actor: AnyMachine = defineMachine({
@@ -43,12 +43,12 @@ export const actor: AnyMachine = defineMachine({
         const [hops = 0, ...ids] = script.forward ?? [];
         const send = [
           ...(script.send ?? []).flatMap(([to, each, times = 1]) =>
-            Array.from({ length: times }, () => call(to, each)),
+            Array.from({ length: times }, () => messageTo(to, each)),
           ),
           ...(hops === 0
             ? []
             : ids.map((to) =>
-                call(to === "OTHER" ? (id === "x" ? "y" : "x") : to.replace("ID", id), {
+                messageTo(to === "OTHER" ? (id === "x" ? "y" : "x") : to.replace("ID", id), {
                   ...script,
                   forward: [hops - 1, ...ids],
                 }),
@@ -111,8 +111,12 @@ export class ActorCluster {
   ): Promise<ActorCluster> {
     const error = vi.fn<(...entry: unknown[]) => void>();
     onTestFinished(() => expect(error).not.toHaveBeenCalledWith(expect.anything(), expect.stringMatching(/deliver/)));
-    const all = (name: string) => ({ machines: sandboxedActor(), log: { ...silentLog, error }, ...optionsOf(name) });
-    return new ActorCluster(await VirtualCluster.of(names, { ...options, optionsOf: all }));
+    const nodeOptionsOf = (name: string) => ({
+      machines: sandboxedActor(),
+      log: { ...silentLog, error },
+      ...optionsOf(name),
+    });
+    return new ActorCluster(await VirtualCluster.of(names, { ...options, optionsOf: nodeOptionsOf }));
   }
 
   async run(id: string, input: Script, via = this.via): Promise<void> {

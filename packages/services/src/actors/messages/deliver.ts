@@ -72,14 +72,14 @@ export class BatchDelivery {
       await withTimer(this.#node.clock, validationMs, (waitFor) => waitFor(Promise.all(preparing)));
       return ready.splice(0);
     };
-    const commitLate = async (): Promise<void> => {
+    const commitStragglers = async (): Promise<void> => {
       while (preparing.size > 0 || ready.length > 0) {
         if (ready.length === 0) await Promise.race(preparing);
         void this.#commit(await collectPrepared(), 0);
       }
     };
     const first = await collectPrepared();
-    void commitLate();
+    void commitStragglers();
     await this.#commit(first, 0);
   }
 

@@ -4,13 +4,13 @@ import { withCaller } from "../../auth/context.ts";
 import { execute } from "../instances/execute.ts";
 import { ActorCluster, type Script, sandboxedActor } from "./cluster.test-support.ts";
 
-const notes = (...all: string[]) => all.map((note): [string, Script] => ["r", { note }]);
+const noteMessages = (...all: string[]) => all.map((note): [string, Script] => ["r", { note }]);
 
 describe("R33: a message", () => {
   it("is applied once and in order, and leaves no trace in its sender", async () => {
     const actors = await ActorCluster.start(["a", "b", "c"]);
-    await actors.run("s", { send: notes("1", "2") });
-    await actors.run("s", { send: notes("3") }, "b");
+    await actors.run("s", { send: noteMessages("1", "2") });
+    await actors.run("s", { send: noteMessages("3") }, "b");
     await actors.waitUntilDelivered("a", "b", "c");
     await actors.cluster.sleep(2_000);
     expect(await actors.readNotes("r")).toEqual(["1", "2", "3"]);
@@ -30,15 +30,24 @@ describe("R33: a message", () => {
   it("outlives its deleted sender, whose register is then removed", async () => {
     const actors = await ActorCluster.start(["a"]);
     await actors.run("s", { note: "alive" });
-    await actors.run("t", { send: [["s", { delete: true, send: notes("bye") }]] });
+    await actors.run("t", { send: [["s", { delete: true, send: noteMessages("bye") }]] });
     expect(await actors.waitForNotes("r", 1)).toEqual(["bye"]);
     expect(await actors.cluster.node("a").replica().read("machine/actor/s", Infinity)).toBeUndefined();
   });
 
   it("becomes a failure if it is rejected, and the later ones are applied", async () => {
     const actors = await ActorCluster.start(["a"]);
-    const no = (code: string): [string, Script] => ["r", { reject: code }];
-    await actors.run("s", { send: [...notes("1"), no("A"), no("B"), ...notes("2"), no("C"), ...notes("3")] });
+    const rejectedMessage = (code: string): [string, Script] => ["r", { reject: code }];
+    await actors.run("s", {
+      send: [
+        ...noteMessages("1"),
+        rejectedMessage("A"),
+        rejectedMessage("B"),
+        ...noteMessages("2"),
+        rejectedMessage("C"),
+        ...noteMessages("3"),
+      ],
+    });
     await actors.waitUntilDelivered("a");
     expect(await actors.readNotes("r")).toEqual(["1", "2", "3"]);
     expect((await actors.failures()).map(({ cause }) => cause.code ?? "").toSorted()).toEqual(["A", "B", "C"]);
@@ -53,14 +62,14 @@ describe("R33: a message", () => {
     await actors.cluster.sleep(200);
     await actors.run("s", { send: [setsAlarm] });
     await actors.waitUntilDelivered("a");
-    await actors.run("s", { send: notes("2") });
+    await actors.run("s", { send: noteMessages("2") });
     expect(await actors.waitForNotes("r", 4)).toEqual(["earlier alarm", "1", "alarm", "2"]);
   });
 
   it("is delivered by another member if the node that wrote it does not", async () => {
     const actors = await ActorCluster.start(["a", "b", "c"]);
     actors.cluster.node("c").messages.stop();
-    await actors.run("s", { send: notes("1") }, "c");
+    await actors.run("s", { send: noteMessages("1") }, "c");
     await actors.cluster.stop("c");
     await actors.waitUntilDelivered("a", "b");
     expect(await actors.readNotes("r")).toEqual(["1"]);
@@ -70,7 +79,7 @@ describe("R33: a message", () => {
     const actors = await ActorCluster.start(["a"]);
     const node = actors.cluster.node("a");
     vi.spyOn(node.access, "mayExecute").mockImplementation(async (by, on) => by === "ann" && !on.endsWith("secret"));
-    const input: Script = { send: [["secret", { note: "1" }, 2], ...notes("2")] };
+    const input: Script = { send: [["secret", { note: "1" }, 2], ...noteMessages("2")] };
     const ann = withCaller(node, Object.create(system, { actor: { value: "ann" } }) as typeof system);
     await execute(ann, { machine: "actor", id: "s", transition: "run", input }, node.clock.now() + 5_000);
     await actors.waitUntilDelivered("a");
@@ -82,7 +91,7 @@ describe("R33: a message", () => {
   it("is delivered after a restart", async () => {
     const actors = await ActorCluster.start(["a"]);
     actors.cluster.node("a").messages.stop();
-    await actors.run("s", { send: notes("1", "2") });
+    await actors.run("s", { send: noteMessages("1", "2") });
     await actors.cluster.stop("a");
     await actors.cluster.start("a");
     expect(await actors.waitForNotes("r", 2)).toEqual(["1", "2"]);
@@ -93,8 +102,8 @@ describe("R33: a message", () => {
     const machines = sandboxedActor((id, inputs) => void (id === "r" && batches.push(inputs.length)));
     const actors = await ActorCluster.start(["a"], () => ({ machines }));
     const transact = vi.spyOn(actors.cluster.node("a").replica(), "transact");
-    const order = (id: string) => actors.run(id, { send: [["r", { note: id, send: [[id, { note: "reply" }]] }]] });
-    await Promise.all(Array.from({ length: 200 }, (_, index) => order(`s${index}`)));
+    const placeOrder = (id: string) => actors.run(id, { send: [["r", { note: id, send: [[id, { note: "reply" }]] }]] });
+    await Promise.all(Array.from({ length: 200 }, (_, index) => placeOrder(`s${index}`)));
     await actors.waitUntilDelivered("a");
     expect(new Set(await actors.readNotes("r")).size).toBe(200);
     expect(await actors.readNotes("s199")).toEqual(["reply"]);
@@ -109,13 +118,13 @@ it("R33: a sender that keeps sending stays unlocked between batches for as long 
   const replica = actors.cluster.node("a").replica();
   const transact = replica.transact.bind(replica);
   const spans: { readonly startMs: number; endMs?: number }[] = [];
-  const to = (...ids: string[]) => ({ send: ids.map((id) => [id, { note: "hello" }] as const) });
+  const sendTo = (...ids: string[]) => ({ send: ids.map((id) => [id, { note: "hello" }] as const) });
   replica.transact = async (...request) => {
     const span: (typeof spans)[number] = { startMs: actors.cluster.now() };
-    if (spans.push(span) === 1) await actors.run("s", to("r1", "r2", "r3", "r4"));
+    if (spans.push(span) === 1) await actors.run("s", sendTo("r1", "r2", "r3", "r4"));
     return await transact(...request).finally(() => (span.endMs = actors.cluster.now()));
   };
-  await actors.run("s", to("first"));
+  await actors.run("s", sendTo("first"));
   await actors.waitForNotes("r4", 1);
   expect(spans).toHaveLength(2);
   expect((spans[1]?.startMs ?? 0) - (spans[0]?.endMs ?? 0)).toBeGreaterThanOrEqual(20);

@@ -92,11 +92,11 @@ describe("R33: delivery to a slow or full receiver", () => {
 describe("R33: full instances that wait for each other", () => {
   it.each([[["x"]], [["x", "y"]], [["x", "y", "z"]]])("deliver every message around the cycle %j", async (ring) => {
     const actors = await ActorCluster.start(["a"]);
-    const fill = (id: string, index: number) => {
+    const fillOutbox = (id: string, index: number) => {
       const [next = "", afterNext = ""] = [1, 2].map((step) => ring[(index + step) % ring.length]);
       return actors.run(id, { send: [[next, { send: [[afterNext, { note: "" }]] }, 1_000]] });
     };
-    await withoutDelivery(actors, () => Promise.all(ring.map(fill)));
+    await withoutDelivery(actors, () => Promise.all(ring.map(fillOutbox)));
     for (const id of ring) expect(await actors.waitForNotes(id, 1_000)).toHaveLength(1_000);
     expect(await actors.failures()).toEqual([]);
   });
@@ -131,17 +131,17 @@ describe("R33: a message loop", () => {
   });
 
   it("that creates exponentially many instances does not make other messages wait for its backlog", async () => {
-    const delivered = (): number => actors.cluster.node("a").workCounters.messagesDelivered;
+    const countDelivered = (): number => actors.cluster.node("a").workCounters.messagesDelivered;
     const { promise: arrived, resolve } = Promise.withResolvers<number>();
     const machines = sandboxedActor((id) => {
-      if (id === "chain...") resolve(delivered());
+      if (id === "chain...") resolve(countDelivered());
       return actors.cluster.sleep(10);
     });
     const actors: ActorCluster = await ActorCluster.start(["a"], () => ({ machines }));
     await actors.run("x", { forward: [12, "ID0", "ID1"] });
-    while (delivered() < 800) await actors.cluster.sleep(1);
+    while (countDelivered() < 800) await actors.cluster.sleep(1);
     await actors.run("chain", { forward: [3, "ID."] });
-    const before = delivered();
+    const before = countDelivered();
     // In order of arrival, the three hops would wait for at least 800, 1,600 and 3,200 messages.
     expect((await arrived) - before).toBeLessThan(2_000);
   });
@@ -151,19 +151,19 @@ describe("R33: message delivery in a cluster", () => {
   it("concentrates on one node the deliveries to a receiver that all nodes send to", async () => {
     const machines = sandboxedActor(() => actors.cluster.sleep(2));
     const actors: ActorCluster = await ActorCluster.start(names, () => ({ machines }));
-    const caller = async (number: number): Promise<void> => {
+    const runCaller = async (number: number): Promise<void> => {
       for (const index of range(40)) {
         const id = `s${number}.${index}`;
         await actors.run(id, { send: [["hot", { note: id, send: [[id, { note: "reply" }]] }]] }, names[number % 3]);
         await actors.cluster.sleep(20);
       }
     };
-    await Promise.all(range(15).map(caller));
+    await Promise.all(range(15).map(runCaller));
     await actors.waitUntilDelivered(...names);
     expect(new Set(await actors.readNotes("hot")).size).toBe(600);
-    const delivered = names.map((name) => actors.cluster.node(name).workCounters.messagesDelivered);
-    expect(delivered.reduce((sum, each) => sum + each)).toBe(1_200);
-    expect(Math.max(...delivered)).toBeGreaterThan(900);
+    const countDelivered = names.map((name) => actors.cluster.node(name).workCounters.messagesDelivered);
+    expect(countDelivered.reduce((sum, each) => sum + each)).toBe(1_200);
+    expect(Math.max(...countDelivered)).toBeGreaterThan(900);
   });
 
   it("does not take messages over from a member that is only slow", async () => {

@@ -12,7 +12,7 @@ import { parseTag } from "./tag.ts";
 
 const mail = { type: "email" };
 const stepOf = (result: object): Step => ["run", JSON.stringify(result), 1, 1];
-const many = (count: number) => Array.from({ length: count }, (_, index) => messageTo(`${index}`));
+const createMessages = (count: number) => Array.from({ length: count }, (_, index) => messageTo(`${index}`));
 
 describe("the result of a transition", () => {
   it("is stored in one write that keeps the pending work it does not change", async () => {
@@ -112,17 +112,23 @@ describe("the result of a transition", () => {
 describe("the pending work of an instance", () => {
   it("holds 1,000 messages, and then rejects as overloaded only transitions that add more", async () => {
     const { run, txn, deliver } = createActorNode();
-    const send = many(1_000).map(() => messageTo(crypto.randomUUID(), { count: 100_000, order: "o-123456" }));
+    const send = createMessages(1_000).map(() => messageTo(crypto.randomUUID(), { count: 100_000, order: "o-123456" }));
     await txn([executeStep({ state: "x".repeat(500_000), send }), { kind: "put", key: "k", value: Buffer.from("v") }]);
-    await expect(run({ send: many(1) })).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+    await expect(run({ send: createMessages(1) })).rejects.toMatchObject({
+      reason: "OVERLOADED",
+      outcome: "not-applied",
+    });
     await run({ state: 1 });
     await deliver();
-    await run({ send: many(1) });
+    await run({ send: createMessages(1) });
   });
 
   it.each([
-    [{ send: many(1_001) }, "1001 undelivered messages"],
-    [{ effects: Object.fromEntries(many(101).map((_, index) => [`e${index}`, mail])) }, "101 pending effects"],
+    [{ send: createMessages(1_001) }, "1001 undelivered messages"],
+    [
+      { effects: Object.fromEntries(createMessages(101).map((_, index) => [`e${index}`, mail])) },
+      "101 pending effects",
+    ],
     [{ send: [messageTo("b", "é".repeat(140_000))] }, "at most 262144"],
     [{ state: "x".repeat(900_000), send: [messageTo("b", "x".repeat(140_000))] }, "at most 1032192"],
   ])("fails a transition whose result could never fit (%#)", async (result, text) => {

@@ -16,20 +16,20 @@ async function start(names: readonly [string, ...string[]], options: (name: stri
   const node = (name = "a") => withCaller(cluster.node(name), system);
   const calls = (name = "a") => createTestClient(node(name));
   /** Starts the only attempt of an effect, which then times out. */
-  const abandon = async (onError: string, timeoutMs: number) => {
+  const abandonEffect = async (onError: string, timeoutMs: number) => {
     await calls().run("do", { effects: { mail: { type: "mail", onError, timeoutMs, retry: { attempts: 1 } } } });
     const until = calls().soon();
     await poll(node(), { machine: "job", types: ["mail"], limit: 1, until, lease: undefined, running: new Map() });
   };
-  return { cluster, calls, abandon };
+  return { cluster, calls, abandon: abandonEffect };
 }
 
-const note = (input: string) => ({ machine: "job", id: "a", transition: "note", input });
+const noteMessage = (input: string) => ({ machine: "job", id: "a", transition: "note", input });
 
 describe("R35: pending work whose transition makes the state too large", () => {
   const cause = { reason: "TRANSITION_FAILED", message: expect.stringContaining("at most 1048576") };
 
-  async function almostFull() {
+  async function startAlmostFull() {
     const started = await start(["a"], () => ({}));
     const { cluster, calls } = started;
     await calls().run("note", "x".repeat(600_000));
@@ -41,30 +41,30 @@ describe("R35: pending work whose transition makes the state too large", () => {
   }
 
   it("becomes a failure if it is an alarm, which then no longer blocks its instance", async () => {
-    const { calls, failures } = await almostFull();
+    const { calls, failures } = await startAlmostFull();
     await calls().run("do", { alarms: { wake: dueAlarm("double") } });
     await calls().run("note", "next");
     expect(await failures()).toMatchObject([{ work: { kind: "alarm" }, cause }]);
   });
 
   it("becomes a failure if it is a message", async () => {
-    const { calls, failures } = await almostFull();
+    const { calls, failures } = await startAlmostFull();
     await calls().run("do", { send: [{ machine: "job", id: "a", transition: "double" }] }, "sender");
     expect(await failures()).toMatchObject([{ work: { kind: "message" }, cause }]);
   });
 
   it("becomes a failure if it is the onError transition of an effect", async () => {
-    const { abandon, failures } = await almostFull();
-    await abandon("double", 100);
+    const { abandon: abandonEffect, failures } = await startAlmostFull();
+    await abandonEffect("double", 100);
     expect(await failures()).toMatchObject([{ work: { kind: "effect" }, cause }]);
   });
 });
 
 describe("R30: a voter without state machines during a long outage of the voter that has them", () => {
   const names = ["a", "b", "c"] as const;
-  const onlyOnA = (name: string) => (name === "a" ? {} : { machines: new Map() });
+  const machinesOnlyOnA = (name: string) => (name === "a" ? {} : { machines: new Map() });
 
-  async function outageOfA(cluster: VirtualCluster): Promise<void> {
+  async function simulateOutage(cluster: VirtualCluster): Promise<void> {
     await cluster.stop("a");
     for (const name of names) cluster.host(name).wallErrorMs = 2 * hourMs;
     await cluster.sleep(15_000);
@@ -72,18 +72,18 @@ describe("R30: a voter without state machines during a long outage of the voter 
   }
 
   it("keeps a message pending until that voter returns", async () => {
-    const { cluster, calls } = await start(names, onlyOnA);
+    const { cluster, calls } = await start(names, machinesOnlyOnA);
     cluster.node("a").messages.stop();
-    await calls().run("do", { send: [note("hello")] }, "sender");
-    await outageOfA(cluster);
+    await calls().run("do", { send: [noteMessage("hello")] }, "sender");
+    await simulateOutage(cluster);
     await cluster.until(async () => (await calls().pending("sender")).messages.length === 0);
     expect([await calls().state(), await calls().list()]).toEqual([["hello"], []]);
   });
 
   it("keeps the error of an effect pending until that voter returns", async () => {
-    const { cluster, calls, abandon } = await start(names, onlyOnA);
-    await abandon("note", 60_000);
-    await outageOfA(cluster);
+    const { cluster, calls, abandon: abandonEffect } = await start(names, machinesOnlyOnA);
+    await abandonEffect("note", 60_000);
+    await simulateOutage(cluster);
     await cluster.until(async () => (await calls().pending()).effects.length === 0);
     expect([await calls().state(), await calls().list()]).toMatchObject([[{ code: "EFFECT_TIMEOUT" }], []]);
   });
@@ -98,7 +98,7 @@ it("R26: a node starts although release 0.2.0 restored an instance with malforme
   }
   await cluster.stop("a");
   await cluster.start("a");
-  await calls().run("do", { send: [note("hello")] }, "sender");
+  await calls().run("do", { send: [noteMessage("hello")] }, "sender");
   await cluster.until(async () => ((await calls().state()) as unknown[]).length > 0);
   expect(await calls().state()).toEqual(["hello"]);
 });

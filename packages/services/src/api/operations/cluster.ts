@@ -54,17 +54,22 @@ export const listMembers: Operation<unknown, MemberList> = {
 
 export const Cluster: Service<"Cluster"> = {
   MemberList: listMembers,
-  MemberAdd: changeOperation(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
-  MemberRemove: changeOperation(({ name }) => ({ kind: "remove", name })),
-  MemberReplace: changeOperation(({ oldName, newName, peerUrl }) => ({ kind: "replace", oldName, newName, peerUrl })),
+  MemberAdd: membershipOperation(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
+  MemberRemove: membershipOperation(({ name }) => ({ kind: "remove", name })),
+  MemberReplace: membershipOperation(({ oldName, newName, peerUrl }) => ({
+    kind: "replace",
+    oldName,
+    newName,
+    peerUrl,
+  })),
   MemberChange: {
-    ...changeOperation(parseChangeWithRoles, (context, { add, replace, set }) =>
+    ...membershipOperation(parseChangeWithRoles, (context, { add, replace, set }) =>
       rejectNewZones(context, set?.members ?? [add ?? replace?.member]),
     ),
     isLocal: ({ set }) => set !== undefined && set !== null,
   },
   Reconfigure: {
-    ...changeOperation(
+    ...membershipOperation(
       ({ members }) => ({ kind: "set", members }),
       (context, { members }) => {
         rejectWitness(members);
@@ -74,7 +79,7 @@ export const Cluster: Service<"Cluster"> = {
     // Members whose addresses have all changed regain their quorum only through this call.
     isLocal: () => true,
   },
-  Upgrade: changeOperation(() => ({ kind: "upgrade" })),
+  Upgrade: membershipOperation(() => ({ kind: "upgrade" })),
   ReconfigurationStatus: {
     permission: () => anyUser,
     isLocal: () => true,
@@ -105,7 +110,7 @@ export const Cluster: Service<"Cluster"> = {
 };
 
 /** Declares a membership change, which streams its progress. Cancelling the call ends the stream, not the change. */
-function changeOperation<Request extends { readonly options: ChangeOptionsReceived | null }>(
+function membershipOperation<Request extends { readonly options: ChangeOptionsReceived | null }>(
   decode: (request: Request) => MembershipChange,
   validate?: (context: RequestContext, request: Request) => void,
 ): StreamOperation<Request, never, ChangeProgress> {

@@ -40,13 +40,13 @@ export const listFailures: Operation<FailureQuery, { failures: readonly WireFail
   },
 };
 
-export const retryFailure: Resolve = resolveOperation("execute", failures.retryFailure);
-export const discardFailure: Resolve = resolveOperation("write", failures.discardFailure);
+export const retryFailure: Resolve = failureOperation("execute", failures.retryFailure);
+export const discardFailure: Resolve = failureOperation("write", failures.discardFailure);
 
 export const Failure: Service<"Failure"> = { List: listFailures, Retry: retryFailure, Discard: discardFailure };
 
 /** Declares an operation on one failure, which requires a permission on the failure's instance. */
-function resolveOperation(right: Right, resolve: typeof failures.retryFailure): Resolve {
+function failureOperation(right: Right, resolve: typeof failures.retryFailure): Resolve {
   return {
     permission({ failureId }) {
       const location = parseFailureId(failureId);

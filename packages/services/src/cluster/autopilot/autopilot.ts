@@ -119,8 +119,8 @@ export class Autopilot {
   }
 
   /** Changes the settings, and resolves with the resulting status. */
-  async configure(change: SettingsChange, deadline: number): Promise<AutopilotStatus> {
-    return await this.#computeStatus(await changeSettings(this.#node, change, deadline));
+  async configure(runChange: SettingsChange, deadline: number): Promise<AutopilotStatus> {
+    return await this.#computeStatus(await changeSettings(this.#node, runChange, deadline));
   }
 
   /**
@@ -203,7 +203,7 @@ export class Autopilot {
     const after = attempt === undefined ? state : withAttempt(state, attempt);
     if (isSameState(before, after)) return;
     const result = await updateState(this.#node, deadline, (latest) => (isSameState(latest, before) ? after : latest));
-    if (attempt !== undefined && isSameState(result, after)) void this.#change(attempt, configuration);
+    if (attempt !== undefined && isSameState(result, after)) void this.#runChange(attempt, configuration);
   }
 
   #reset(): void {
@@ -322,7 +322,7 @@ export class Autopilot {
   }
 
   /** Coordinates the change of an attempt, and records its outcome. Never rejects. */
-  async #change({ id, action }: StoredAttempt, configuration: Configuration): Promise<void> {
+  async #runChange({ id, action }: StoredAttempt, configuration: Configuration): Promise<void> {
     const { clock, log, replica, directory, requestTimeoutMs } = this.#node;
     const fields = { cause: action.cause, add: action.add?.node, remove: action.remove?.node };
     const description = describeAction(action);

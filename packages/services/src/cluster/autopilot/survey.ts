@@ -72,8 +72,8 @@ export function selectStandbysToProbe(
   standbys: readonly Candidate[],
   rejectedAtMs: ReadonlyMap<StoreId, number>,
 ): readonly Candidate[] {
-  const lastRejected = ({ store }: Candidate): number => rejectedAtMs.get(store) ?? Number.MIN_SAFE_INTEGER;
-  const sorted = standbys.toSorted((a, b) => lastRejected(a) - lastRejected(b));
+  const lastRejectedAt = ({ store }: Candidate): number => rejectedAtMs.get(store) ?? Number.MIN_SAFE_INTEGER;
+  const sorted = standbys.toSorted((a, b) => lastRejectedAt(a) - lastRejectedAt(b));
   return sorted
     .map((standby, index) => ({
       standby,

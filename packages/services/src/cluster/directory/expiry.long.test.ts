@@ -18,15 +18,15 @@ it.each([
     await cluster.sleep(2_000);
     await directory.invite(old, Infinity);
     await cluster.reconfigure("n1", ["n1", "n2", "n3"]);
-    const remembered = async (): Promise<string[]> => {
+    const namesAfterSweep = async (): Promise<string[]> => {
       await cluster.sleep(2 * sweepMs);
       return directory.entries.map(({ name }) => name);
     };
-    expect(await remembered()).toEqual(["old"]);
+    expect(await namesAfterSweep()).toEqual(["old"]);
     Object.assign(cluster.host("n1"), { wallErrorMs: 0 });
     cluster.host("n2").wallErrorMs = fortyDaysMs;
-    expect(await remembered()).toEqual(["old"]);
+    expect(await namesAfterSweep()).toEqual(["old"]);
     cluster.host("n3").wallErrorMs = fortyDaysMs;
-    expect(await remembered()).toEqual([]);
+    expect(await namesAfterSweep()).toEqual([]);
   },
 );

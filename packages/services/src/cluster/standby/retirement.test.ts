@@ -6,13 +6,13 @@ import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
 import { queryRetirement, mayErase } from "./retirement.ts";
 import { viewOf } from "./view.ts";
 
-const members = (names: string) => names.split("").map((name) => memberNamed(name, name));
+const membersOf = (names: string) => names.split("").map((name) => memberNamed(name, name));
 const view = (epoch: number, names: string, joining = "", cluster = "c"): ClusterView => ({
   cluster,
   epoch,
   level: 4,
-  members: members(names),
-  joining: members(joining),
+  members: membersOf(names),
+  joining: membersOf(joining),
 });
 const removal = view(3, "bcd");
 

@@ -11,8 +11,13 @@ export function viewOf(cluster: string, configuration: Configuration): ClusterVi
 }
 
 /** Converts a member to the form that the API reports, without its zone. */
-export function toWireMember(member: Member): Record<"name" | "storeId" | "peerUrl", string> & { role: Role } {
-  return { name: member.node, storeId: member.store, peerUrl: member.address, role: roleOf(member) };
+export function toWireMember(fromWireMember: Member): Record<"name" | "storeId" | "peerUrl", string> & { role: Role } {
+  return {
+    name: fromWireMember.node,
+    storeId: fromWireMember.store,
+    peerUrl: fromWireMember.address,
+    role: roleOf(fromWireMember),
+  };
 }
 
 export function toWireView({ cluster, epoch, level, members, joining }: ClusterView): WireView {
@@ -20,13 +25,13 @@ export function toWireView({ cluster, epoch, level, members, joining }: ClusterV
 }
 
 export function fromWireView({ clusterId, epoch, level, members, joining }: ClusterViewReceived): ClusterView {
-  const member = ({ name, storeId, peerUrl, role }: MemberReceived): Member =>
+  const fromWireMember = ({ name, storeId, peerUrl, role }: MemberReceived): Member =>
     ({ node: name, store: storeId, address: peerUrl, ...roleFields(role as Role) }) as Member;
   return {
     cluster: clusterId,
     epoch: Number(epoch),
     level,
-    members: members.map(member),
-    joining: joining.map(member),
+    members: members.map(fromWireMember),
+    joining: joining.map(fromWireMember),
   };
 }

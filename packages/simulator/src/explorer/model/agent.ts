@@ -91,9 +91,9 @@ export function withRequest<Agent extends AgentState>(
 function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[])[] {
   let sets: (readonly number[])[] = [[]];
   for (const storeIndex of storeIndexesOf(view, quorum)) sets = [...sets, ...sets.map((set) => [...set, storeIndex])];
-  const isEnough = (set: readonly number[]): boolean => isQuorum(quorum, storesAt(view, set));
+  const formsQuorum = (set: readonly number[]): boolean => isQuorum(quorum, storesAt(view, set));
   return sets.filter(
-    (set) => isEnough(set) && !set.some((storeIndex) => isEnough(set.filter((each) => each !== storeIndex))),
+    (set) => formsQuorum(set) && !set.some((storeIndex) => formsQuorum(set.filter((each) => each !== storeIndex))),
   );
 }
 

@@ -42,7 +42,7 @@ export function createStore({ store }: Member, history: ConfigurationHistory, da
     configuration: undefined,
   };
   if (!isMember) return blank;
-  const batch = batchOn(blank);
+  const batch = createBatch(blank);
   const { state } = adopt(batch, strictObservers(), blank.state, { cluster, entries: history });
   return { ...applyBatch(batch, { ...blank, state }), data };
 }
@@ -68,7 +68,7 @@ export function stepFenced(
   store: Store,
   { configuration, body }: Pick<ModelRequest, "configuration" | "body">,
 ): StoreStep {
-  const batch = batchOn(store);
+  const batch = createBatch(store);
   switch (body.kind) {
     case "prepare":
     case "accept":
@@ -116,7 +116,7 @@ function successfulResponse(answer: ResponseBody): ModelResponse | undefined {
   return answer.kind === "refused" || answer.kind === "page" ? undefined : answer;
 }
 
-function batchOn({ state, data, configuration }: Store): PendingBatch {
+function createBatch({ state, data, configuration }: Store): PendingBatch {
   const registers = new Map([
     [dataKey, data],
     [configurationKey, configuration],

@@ -7,18 +7,26 @@ import { runCli } from "../../fake-cluster.test-support.ts";
 
 let folder: string;
 const takenAt = new Date("2026-12-24T08:00:00.000Z");
-const entryOf = (key: string, text: string, tag?: string): BackupEntry => {
+const createEntry = (key: string, text: string, tag?: string): BackupEntry => {
   return { key, value: Buffer.from(text), version: 2, tag };
 };
-const monday = [entryOf("kv/a", "1"), entryOf("kv/dir/b", "2"), entryOf("machine/bell/x/y", '{"n":1}', "{}")];
-const tuesday = [entryOf("kv/a", "1"), entryOf("kv/dir/c", "3"), entryOf("machine/bell/x/y", '{"n":1}', "{}")];
+const monday = [
+  createEntry("kv/a", "1"),
+  createEntry("kv/dir/b", "2"),
+  createEntry("machine/bell/x/y", '{"n":1}', "{}"),
+];
+const tuesday = [
+  createEntry("kv/a", "1"),
+  createEntry("kv/dir/c", "3"),
+  createEntry("machine/bell/x/y", '{"n":1}', "{}"),
+];
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "quorate-backup-"));
   onTestFinished(() => rm(folder, { recursive: true }));
 });
 
-const backupOf = (entries: readonly BackupEntry[], clusterId = "c1") => ({
+const createBackup = (entries: readonly BackupEntry[], clusterId = "c1") => ({
   clusterId,
   takenAt,
   epoch: 7,
@@ -30,7 +38,7 @@ const backupOf = (entries: readonly BackupEntry[], clusterId = "c1") => ({
 });
 
 function save(name: string, entries: readonly BackupEntry[], ...flags: readonly string[]) {
-  return runCli(["backup", "save", join(folder, name), ...flags], { answers: { backup: () => backupOf(entries) } });
+  return runCli(["backup", "save", join(folder, name), ...flags], { answers: { backup: () => createBackup(entries) } });
 }
 
 const inspect = async (name: string, ...flags: readonly string[]) =>
@@ -69,7 +77,7 @@ describe("quorate backup", () => {
       yield monday;
       throw new Error("a node died");
     };
-    const answers = { backup: () => ({ ...backupOf([]), entries: entries() }) };
+    const answers = { backup: () => ({ ...createBackup([]), entries: entries() }) };
     const failed = await runCli(["backup", "save", join(folder, "monday"), "--overwrite"], { answers });
     expect(failed.code).toBe(1);
     expect(await readFile(join(folder, "monday"))).toEqual(before);
@@ -89,7 +97,7 @@ describe("quorate backup", () => {
         isIteratorClosed = true;
       }
     };
-    const answers = { backup: () => ({ ...backupOf([]), entries: entries() }) };
+    const answers = { backup: () => ({ ...createBackup([]), entries: entries() }) };
     const saved = await runCli(["backup", "save", "-"], { answers, interruption: interrupted.signal });
     expect([saved.code, saved.stderr]).toEqual([1, expect.stringContaining("INTERRUPTED")]);
     await expect.poll(() => isIteratorClosed, { timeout: 10_000 }).toBe(true);
@@ -106,7 +114,7 @@ describe("quorate backup", () => {
     const get = (key: string) => runCli(["backup", "get", both, key]);
     expect([(await get("a")).stdout, (await get("dir/c")).stdout]).toEqual(["a\n1\n", "dir/c\n3\n"]);
     expect((await get("dir/b")).code).toBe(4);
-    const foreign = { answers: { backup: () => backupOf(monday, "c2") } };
+    const foreign = { answers: { backup: () => createBackup(monday, "c2") } };
     const rejected = await runCli(["backup", "save", join(folder, "x"), ...since], foreign);
     expect([rejected.code, rejected.stderr]).toEqual([3, expect.stringContaining("cluster c1")]);
     const alone = await runCli(["backup", "get", join(folder, "tuesday"), "a"]);
@@ -117,7 +125,7 @@ describe("quorate backup", () => {
     const secret = join(folder, "secret");
     await writeFile(secret, "open sesame\n");
     const flags = ["--passphrase-file", secret];
-    const saved = await runCli(["backup", "save", "-", ...flags], { answers: { backup: () => backupOf(monday) } });
+    const saved = await runCli(["backup", "save", "-", ...flags], { answers: { backup: () => createBackup(monday) } });
     expect([saved.code, saved.stderr]).toEqual([0, expect.stringContaining("2 keys, 1 machine")]);
     const closed = await runCli(["backup", "inspect", "-"], { stdin: [saved.bytes] });
     expect([closed.code, closed.stderr]).toEqual([3, expect.stringContaining("PASSPHRASE_MISSING")]);
@@ -149,12 +157,12 @@ describe("quorate backup", () => {
   it("warns that a restored key has lost its TTL or lease, unless --ttl is given", async () => {
     await save("expiring", [
       ...monday.slice(0, 2),
-      entryOf("kv/l", "1", "a1"),
-      entryOf("kv/t", "1", "~ttl:5000"),
+      createEntry("kv/l", "1", "a1"),
+      createEntry("kv/t", "1", "~ttl:5000"),
       ...monday.slice(2),
     ]);
-    const written = () => ({ revision: "9.9.p.0", version: 1 });
-    const answers = { put: written, compareAndSet: written, putState: written };
+    const fakeWrite = () => ({ revision: "9.9.p.0", version: 1 });
+    const answers = { put: fakeWrite, compareAndSet: fakeWrite, putState: fakeWrite };
     const put = (...words: readonly string[]) =>
       runCli(["backup", "put", join(folder, "expiring"), ...words], { answers });
     for (const key of ["l", "t"]) {

@@ -38,9 +38,9 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
     if (flags.skipInvalid === true) return { kind: "skippedInvalid", position, problem };
     throw new BadRecord(position, problem, `${remedy}, or pass --skip-invalid to skip such entries`);
   };
-  const wrongLength = (key: string, length: number): Excluded =>
+  const excludeByLength = (key: string, length: number): Excluded =>
     skipOrReject(`key ${quoteKey(key)} must be 1 to ${keyBytesMax} bytes, got ${length}`, "rename the key");
-  if (bytes.length > keyBytesMax) return wrongLength(bytes.toString("utf8", 0, keyBytesMax), bytes.length);
+  if (bytes.length > keyBytesMax) return excludeByLength(bytes.toString("utf8", 0, keyBytesMax), bytes.length);
   const isText = isUtf8(bytes);
   const key = isText ? bytes.toString() : percentEncode(bytes);
   if (!isText && flags.escapeKeys !== true) {
@@ -50,7 +50,7 @@ export function mapEntry(entry: SourceEntry, flags: MappingFlags, valueBytesMax:
     );
   }
   const keyBytes = Buffer.byteLength(key);
-  if (keyBytes === 0 || keyBytes > keyBytesMax) return wrongLength(key, keyBytes);
+  if (keyBytes === 0 || keyBytes > keyBytesMax) return excludeByLength(key, keyBytes);
   if (value.length > valueBytesMax) {
     const problem = `the value of key ${quoteKey(key)} must be at most ${valueBytesMax} bytes, got ${value.length}`;
     return skipOrReject(problem, "raise --max-value-bytes (up to 2MiB) on every node");
